@@ -147,14 +147,16 @@ def by_peer(
         if jws.kid not in begins:
             begins[jws.kid] = read_envelope(jws.payload).seq - 1
         shares[[*begins].index(jws.kid) % WORKERS].append(signed.jws)
-    # Its tables are there before the workers come.
-    opened().close()
     fork = multiprocessing.get_context("fork")
+    opening = fork.Lock()
     together, spent = fork.Barrier(WORKERS + 1, timeout=PATIENCE), fork.SimpleQueue()
 
     def work(mine: Sequence[bytes]) -> None:
         try:
-            with closing(opened()) as store:
+            # Opening replaces the store's functions, which PostgreSQL refuses to two at one time.
+            with opening:
+                store = opened()
+            with closing(store):
                 intake = Intake(keys, begins, store.versions())
                 collect_seldom()
                 together.wait()
