@@ -10,6 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
+from services.reporting.desk.earlier_years import EarlierYears
+from services.reporting.projections.subject_index import subject_index
+from services.reporting.reading import NothingYetError, reading
+from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import recorded_event
@@ -21,16 +25,21 @@ from thidua.signing import payload_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from sqlalchemy import Engine
+
     from services.reporting.archive import SealedLog
     from thidua.contracts import Event
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding import Judge
     from thidua.deciding.registry import Frame, Registry
+    from thidua.tlog.tiles import TileFolder
 
 log = structlog.get_logger(__name__)
 
 WAIT_SECONDS: Final = 5.0
 """How long a page waits for the first reading before it says that the log is still being read."""
+FAR: Final = 20_000
+"""So many entries take a second or two to read. Who is further behind skips to where the read models are."""
 
 
 class StillReadingError(RetryError):
@@ -123,6 +132,7 @@ class LiveLedger:
     Follows the archive as it grows; each request gets the log as it is sealed by now.
 
     One thread reads at a time. Who comes meanwhile is given what was known before; only the first reading is waited for.
+    With the read models in *engine*, a reader that is *far* behind reads only the years that are asked for.
     """
 
     def __init__(
@@ -130,8 +140,12 @@ class LiveLedger:
         archive: SealedLog,
         judges: Callable[[], Sequence[Judge[Any]]] = installed_judges,
         *,
+        engine: Engine | None = None,
+        far: int = FAR,
         wait: float = WAIT_SECONDS,
     ) -> None:
+        self._engine = engine
+        self._far = far
         self._archive = archive
         self._judges = judges
         self._wait = wait
@@ -169,6 +183,8 @@ class LiveLedger:
         """The log up to the newest checkpoint, on top of what is known."""
         known = self._known or empty_ledger(self._judges())
         files = self._archive.files()
+        if files.size - known.position >= self._far:
+            known = self._skipped(known, files)
         if files.size == known.position:
             self._known = known
             return known
@@ -188,6 +204,23 @@ class LiveLedger:
                     fold.pass_by(passed.subject)
         self._known = Ledger(files.size, clock, folds)
         return self._known
+
+    def _skipped(self, known: Ledger, files: TileFolder) -> Ledger:
+        """The log as far as the read models are, if they are further than *known* and of this very log."""
+        if self._engine is None:
+            return known
+        try:
+            with reading(self._engine) as read:
+                index = subject_index(read, files.size)
+        except NothingYetError:
+            return known
+        if index is None or index.position <= known.position:
+            return known
+        [last] = files.entries(index.position - 1, index.position)
+        if hash_in(read_entry(*last)) != index.hash:
+            return known
+        years = EarlierYears(self._judges(), files, index)
+        return Ledger(index.position, index.clock, years.folds())
 
 
 def _take(folds: Iterable[Folded[Any]], event: Event) -> None:

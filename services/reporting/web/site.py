@@ -94,7 +94,7 @@ def add_site(
     )
     add_api(app, moments, archive, boxes, sandbox=sandbox)
     add_pages(app, moments, archive, boxes, renderer)
-    app.state.ledger = LiveLedger(archive)
+    app.state.ledger = LiveLedger(archive, engine=engine)
     add_desk(app, moments, renderer, app.state.ledger)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
+from types import MappingProxyType
 from typing import Any, Generic, TypeVar
 
 from thidua.contracts import CONTRACTS, Event, EventData, wire_names
@@ -26,15 +27,19 @@ def registry_of(subject: str) -> str:
     return subject.split("/", 1)[0]
 
 
-@cache
-def wanted(judge: Judge[Any]) -> frozenset[bytes]:
-    """Names of all event types that can change a state of *judge*."""
-    touching = {
+def touching() -> set[type[EventData]]:
+    """The event types that can change other subjects than their own."""
+    return {
         contract.data
         for contract in CONTRACTS.values()
         if contract.data.touches is not EventData.touches
     }
-    believed = judge.believes | BELIEVED | touching | {ClockCorrected}
+
+
+@cache
+def wanted(judge: Judge[Any]) -> frozenset[bytes]:
+    """Names of all event types that can change a state of *judge*."""
+    believed = judge.believes | BELIEVED | touching() | {ClockCorrected}
     return frozenset(name.encode() for name in wire_names(*believed))
 
 
@@ -55,11 +60,20 @@ class Folded(Generic[S]):
 
     Closed cycles can be put to rest: only the most recently used ones stay in memory, and reading another raises
     :class:`CycleAtRestError`.
+
+    Whoever begins in the middle of a log gives the cycles' states up to there as *earlier*.
     """
 
-    def __init__(self, judge: Judge[S], parent: Folded[S] | None = None) -> None:
+    def __init__(
+        self,
+        judge: Judge[S],
+        parent: Folded[S] | None = None,
+        *,
+        earlier: Mapping[str, S] = MappingProxyType({}),
+    ) -> None:
         self.judge = judge
         self._parent = parent
+        self._earlier: Mapping[str, S] = earlier if parent is None else parent._earlier
         # Every event also reads the year before its own, which may not exist.
         self._start: Callable[[str], S] = (
             lru_cache(maxsize=256)(judge.start) if parent is None else parent._start
@@ -78,7 +92,7 @@ class Folded(Generic[S]):
 
     def copy(self) -> Folded[S]:
         """An independent copy."""
-        copied = Folded(self.judge)
+        copied = Folded(self.judge, earlier=self._earlier)
         copied._start, copied.wanted, copied.founder = self._start, self.wanted, self.founder
         copied._registries, copied._cycles = dict(self._registries), dict(self._cycles)
         copied._resting = dict(self._resting)
@@ -109,7 +123,7 @@ class Folded(Generic[S]):
             if subject in fold._resting:
                 return fold._rested(subject)
             fold = fold._parent
-        return self._start(subject)
+        return self._earlier[subject] if subject in self._earlier else self._start(subject)
 
     def _rested(self, subject: str) -> S:
         state = self._resting.pop(subject)
@@ -181,7 +195,7 @@ class Folded(Generic[S]):
 
     def subjects(self) -> Iterable[str]:
         """All cycles that were seen, those at rest included."""
-        return (*self._cycles, *self._resting)
+        return tuple(dict.fromkeys((*self._earlier, *self._cycles, *self._resting)))
 
     def active(self) -> Iterable[str]:
         """The cycles that are not at rest."""

@@ -65,7 +65,7 @@ def stopped_before(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
 
 
 def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
-    lines, log, before = _seed_year()
+    lines, log, before = seed_year()
     at = next(place for place, line in enumerate(lines) if is_wanted(line))
     raw = log[: before[at]]
     archive = archive_in(home / "sealed")
@@ -79,7 +79,7 @@ def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
 
 
 @cache
-def _seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
+def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
     """The seed year's lines and its log, played once for all who stop in it, and how many entries stood before each line."""
     scenario = read_scenario(SEED)
     with TemporaryDirectory() as keys:
