@@ -200,5 +200,11 @@ def _of_all(process: psutil.Process | None) -> float:
     """CPU seconds of a process and of all that came from it, those that have ended too."""
     if process is None:
         return 0
-    times = [one.cpu_times() for one in (process, *process.children(recursive=True))]
+    try:
+        times = [one.cpu_times() for one in (process, *process.children(recursive=True))]
+    except psutil.NoSuchProcess as ended:
+        if ended.pid == process.pid:
+            raise
+        # Its parent has its time now.
+        return _of_all(process)
     return sum(one.user + one.system + one.children_user + one.children_system for one in times)
