@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 from typing import Any, Final, NamedTuple
 
-from pydantic_core import to_json
+import orjson
 from sqlalchemy import BigInteger, Boolean, Column, Integer, MetaData, Table, Text
 from sqlalchemy.types import TypeDecorator
 
@@ -29,32 +29,16 @@ APPENDED: Final = "appended"
 
 
 def as_json(value: Any) -> str:
-    """The one JSON text of *value*: sorted names, no spaces, Vietnamese as it is."""
-    kind = type(value)
-    if kind is dict and _PLAIN.issuperset(map(type, value.values())):
-        return to_json(dict(sorted(value.items()))).decode()
-    if kind is list and _PLAIN.issuperset(map(type, value)):
-        return to_json(value).decode()
-    return _ENCODER.encode(value)
+    """
+    The one JSON text of *value*: sorted names, no spaces, Vietnamese as it is.
 
-
-_ENCODER: Final = json.JSONEncoder(ensure_ascii=False, sort_keys=True, separators=(",", ":"))
-
-
-def row_json(row: list[Any]) -> bytes:
-    """What :func:`as_json` writes of a row's values, in UTF-8."""
-    for place, value in enumerate(row):
-        kind = type(value)
-        if kind in _PLAIN:
-            continue
-        if kind is not dict or not _PLAIN.issuperset(map(type, value.values())):
-            return as_json(row).encode()
-        row[place] = dict(sorted(value.items()))
-    return to_json(row)
-
-
-_PLAIN: Final = frozenset({str, int, bool, type(None)})
-"""What both writers write alike, of which the quicker one does not sort names."""
+    Published fingerprints rest on it. Read models hold no floats, which writers of JSON spell differently.
+    """
+    try:
+        return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
+    except orjson.JSONEncodeError:
+        # Numbers beyond 64 bits, names that are numbers, named tuples.
+        return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
 class Document(TypeDecorator[Any]):

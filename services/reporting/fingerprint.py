@@ -13,7 +13,7 @@ import time
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.reporting.columns import BOUND_TO_LOG, row_json
+from services.reporting.columns import BOUND_TO_LOG, as_json
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
 from services.reporting.reading import Reading, reading
@@ -114,7 +114,7 @@ class RowDigests:
         """More rows, each with every column: the values in the columns' order are digested."""
         names, parts = self._names, self._parts
         for row in rows:
-            digest = hashlib.sha256(row_json([row[name] for name in names])).digest()
+            digest = hashlib.sha256(as_json([row[name] for name in names]).encode()).digest()
             parts[digest[0]].extend(digest)
 
     def ordered(self) -> Iterator[bytes]:

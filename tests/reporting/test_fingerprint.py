@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
-from hypothesis import given
+import json
+
+from hypothesis import example, given
 from hypothesis import strategies as st
 
-from services.reporting.columns import as_json, row_json
+from services.reporting.columns import as_json
 
 TEXT = st.text(st.characters(exclude_categories=["Cs"]), max_size=8)
 PLAIN = st.none() | st.booleans() | st.integers() | TEXT
 ANY = st.recursive(
-    PLAIN | st.floats(allow_nan=False, allow_infinity=False),
+    PLAIN,
     lambda inner: st.lists(inner) | st.dictionaries(TEXT, inner),
     max_leaves=12,
 )
 
 
 @given(st.lists(PLAIN | st.dictionaries(TEXT, PLAIN) | ANY))
-def test_a_row_is_digested_as_the_one_json_text_of_its_values(row: list[object]) -> None:
-    text = as_json(row)
-    assert row_json(row) == text.encode()
+@example([2**64, {10: "", 9: ""}])
+@example([{"\U00010000": "".join(map(chr, range(256))), "\uffff": "\u2028"}])
+def test_a_row_is_digested_as_the_text_that_the_first_release_wrote(row: list[object]) -> None:
+    first = json.dumps(row, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
+    assert as_json(row) == first
