@@ -25,7 +25,7 @@ Row = Mapping[str, Any]
 Key = tuple[Any, ...]
 
 _MOST_LOADED: Final = 5_000
-_MOST_KEPT: Final = 30_000
+_MOST_KEPT: Final = 2 * _MOST_LOADED
 _MISSING: Final[Any] = object()
 
 

@@ -100,7 +100,7 @@ def _happened(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None
 
 
 def _plain(fact: object) -> str | int | bool | list[str] | None:
-    if fact is None or isinstance(fact, str | int):
+    if fact is None or isinstance(fact, (str, int)):
         return fact
     if isinstance(fact, Decimal):
         return format_points(fact)

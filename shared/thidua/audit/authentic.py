@@ -212,7 +212,7 @@ class Authenticity:
 
     def _judged_by(self, entry: Entry, opened: Opened | None) -> None:
         """Hold the entry to who may judge it, by the registry as it was before."""
-        root = self._registries.get(self._root, Registry(self._root))
+        root = self._registries.get(self._root) or Registry(self._root)
         if fault := self._judged.fault(entry, opened, root):
             self._fail(entry, "judge", fault)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import cache
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from thidua.clock import to_ms
@@ -93,6 +94,7 @@ def judged_by(entry: Entry) -> str:
     return "units" if name == "genesis" else name
 
 
+@cache
 def own_source(service: str) -> str:
     """The ``source`` of events that a service publishes itself."""
     return Fact.SERVICE_SOURCE(service)

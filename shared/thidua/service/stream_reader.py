@@ -15,7 +15,6 @@ from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
 import structlog
-from faststream import Context
 from faststream.redis import RedisBroker, StreamSub
 from faststream.redis.message import RedisBatchStreamMessage
 from redis.asyncio import Redis
@@ -135,8 +134,9 @@ class Follower:
             description="Plain stream entries, read in order without a consumer group.",
         )
 
-        async def handle(message: RedisBatchStreamMessage = Context("message")) -> None:  # noqa: B008 - FastStream's way
-            await self._handle(message.raw_message)
+        async def handle() -> None:
+            # Not as a parameter: FastStream would fill that in on another thread, for every batch.
+            await self._handle(broker.context.get_local("message").raw_message)
 
         self.subscriber(handle)
 
