@@ -16,13 +16,13 @@ from services.reporting.fingerprint import (
     versions,
 )
 from services.reporting.reading import NothingYetError, reading
-from thidua.tlog.prints import PublishedPrints
+from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
 
-    from services.reporting.archive import Archive
+    from services.reporting.archive import Archive, SealedLog
 
 log = structlog.get_logger(__name__)
 
@@ -32,18 +32,22 @@ REST_SECONDS: Final = 2.0
 
 async def publish_at_rest(engine: Engine, archive: Archive) -> None:
     """Publish for ever, once for each position at which everything is sealed and projected and nothing more came."""
-    published, last = 0, -1
+    last = -1
     while True:
         await asyncio.sleep(REST_SECONDS)
         position = archive.position
-        if archive.is_writer and position == last and position > published:
+        if archive.is_writer and 0 < position == last and not is_published(archive, position):
             began = time.monotonic()
             prints = await asyncio.to_thread(prints_at, engine, position)
             if prints is not None:
                 await asyncio.to_thread(publish, archive, position, prints)
-                published = position
             await asyncio.sleep(SPARING * (time.monotonic() - began))
         last = position
+
+
+def is_published(archive: SealedLog, position: int) -> bool:
+    """Whether the figures of *position*, the newest, were published; also by the process before this one."""
+    return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
 def prints_at(engine: Engine, position: int) -> dict[str, str] | None:

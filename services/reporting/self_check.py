@@ -15,10 +15,10 @@ import structlog
 
 from services.reporting.check_results import check_of, keep_check, read_checks
 from services.reporting.fingerprint import SPARING
+from services.reporting.publishing import is_published
 from thidua.clock import format_instant, parse_instant
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
-from thidua.tlog.prints import FOLDER
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ async def check_at_rest(archive: Archive, policy: Policy, now: Callable[[], date
     while True:
         await asyncio.sleep(REST_SECONDS)
         position = archive.position
-        rests = position == last and (archive.public / FOLDER / f"{position:012d}").exists()
+        rests = position == last and is_published(archive, position)
         if archive.is_writer and rests and _is_due(archive, position, now()):
             began = time.monotonic()
             try:

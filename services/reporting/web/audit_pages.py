@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
@@ -25,6 +25,9 @@ if TYPE_CHECKING:
     from services.reporting.archive import SealedLog
     from services.reporting.history_cache import Moments
     from services.reporting.web.rendering import Renderer
+
+LONG_LOG: Final = 20_000
+"""Fingerprints take a second for every 100,000 entries: of a longer log than this, only who asks for them waits."""
 
 
 def audit_pages(
@@ -54,15 +57,16 @@ def audit_pages(
         checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
         with moments.reading() as read:
+            is_long = read.position > LONG_LOG and not read.is_earlier
+            are_shown = are_of_this_release(read) and not is_long
             return renderer.page(
                 "audit.html",
                 language,
                 "/kiem-tra",
                 read,
                 source="/v1/checks",
-                figures=moments.figures.of(read)
-                if are_of_this_release(read)
-                else Figures(read.position, {}),
+                figures=moments.figures.of(read) if are_shown else Figures(read.position, {}),
+                is_long=is_long,
                 called={one.name: (one.vi, one.en) for one in ALL},
                 gate=archive.gate(),
                 checkpoint=checkpoint,

@@ -266,3 +266,14 @@ async def test_every_link_of_an_earlier_moment_leads_to_a_whole_page_of_that_mom
             assert "Tính đến vị trí 120" in page.text, path
             waiting += [link.partition("#")[0] for link in page.links]
     assert len(found) > 40
+
+
+async def test_the_page_of_a_long_log_leaves_fingerprints_to_who_asks_for_them(client, monkeypatch):
+    timeline = (await client.get("/v1/fingerprints")).json()["fingerprints"]["timeline"]
+    assert timeline in (await client.get("/kiem-tra")).text
+
+    monkeypatch.setattr("services.reporting.web.audit_pages.LONG_LOG", 10)
+    page = (await client.get("/kiem-tra")).text
+
+    assert timeline not in page
+    assert '<a href="/v1/fingerprints" rel="nofollow">Tính mã băm</a>' in page
