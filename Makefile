@@ -32,7 +32,7 @@ help:
 	@echo "                     the door's memory alone           (ARGS='--door-memory 1000000')"
 	@echo "                     the highest rate held ten minutes (ARGS='--load 600')"
 	@echo "                     beside other event stores         (ARGS='--only peers'), needs npm and PostgreSQL"
-	@echo "                     what grows with a log             (ARGS='--only years --entries 1000000')"
+	@echo "                     what grows with a log             (ARGS='--only years --only archive'), needs 15 GB"
 	@echo "make test-publishers publishers at length: the manual's commands, samples in other languages, a bad line"
 	@echo "make test-ballots    secret ballots by INRIA's belenios-tool, from Debian; kills at every stage"
 	@echo "make test-page       the voting page and the desk in Node.js and in Chromium"

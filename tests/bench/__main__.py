@@ -49,9 +49,9 @@ FULL_VOTE: Final = ((7, 63, 1_000), (7, 10, 20))
 SHORT_VOTE: Final = ((7,), (10,))
 FULL_DESK: Final = Crowd(units=64, seconds=600, every=60)
 SHORT_DESK: Final = Crowd(units=8, seconds=20, every=10)
-FULL_YEARS: Final = 100_000
+FULL_YEARS: Final = 1_000_000
 SHORT_YEARS: Final = 4_000
-FULL_ARCHIVE: Final = (100_000, 1_000_000)
+FULL_ARCHIVE: Final = (100_000, 10_000_000)
 SHORT_ARCHIVE: Final = (3_000, 10_000)
 
 

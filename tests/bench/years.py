@@ -22,17 +22,19 @@ import psutil
 import redis
 
 from services.operations.init import CHECKPOINT_KEY
-from services.reporting.archive import Archive
+from services.reporting.archive import Archive, SealedLog
+from services.reporting.publishing import is_published
 from services.reporting.shrinking import AGE_SECONDS, Shrinking
 from services.scenarios.processes import ALL
 from tests.bench.archives import blocks
-from tests.bench.auditing import timed
+from tests.bench.auditing import PROCESSES, timed
 from tests.bench.door import MOST_YEARS, post, requests
 from tests.bench.growing import Growth, Taken
 from tests.bench.load import ORIGIN
 from tests.bench.measures import bench, cpu_seconds, settled
 from thidua.audit.authentic import Authenticity
 from thidua.signing import SigningKey
+from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 
@@ -58,7 +60,9 @@ PAGES: Final = (
     f"/nam/{YEAR}/xep-hang",
     "/don-vi/LCA",
 )
+DESK: Final = "/ban-lam-viec/LCA"
 TIMES: Final = 5
+THIDUA: Final = str(Path(sys.executable).parent / "thidua")
 
 
 def years_held(report: Report, folder: Path, count: int) -> None:
@@ -89,7 +93,8 @@ def years_held(report: Report, folder: Path, count: int) -> None:
                 size = trimmed(on)
             figures += [*in_redis(on), *on_disk(on), *restarted(on)]
             growth.take(size, figures)
-    growth.add_to(report)
+        growth.add_to(report)
+        verified(report, on, folder, size)
 
 
 def memory_of(system: System) -> Iterator[Taken]:
@@ -100,19 +105,24 @@ def memory_of(system: System) -> Iterator[Taken]:
 
 
 def first_bytes(system: System) -> Iterator[Taken]:
-    """How long a reader waits until each page begins to come, the middle of several times."""
-    to = urlsplit(system.url("reporting"))
-    for page in PAGES:
-        took = []
-        for _ in range(TIMES):
-            with closing(HTTPConnection(str(to.hostname), to.port, timeout=PATIENCE)) as web:
-                began = time.perf_counter()
-                web.request("GET", page)
-                answer = web.getresponse()
-                took.append(1000 * (time.perf_counter() - began))
-                if answer.status != HTTPStatus.OK:
-                    raise AssertionError((page, answer.status))
+    """How long a reader waits until each page begins to come: the middle of several times, and the longest."""
+    for page in (*PAGES, DESK):
+        took = [1000 * first_byte(system, page) for _ in range(TIMES)]
         yield Taken(f"first byte of {page}", "ms", median(took), FIRST_BYTE_MS)
+        yield Taken(f"… longest of {page}", "ms", max(took))
+
+
+def first_byte(system: System, page: str) -> float:
+    """Seconds until *page* begins to come; one that says "not yet" is asked for again."""
+    to, began = urlsplit(system.url("reporting")), time.perf_counter()
+    while True:
+        with closing(HTTPConnection(str(to.hostname), to.port, timeout=PATIENCE)) as web:
+            web.request("GET", page)
+            status, seconds = web.getresponse().status, time.perf_counter() - began
+        if status == HTTPStatus.OK:
+            return seconds
+        if status != HTTPStatus.SERVICE_UNAVAILABLE or seconds > PATIENCE:
+            raise AssertionError((page, status))
 
 
 def backed_up(on: Bench, folder: Path) -> Iterator[Taken]:
@@ -121,7 +131,7 @@ def backed_up(on: Bench, folder: Path) -> Iterator[Taken]:
     root = on.cluster.founding.root.verifying_key.spki
     policy.write_text(write_policy(Policy(_signer(on).public, root_spki=root)), encoding="utf-8")
     database = on.system.environment["THIDUA_DATABASE_URL"]
-    asked = [str(Path(sys.executable).parent / "thidua"), "backup", str(target)]
+    asked = [THIDUA, "backup", str(target)]
     asked += ["--policy", str(policy), "--archive", str(on.folder / "archive")]
     took = timed([*asked, "--database-url", database, "--redis-url", on.valkey.url], 0)
     yield Taken("a backup", "s", took.seconds)
@@ -173,18 +183,32 @@ def on_disk(on: Bench) -> Iterator[Taken]:
 
 def restarted(on: Bench) -> Iterator[Taken]:
     """A restart of everything, the store too: how long nothing can be written, and what each process needs until then."""
-    on.valkey.restart()
+    on.valkey.stop()
     began = time.perf_counter()
+    on.valkey.start()
     with on.running() as system:
         seconds = time.perf_counter() - began
         processes = {name: psutil.Process(system.running[name].pid) for name in ALL}
         processes["Redis"] = psutil.Process(on.valkey.pid)
         spent = {name: cpu_seconds(one) for name, one in processes.items()}
         held = {name: one.memory_info().rss / 1e6 for name, one in processes.items()}
+        desk = first_byte(system, DESK)
     yield Taken("restart until writing is open", "s", seconds, START_SECONDS)
+    yield Taken("… and from then until the first desk", "s", desk)
     for name in processes:
         yield Taken(f"CPU of {name} until then", "s", spent[name])
         yield Taken(f"memory of {name} by then", "MB", held[name])
+
+
+def verified(report: Report, on: Bench, folder: Path, size: int) -> None:
+    """Add to *report* what an auditor needs for the whole log; it must hold."""
+    archive = SealedLog(on.folder / "archive")
+    with on.running("reporting"):
+        wait_until(lambda: is_published(archive, size), "the published figures")
+    asked = [THIDUA, "verify", str(archive.public), "--policy", str(folder / "policy")]
+    took = timed([*asked, "--jobs", str(PROCESSES)], 0)
+    report.add("the whole log verified", "entries/s", [size / took.seconds])
+    report.add("… memory of the largest process", "MB", [took.resident])
 
 
 def _signer(on: Bench) -> NoteSigner:
