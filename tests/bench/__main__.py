@@ -140,7 +140,7 @@ def _writing(report: Report, on: Bench, runs: int, events: int) -> None:
         rates.append(events / seconds)
         cpu.append(of_cpu / events * 1e6)
     report.add("inbox to recorded, batches of 100", "events/s", rates, at_least=20_000)
-    report.add("… CPU of the units process", "µs/event", cpu)
+    report.add("… CPU of the units process", "µs/event", cpu, at_most=45)
     report.add("bare XADD of the same bytes, fsync always", "events/s", bare)
 
 
@@ -165,12 +165,12 @@ def _reading(report: Report, on: Bench, folder: Path, runs: int) -> None:
     entries = entries_of(on)
     files = [f"sqlite:///{folder / f'projected-{run}.sqlite3'}" for run in range(runs)]
     sqlite = [len(entries) / projected(url, entries) for url in files]
-    report.add("all read models projected, SQLite", "entries/s", sqlite, at_least=20_000)
+    report.add("all read models projected, SQLite", "entries/s", sqlite, at_least=25_000)
     postgres = []
     for _ in range(runs):
         with postgres_server() as server:
             postgres.append(len(entries) / _said("PostgreSQL", projected(server.url, entries)))
-    report.add("all read models projected, PostgreSQL", "entries/s", postgres, at_least=10_000)
+    report.add("all read models projected, PostgreSQL", "entries/s", postgres, at_least=20_000)
 
 
 def _sealing(report: Report, on: Bench, folder: Path, runs: int) -> None:

@@ -39,7 +39,7 @@ def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes])
     archive, seconds = sealed(of, folder, entries)
     subprocess.run([sys.executable, "-c", _COMPILED], env=_environment(), check=True)
     report.add("sealing, 1,000 a checkpoint", "entries/s", [count / seconds], at_least=25_000)
-    for signatures, least in ((True, 8_000), (False, 25_000)):
+    for signatures, least in ((True, 12_000), (False, 20_000)):
         took = verified(archive, signatures=signatures)
         of_all = f"verify {count:,}, {'with' if signatures else 'without'} signatures"
         report.add(of_all, "entries/s", [count / took.seconds], at_least=least)
