@@ -113,13 +113,14 @@ def _written(earlier: Facts, chain: Chain, opened: b.BallotOpened) -> dict[str, 
 
 
 def _cast(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Marks]:
-    """The votes that count, by unit; which of several does is the question's ``repeat``."""
+    """The votes that count, by unit; which of several does is the question's ``repeat``, and a unit's own goes before its hand."""
     rules = earlier.last(u.RulebookAdoptedV2)
     opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
     questions = rules.data.voting.questions if rules is not None else ()
     about = opened.data.about if opened is not None else ""
     first = any(one.repeat == "first" for one in questions if one.about == about)
     votes: dict[str, b.Marks] = {}
+    hands: dict[str, b.Marks] = {}
     for told in earlier.told:
         data, unit = told.data, told.event.unit
         if unit is None or getattr(data, "ballot", None) != ballot:
@@ -128,7 +129,10 @@ def _cast(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Marks]:
             chain.add(told, f"phiếu của {unit}", f"vote of {unit}")
             if isinstance(data, b.VoteCorrected) or unit not in votes or not first:
                 votes[unit] = data.marks
-    return votes
+        elif isinstance(data, b.HandsRecorded):
+            chain.add(told, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
+            hands = data.votes()
+    return hands | votes
 
 
 def _counted(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:

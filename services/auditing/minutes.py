@@ -108,6 +108,8 @@ def say_minutes(minutes: CountingMinutes) -> str:
             for line in minutes.lines
         ),
     ]
+    if minutes.by_hand:
+        lines.append(f"Giơ tay / by hand\t{', '.join(minutes.by_hand)}")
     if one.void_reason:
         lines.append(f"Đã hủy / void\t{one.void_reason}")
     if minutes.secret is not None:

@@ -14,7 +14,7 @@ from services.reporting.desk.pages import ROOT
 from tests.reporting.desk.open_desk import OpenDesk
 from tests.reporting.desk.sitting import open_key
 from thidua.contracts import SERVICES, service_of
-from thidua.contracts.units import ClockAdvanced
+from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 
@@ -35,9 +35,20 @@ _FIND: Final = """((words, from) => {
   const all = [...document.querySelectorAll(`${from} a, ${from} button, ${from} label, ${from} summary`)];
   const one = all.find((each) => each.checkVisibility() && each.textContent.trim().startsWith(words));
   if (!one) return null;
-  one.id ||= `found-${all.indexOf(one)}`;
+  one.id ||= `found-${[...document.querySelectorAll("*")].indexOf(one)}`;
   return one.id;
 })"""
+
+
+def with_rules(year: Scenario, **changed: object) -> Scenario:
+    """*year* with parts of its rulebook *changed*."""
+    lines = (
+        one.model_copy(update={"type": RulebookAdoptedV2.TYPE, "data": {**one.data, **changed}})
+        if one.type == RulebookAdopted.TYPE
+        else one
+        for one in year.lines
+    )
+    return replace(year, lines=tuple(lines))
 
 
 class PlayedDesk(OpenDesk):

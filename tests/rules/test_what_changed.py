@@ -13,6 +13,7 @@ from tests.ballots import conference_2020 as conf
 from tests.ballots.decisions import test_commendations as commended
 from tests.ballots.decisions import year_2020 as decided
 from tests.ballots.decisions.test_dossier import returned_before_new_year
+from tests.ballots.voting import test_hands as hands
 from tests.ballots.voting import test_ties as ties
 from tests.pledges import telling as pledges
 from tests.pledges import test_examples as examples
@@ -327,6 +328,10 @@ def pledge_over_years(version: int) -> str:
     return says(pledges.opened_year(), version, over_years.AT, CHAIR, over_years.drafted(2022))
 
 
+def show_of_hands(version: int) -> str:
+    return says(hands.calling(), version, hands.AT, CHAIR, hands.hands())
+
+
 SHOWN: Final[dict[str, tuple[Callable[[int], str], str, str]]] = {
     "A calendar also names": (worked_weekends, "TYPE_UNKNOWN", "recorded"),
     "When a later report is withdrawn": (withdrawn_twice, "REFERENCE_UNKNOWN", "recorded"),
@@ -358,6 +363,7 @@ SHOWN: Final[dict[str, tuple[Callable[[int], str], str, str]]] = {
     "Units and titles are of whatever": (another_kind_of_unit, "TYPE_UNKNOWN", "recorded"),
     "A rulebook has further steps": (tie_by_bonus, "TYPE_UNKNOWN", "recorded"),
     "A pledge may be signed": (pledge_over_years, "TYPE_UNKNOWN", "recorded"),
+    "A show of hands": (show_of_hands, "TYPE_UNKNOWN", "recorded"),
     "Good examples": (good_example, "TYPE_UNKNOWN", "recorded"),
     "Units are put into classes": (classes_of_units, "TYPE_UNKNOWN", "recorded"),
     "Units propose sudden": (commendation, "TYPE_UNKNOWN", "recorded"),

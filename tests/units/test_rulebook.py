@@ -10,6 +10,7 @@ import pytest
 from tests.units import telling
 from tests.units import year_2020 as year
 from tests.units.telling import accept, assert_refused
+from thidua.contracts import upcast
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import (
     Band,
@@ -286,6 +287,15 @@ def test_voting_rules_are_refused_by_the_name_of_their_fault(
     changed = year.voting().model_copy(update=voting)
 
     assert_refused(judged(voting=changed), Code.RULEBOOK_INVALID, fault=fault)
+
+
+def test_only_what_is_voted_on_is_open_to_a_show_of_hands() -> None:
+    book = upcast(year.rulebook()).model_copy(update={"by_hands": ("chair", "giay-khen")})
+
+    judgement = telling.opened().when(AT, year.CHAIR, book)
+
+    fault = "question giay-khen: open to a show of hands, but not voted on"
+    assert_refused(judgement, Code.RULEBOOK_INVALID, fault=fault)
 
 
 def test_a_minimum_total_is_not_below_zero() -> None:

@@ -89,8 +89,14 @@ def _ballot(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR091
                 return cycle
             return _with(cycle, replace(cycle.ballots[name], state="voided", closed_at=event.rx))
         case b.VoteCast(ballot=name, marks=marks) | b.VoteCorrected(ballot=name, marks=marks):
+            ballot, unit = cycle.ballots[name], event.unit or ""
+            votes = {**ballot.votes, unit: marks}
+            return _with(cycle, replace(ballot, votes=votes, by_hand=ballot.by_hand - {unit}))
+        case b.HandsRecorded(ballot=name, voters=voters):
             ballot = cycle.ballots[name]
-            return _with(cycle, replace(ballot, votes={**ballot.votes, event.unit or "": marks}))
+            own = {unit: one for unit, one in ballot.votes.items() if unit not in ballot.by_hand}
+            votes = {**own, **data.votes()}
+            return _with(cycle, replace(ballot, votes=votes, by_hand=frozenset(voters)))
         case s.SecretVoteCast(ballot=name):
             ballot = cycle.ballots[name]
             return _with(cycle, replace(ballot, votes={**ballot.votes, event.unit or "": {}}))

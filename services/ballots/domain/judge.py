@@ -21,6 +21,7 @@ from services.ballots.domain.drafting import judge_election_drafted
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import Matter
 from services.ballots.domain.evolve import BELIEVED, evolve
+from services.ballots.domain.hands import judge_hands_recorded
 from services.ballots.domain.offers import offers
 from services.ballots.domain.officers import Seat, seat_of
 from services.ballots.domain.opening import judge_ballot_opened
@@ -229,6 +230,8 @@ def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
         case b.VoteCast() | b.VoteCorrected():
             seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
             return judge_vote_cast(data, matter, cycle, seat)
+        case b.HandsRecorded():
+            return judge_hands_recorded(data, matter, cycle)
         case b.WrittenOpinionReceived():
             seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
             return judge_written_opinion(data, matter, cycle, seat)

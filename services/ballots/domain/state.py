@@ -36,7 +36,7 @@ class Ballot:
 
     ``opened_by`` is the opening event's hash, ``by`` the unit that opened it, ``previous`` the ballot that ordered this round. ``tie`` marks a re-vote among units that had all reached
     the threshold. ``votes`` and ``written`` are what counts now, one per unit; of a secret vote nothing but
-    that it was cast. ``counts`` are those that
+    that it was cast. ``by_hand`` are the units whose vote the secretary recorded. ``counts`` are those that
     stand; numbers of ``replaced`` ones are not used again, so that no old signature falls under a new count.
     """
 
@@ -71,6 +71,7 @@ class Ballot:
     tied: b.TieLeftOpen | None = None
     settled: b.TieDecided | None = None
     by: str = ""
+    by_hand: frozenset[str] = frozenset()
 
     @property
     def quorum(self) -> int:

@@ -25,7 +25,7 @@ def judge_ballot_extended(data: b.BallotExtended, matter: Matter, cycle: Cycle) 
 
     Not once the quorum has voted: nobody may wait until the count suits.
     """
-    ballot = _presided(data.ballot, matter, cycle)
+    ballot = presided(data.ballot, matter, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
@@ -58,7 +58,7 @@ def judge_ballot_voided(data: b.BallotVoided, matter: Matter, cycle: Cycle) -> J
             or (None if opened is None else _anothers_votes(opened, matter, cycle))
             or Recorded()
         )
-    ballot = _presided(data.ballot, matter, cycle)
+    ballot = presided(data.ballot, matter, cycle)
     if isinstance(ballot, Refused):
         return ballot
     return _anothers_votes(ballot, matter, cycle) or Recorded()
@@ -91,7 +91,7 @@ def judge_vote_cast(
     if ballot.mode != "roll-call":
         return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
     if ballot.closes is not None and matter.event.rx >= ballot.closes:
-        return _closed(ballot, ballot.closes)
+        return closed_fault(ballot, ballot.closes)
     unit = matter.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
@@ -153,15 +153,19 @@ def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
 
 
 def _when_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) -> tuple[Own, ...]:
-    """Nothing can change any more once all who may vote have, where the first vote counts."""
+    """
+    Nothing can change any more once all who may vote have, where the first vote counts.
+
+    What a secretary recorded for a member stays open to that member until the closing time.
+    """
     conference = cycle.conferences.get(ballot.conference or "")
     expected = ballot.roll if conference is None else ballot.roll & conference.attending
-    if not expected <= ballot.votes.keys() | ballot.written.keys():
+    if ballot.by_hand or not expected <= ballot.votes.keys() | ballot.written.keys():
         return ()
     return conclude(ballot, cycle, seat, "all-voted", version=version)
 
 
-def _presided(name: str, matter: Matter, cycle: Cycle) -> Ballot | Refused:
+def presided(name: str, matter: Matter, cycle: Cycle) -> Ballot | Refused:
     """The open ballot when the publisher presides over it: chair or deputy where there is no conference."""
     ballot = _open(name, cycle)
     if isinstance(ballot, Refused) or ballot.conference is None:
@@ -176,11 +180,12 @@ def _open(name: str, cycle: Cycle) -> Ballot | Refused:
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": name})
     if ballot.state != "open":
-        return _closed(ballot, ballot.closed_at)
+        return closed_fault(ballot, ballot.closed_at)
     return ballot
 
 
-def _closed(ballot: Ballot, when: datetime | None) -> Refused:
+def closed_fault(ballot: Ballot, when: datetime | None) -> Refused:
+    """The refusal of what comes after *ballot* has closed."""
     facts = {"ballot": ballot.name, "closed": when.isoformat() if when is not None else ""}
     return Refused(Code.BALLOT_CLOSED, facts)
 

@@ -1,9 +1,10 @@
-"""What a member may say in a ballot: its vote by call or in secret, and a written opinion."""
+"""What a member may say in a ballot: its vote by call or in secret, a written opinion, and if it presides a show of hands."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from services.ballots.domain.hands import may_raise_hands
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import HASH, TEXT, Offer
@@ -25,6 +26,7 @@ def voting_offers(matter: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
     for ballot in cycle.ballots.values():
         if ballot.state == "open" and ballot.name not in cycle.elections:
             yield from _call(ballot, subject, unit)
+            yield from _hands(ballot, cycle, subject, unit)
             yield from _opinions(ballot, cycle, subject, unit)
     for election in cycle.elections.values():
         yield from _secret(election, cycle.ballots.get(election.draft.ballot), subject, unit)
@@ -33,11 +35,36 @@ def voting_offers(matter: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
 def _call(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
     """A vote, with the one that stands filled in; where the last one counts it may be cast again."""
     stands = ballot.votes.get(unit)
-    marks = _unmarked(ballot) if stands is None else stands
+    marks = _unmarked(ballot) | (stands or {})
     cast = b.VoteCast(ballot=ballot.name, marks=marks)
     yield Offer(cast, subject, frozenset({"marks"}), ballot.closes, owed=stands is None)
     corrected = b.VoteCorrected(ballot=ballot.name, marks=marks, reason=TEXT)
     yield Offer(corrected, subject, frozenset({"marks", "reason"}), ballot.closes)
+
+
+def _hands(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:
+    """The hands of all who may raise one, with those that stand filled in."""
+    conference = cycle.conferences.get(ballot.conference or "")
+    if conference is None or conference.presiding != unit:
+        return
+    if voters := may_raise_hands(ballot, cycle):
+        recorded = b.HandsRecorded(
+            ballot=ballot.name,
+            voters=tuple(sorted(voters)),
+            yes=_raised(ballot, "yes"),
+            no=_raised(ballot, "no"),
+            reason=TEXT if ballot.by_hand else None,
+        )
+        asked = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
+        yield Offer(recorded, subject, frozenset(asked), ballot.closes)
+
+
+def _raised(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
+    voters = sorted(ballot.by_hand)
+    return {
+        nominee: tuple(unit for unit in voters if ballot.votes[unit].get(nominee) == answer)
+        for nominee in ballot.nominees
+    }
 
 
 def _opinions(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:

@@ -224,7 +224,7 @@ def by_step(tasks: Iterable[Task], cycle: str, at: Sitting) -> Mapping[str, list
 
 
 def keyless(registry: Registry, members: Iterable[str]) -> list[str]:
-    """Members that no key can sign for: they vote on paper alone, unless one is registered in time."""
+    """Members that no key can sign for: they vote on paper or by hand alone, unless one is registered in time."""
     signing = {
         one.owner for one in registry.keys.values() if one.status == "active" and one.use == "sign"
     }

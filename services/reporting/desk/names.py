@@ -246,6 +246,9 @@ class Names:
                 "score": next((one for one in lines if one.criterion == data.criterion), None),
                 "maximum": str(line.maximum) if line is not None else None,
             }
+        if task.event == "hands-recorded":
+            rulebook = self._ledger.frame(self._subject).rulebook
+            return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}
         proposed = self.commendations.get(getattr(task.offer.data, "commendation", ""))
         return {"most": self.most(task), "commendation": proposed, "titles": self.titles}
 

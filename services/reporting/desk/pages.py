@@ -38,7 +38,7 @@ from services.reporting.desk.secret_drafts import (
 )
 from services.reporting.desk.several_page import several_pages
 from services.reporting.desk.shapes import shapes_of
-from services.reporting.desk.standing import standing
+from services.reporting.desk.standing import hands, standing
 from services.reporting.desk.starting import started, templates_for
 from services.reporting.desk.together import groups
 from services.reporting.desk.typed import (
@@ -202,7 +202,7 @@ class _Pages(DeskPages):
             if one.event == DRAFTED:
                 known = visit.tasks(visit.now)
                 return self._form(visit, one, begun(read, one, known, visit.names(one).units))
-            typed = {**opened(visit.ledger, one), **closing(one, visit.now)}
+            typed = {**opened(visit.ledger, one), **closing(one, visit.now), **hands(read, one)}
             return self._form(visit, one, typed)
 
     async def sent(self, request: Request, code: given.Code, task: TaskName) -> Response:
@@ -242,6 +242,9 @@ class _Pages(DeskPages):
         if refused is None or event is None:
             return self._form(visit, task, typed)
         problem = visit.speech.reason({"code": refused.code, "facts": refused.facts})
+        if voter := refused.facts.get("voter"):
+            # A show of hands holds many votes: the secretary has to know whose is wrong.
+            problem = {**problem, "detail": f"{visit.speech.name(str(voter))}: {problem['detail']}"}
         place = field_of_refusal(refused, event.data)
         if place is None:
             return self._form(visit, task, typed, problem=problem)

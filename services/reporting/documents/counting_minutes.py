@@ -90,7 +90,7 @@ class CountingMinutes:
     The draft: figures, outcome against the threshold, and what they rest on.
 
     ``ballot`` has times, quorum, threshold and outcome; ``counts`` are those of the counting board; ``names`` are the
-    units' names on the day of the count, by code.
+    units' names on the day of the count, by code. ``by_hand`` are the units whose vote counts as the secretary recorded it.
     """
 
     cycle: str
@@ -103,6 +103,7 @@ class CountingMinutes:
     written: list[WrittenOpinion]
     secret: SecretBox | None
     names: dict[str, str]
+    by_hand: list[str]
 
 
 def counting_minutes(
@@ -133,6 +134,7 @@ def counting_minutes(
         ],
         secret=_secret(read, boxes, one, cycle),
         names=_names(read, one, held, cycle),
+        by_hand=sorted(full.hands),
     )
 
 

@@ -122,6 +122,7 @@ class BallotInFull:
     A ballot with who has answered, the roll-call votes once it is closed, and the counts.
 
     Of a secret one its fingerprint, the trackers in its box, and how many of them were checked.
+    ``hands`` are the votes that count as the secretary recorded them, by unit; they are shown at once, for each to check.
     """
 
     ballot: Ballot
@@ -131,6 +132,7 @@ class BallotInFull:
     fingerprint: str | None
     trackers: list[TrackedVote]
     checked: CheckedTrackers | None
+    hands: dict[str, dict[str, str]]
 
 
 _LISTS = frozenset({"nominees", "roll", "reached", "passed"})
@@ -146,7 +148,7 @@ def ballots_of(read: Reading, cycle: str) -> list[Ballot]:
 
 
 def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | None:
-    """One ballot with votes and counts; while it is open nobody sees how others have voted."""
+    """One ballot with votes and counts; while it is open nobody sees the votes that others have signed."""
     row = read.one(ballots, cycle=cycle, ballot=ballot)
     if row is None:
         return None
@@ -154,6 +156,8 @@ def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | Non
     secret = secret_election(read, cycle, ballot)
     box = trackers_of(read, cycle, ballot) or []
     shown = [] if row["state"] == "open" else [dict(vote) for vote in given]
+    signed = {vote["unit"] for vote in given if vote["kind"] in {"cast", "corrected"}}
+    hands = (vote for vote in given if vote["kind"] == "hands" and vote["unit"] not in signed)
     return BallotInFull(
         _ballot(row, ties_of(read, cycle).get(ballot)),
         sorted({vote["unit"] for vote in given} | {vote.unit for vote in box}),
@@ -162,6 +166,7 @@ def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | Non
         None if secret is None else secret.fingerprint,
         box,
         checked_trackers(read, cycle, ballot),
+        {vote["unit"]: vote["marks"] for vote in hands},
     )
 
 

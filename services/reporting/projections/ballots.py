@@ -200,17 +200,28 @@ def _voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
 
 @BALLOTS.on(b.VoteCast)
 def _cast(entry: ProjectedEntry, data: b.VoteCast, rows: Rows) -> None:
-    _vote(entry, rows, data, "cast", entry.unit or entry.source)
+    _vote(entry, rows, data, "cast", entry.unit or entry.source, data.marks)
 
 
 @BALLOTS.on(b.VoteCorrected)
 def _corrected(entry: ProjectedEntry, data: b.VoteCorrected, rows: Rows) -> None:
-    _vote(entry, rows, data, "corrected", entry.unit or entry.source)
+    _vote(entry, rows, data, "corrected", entry.unit or entry.source, data.marks)
+
+
+@BALLOTS.on(b.HandsRecorded)
+def _hands(entry: ProjectedEntry, data: b.HandsRecorded, rows: Rows) -> None:
+    ballot = rows.get(ballots, entry.subject, data.ballot) or {}
+    for unit in ballot.get("roll") or ():
+        if unit not in data.voters:
+            rows.delete(votes, entry.subject, data.ballot, unit, "hands")
+    unraised: b.Marks = dict.fromkeys(ballot.get("nominees") or (), "none")
+    for unit, marks in data.votes().items():
+        _vote(entry, rows, data, "hands", unit, unraised | marks)
 
 
 @BALLOTS.on(b.WrittenOpinionReceived)
 def _written(entry: ProjectedEntry, data: b.WrittenOpinionReceived, rows: Rows) -> None:
-    _vote(entry, rows, data, "written", data.member)
+    _vote(entry, rows, data, "written", data.member, data.marks)
 
 
 @BALLOTS.on(b.SlipsIssued)
@@ -334,9 +345,10 @@ def _revote(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows) -> None:
 def _vote(
     entry: ProjectedEntry,
     rows: Rows,
-    data: b.VoteCast | b.VoteCorrected | b.WrittenOpinionReceived,
+    data: b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived,
     kind: str,
     unit: str,
+    marks: b.Marks,
 ) -> None:
     before = rows.get(votes, entry.subject, data.ballot, unit, kind)
     ballot = rows.get(ballots, entry.subject, data.ballot)
@@ -346,7 +358,7 @@ def _vote(
         ballot=data.ballot,
         unit=unit,
         kind=kind,
-        marks=dict(data.marks),
+        marks=dict(marks),
         reason=getattr(data, "reason", None),
         document=getattr(data, "document", None),
         after_opening=bool(ballot and (ballot["box"] == "opened" or ballot["closed"])),

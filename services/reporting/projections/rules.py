@@ -193,7 +193,8 @@ def _rulebook(entry: ProjectedEntry, data: u.RulebookAdoptedV2, rows: Rows) -> N
         rulebooks,
         cycle=entry.subject,
         version=data.version,
-        body=data.model_dump_json(),
+        # Without it a rulebook is written as former releases wrote it, whose fingerprints auditors hold.
+        body=data.model_dump_json(exclude=None if data.by_hands else {"by_hands"}),
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,

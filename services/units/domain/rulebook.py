@@ -198,6 +198,8 @@ def _voting_fault(data: u.RulebookAdoptedV2, case: CycleCase) -> str | None:
             return Fact.QUESTION_FAULT(question.about, Fact.TITLE_NOT_IN_REGULATION)
         if title.state_level:
             return Fact.QUESTION_FAULT(question.about, Fact.STATE_TITLE_NOT_BALLOTED)
+    if unasked := set(data.by_hands) - {question.about for question in voting.questions}:
+        return Fact.QUESTION_FAULT(min(unasked), Fact.HANDS_WITHOUT_QUESTION)
     minimum = data.requirements.minimum_total
     return Fact.MINIMUM_TOTAL_BELOW_ZERO if minimum is not None and minimum < ZERO else None
 

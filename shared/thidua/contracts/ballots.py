@@ -258,6 +258,35 @@ class VoteCorrected(EventData):
     reason: Reason
 
 
+class HandsRecorded(EventData):
+    """
+    A show of hands (*biểu quyết giơ tay*) in a roll call at a conference, as its secretary records it.
+
+    Only on questions that the rulebook names in ``by_hands``. *voters* took part; *yes* and *no* name, for each nominee, those
+    of them who raised a hand for or against it. Until the ballot closes a member may replace what was recorded for it by a
+    vote of its own, and a later record, with its *reason*, replaces this one.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.hands-recorded.v1"
+    SINCE: ClassVar[int] = 2
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    ballot: Slug
+    voters: Annotated[tuple[Code, ...], Field(min_length=1)]
+    yes: dict[Code, tuple[Code, ...]] = {}
+    no: dict[Code, tuple[Code, ...]] = {}
+    reason: Reason | None = None
+
+    def votes(self) -> dict[str, Marks]:
+        """The vote of each voter; a nominee on whom it raised no hand is left out."""
+        return {
+            voter: {
+                **{nominee: "yes" for nominee, hands in self.yes.items() if voter in hands},
+                **{nominee: "no" for nominee, hands in self.no.items() if voter in hands},
+            }
+            for voter in self.voters
+        }
+
+
 class WrittenOpinionReceived(EventData):
     """
     An absent member's written opinion (hash of the scan).
@@ -743,6 +772,7 @@ BallotsEvent = (
     | BallotVoided
     | VoteCast
     | VoteCorrected
+    | HandsRecorded
     | WrittenOpinionReceived
     | SlipsIssued
     | BoxSealed

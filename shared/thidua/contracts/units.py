@@ -537,12 +537,17 @@ class RulebookAdopted(EventData):
 
 
 class RulebookAdoptedV2(RulebookAdopted):
-    """The cluster's rules and scoring table for the year; its criteria have the numbers that people give them."""
+    """
+    The cluster's rules and scoring table for the year; its criteria have the numbers that people give them.
+
+    *by_hands* are the questions on which a conference may vote by a show of hands.
+    """
 
     TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v2"
     SINCE: ClassVar[int] = 2
     scoring: SerializeAsAny[ScoringTableV2]
     ties: tuple[SerializeAsAny[TieRuleV2], ...]
+    by_hands: tuple[Slug, ...] = ()
 
 
 class ExceptionGranted(EventData):

@@ -179,6 +179,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Giao ước có thể ký cho nhiều năm; mỗi năm báo cáo kết quả riêng.",
             "A pledge may be signed for several years, with results of its own in each.",
         ),
+        Change(
+            "Hội nghị biểu quyết giơ tay, do thư ký ghi, về những nội dung mà quy chế cho phép.",
+            "A show of hands is recorded at a conference, on the questions for which the rulebook allows it.",
+        ),
     ),
 }
 """Every version with its changes. A released version is never changed; a new one is added."""

@@ -175,6 +175,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     "vote kind": {
         "cast": ("tại hội nghị", "cast"),
         "corrected": ("đã thay đổi", "corrected"),
+        "hands": ("giơ tay, thư ký ghi", "by hand, recorded by the secretary"),
         "written": ("bằng văn bản", "in writing"),
     },
     "invalid": {

@@ -376,6 +376,11 @@ _ROWS: Final = {
         "{who} thay đổi biểu quyết của mình về {ballot}: {reason}",
         "{who} corrected its vote in the ballot {ballot}: {reason}",
     ),
+    "ballots.hands-recorded": (
+        "ghi biểu quyết giơ tay",
+        "{who} ghi biểu quyết giơ tay về {ballot} của {voters}",
+        "{who} recorded the show of hands of {voters} in the ballot {ballot}",
+    ),
     "ballots.written-opinion-received": (
         "nhận ý kiến bằng văn bản",
         "Nhận ý kiến bằng văn bản của {member} về {ballot}",

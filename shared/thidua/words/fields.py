@@ -124,14 +124,14 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "ballot-opened/closes": FieldWords(
         "Kết thúc lúc",
         "Closes at",
-        "Biểu quyết công khai kết thúc đúng giờ này. Phiếu giấy: để trống cũng được.",
-        "A roll call ends at this hour. Not needed for paper ballots.",
+        "Biểu quyết công khai kết thúc đúng giờ này; nếu giơ tay, thư ký phải ghi xong trước đó. Phiếu giấy: để trống cũng được.",
+        "A roll call ends at this hour; a show of hands has to be recorded before. Not needed for paper ballots.",
     ),
     "ballot-opened/mode": FieldWords(
         "Cách bỏ phiếu",
         "Mode of voting",
-        "Phiếu giấy: bầu ban kiểm phiếu trước. Công khai: từng đơn vị ký bằng khóa của mình, trên điện thoại cũng được.",
-        "Paper needs a counting board first. In a roll call each unit signs with its own key, also on a phone.",
+        "Phiếu giấy: bầu ban kiểm phiếu trước. Công khai: từng đơn vị ký bằng khóa của mình, trên điện thoại cũng được, hoặc giơ tay nếu quy chế cho phép.",
+        "Paper needs a counting board first. In a roll call each unit signs with its own key, also on a phone, or raises a hand where the rulebook allows.",
         codes="mode",
     ),
     "clock-advanced/to": FieldWords(
@@ -346,6 +346,15 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "marks/no": FieldWords("Không tán thành", "No"),
     "marks/none": FieldWords("Không có ý kiến", "No opinion"),
     "chosen": FieldWords("Đơn vị được chọn", "Chosen", known="tied"),
+    "hands-recorded/voters": FieldWords(
+        "Đơn vị tham gia biểu quyết giơ tay",
+        "Units that take part by hand",
+        "Đơn vị tham gia mà không giơ tay được ghi là không có ý kiến.",
+        "Who takes part and raises no hand has no opinion.",
+        known="unit",
+    ),
+    "hands-recorded/yes": FieldWords("Giơ tay tán thành", "Hands for", known="unit"),
+    "hands-recorded/no": FieldWords("Giơ tay không tán thành", "Hands against", known="unit"),
     "title-agreed/units": FieldWords("Đề nghị tặng", "Proposed", known="unit"),
     "parent": FieldWords(
         "Cơ quan chủ quản", "Parent body", "Ví dụ UBND tỉnh Lào Cai.", "Such as UBND tỉnh Lào Cai."
@@ -560,6 +569,13 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "places": FieldWords("Số lượng", "Places"),
     "rounds": FieldWords("Số vòng", "Rounds"),
     "repeat": FieldWords("Bỏ phiếu lại", "Voting again", codes="repeat"),
+    "by_hands": FieldWords(
+        "Nội dung được biểu quyết giơ tay",
+        "Questions open to a show of hands",
+        "Thư ký hội nghị ghi ý kiến của từng đơn vị. Không chọn nội dung mà quy định yêu cầu bỏ phiếu kín.",
+        "The secretary of the conference records each unit's answer. Leave out what has to be voted in secret.",
+        known="about",
+    ),
     "requirements": FieldWords("Điều kiện xét", "Requirements"),
     "pledge": FieldWords("Đã ký giao ước", "Signed the pledge"),
     "requirements/registration": FieldWords("Đã đăng ký", "Registered"),

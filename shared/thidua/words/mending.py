@@ -45,6 +45,10 @@ MENDING: Final[dict[str, tuple[str, str]]] = {
         "Thay đổi được cho đến khi cuộc bỏ phiếu kết thúc, có nêu lý do.",
         "It can be changed, with a reason, until the ballot closes.",
     ),
+    "hands-recorded": (
+        "Ghi lại được, có nêu lý do, cho đến khi cuộc bỏ phiếu kết thúc. Đến lúc đó mỗi đơn vị cũng tự thay đổi được biểu quyết của mình.",
+        "It can be recorded anew, with a reason, until the ballot closes. Until then each unit can also change its own vote.",
+    ),
     "conference-closed": (
         "Hội nghị đã bế mạc thì không mở lại được: việc bỏ phiếu còn dở phải biểu quyết ngoài hội nghị, không dùng được phiếu giấy. Biên bản vẫn gửi được.",
         "A closed conference is not opened again: what is unfinished is voted on outside it, and not on paper. The minutes can still be sent.",

@@ -99,6 +99,14 @@ form.addEventListener("change", ({ target }) => {
   if (!target.checked || target.closest("[data-one-a-line]") === null) return;
   for (const one of target.closest("tr").querySelectorAll("input")) one.checked = one === target;
 });
+/** Most shows of hands are unanimous: one click ticks all who take part. */
+form.addEventListener("click", ({ target }) => {
+  if (target.dataset.all === undefined) return;
+  const voters = new FormData(form).getAll("voters");
+  for (const one of target.closest("fieldset").querySelectorAll("input")) {
+    if (one.checked !== (one.name === target.dataset.all && voters.includes(one.value))) one.click();
+  }
+});
 
 /** How far a table of points is filled in, and what they add up to; in hundredths, so that nothing is rounded. */
 function addUp() {

@@ -182,6 +182,9 @@ class _Body:
             self._add(Items(self._figures(one.valid)), self._nominees(self.minutes.lines))
         if self.minutes.counts:
             self._add(self._counts())
+        if by_hand := self.minutes.by_hand:
+            units = f"{len(by_hand)} đơn vị: {self._units(by_hand)}"
+            self._add(Line(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}."))
         if self.minutes.written:
             told = [
                 self._unit(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
