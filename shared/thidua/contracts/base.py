@@ -273,6 +273,15 @@ class EventData(Value):
         new.__setstate__({**data.__getstate__(), "__dict__": said})
         return new
 
+    @classmethod
+    def _with_newer(cls, data: EventData, member: str, kind: type[Value]) -> EventData:
+        """*data* of a former version in this one, with each value of its list *member* as the later *kind*."""
+        said = dict(data)
+        said[member] = tuple(
+            kind.model_construct(set(one.model_fields_set), **dict(one)) for one in said[member]
+        )
+        return cls.model_construct(set(data.model_fields_set), **said)
+
     def touches(self, subject: str) -> tuple[str, ...]:  # noqa: ARG002 - most events touch their own subject alone
         """Further subjects whose state this event changes beside its own *subject*."""
         return ()

@@ -101,12 +101,7 @@ class PledgeDraftedV2(PledgeDrafted):
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
         """What a draft of the first version says; its targets are of that version too."""
-        said = dict(data)
-        targets = tuple(
-            TargetV2.model_construct(set(one.model_fields_set), **dict(one))
-            for one in said["targets"]
-        )
-        return cls.model_construct(set(data.model_fields_set), **{**said, "targets": targets})
+        return cls._with_newer(data, "targets", TargetV2)
 
 
 class PledgeOpened(OwnEvent):

@@ -215,12 +215,7 @@ class RegulationIssuedV2(RegulationIssued):
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
         """What a regulation of the first version says; its titles are of that version too."""
-        said = dict(data)
-        titles = tuple(
-            TitleV2.model_construct(set(one.model_fields_set), **dict(one))
-            for one in said["titles"]
-        )
-        return cls.model_construct(set(data.model_fields_set), **{**said, "titles": titles})
+        return cls._with_newer(data, "titles", TitleV2)
 
 
 class RequiredPaper(Value):
