@@ -31,8 +31,9 @@ def share_of(text: str) -> dict[str, Any] | None:
     }
 
 
-def written_share(share: Mapping[str, Any]) -> str:
+def written_share(share: Mapping[str, Any], *, english: bool = False) -> str:
     """A share as it is read by :func:`share_of`."""
-    words = "trên" if share.get("op") == "more-than" else "từ"
+    more, least = ("more than", "at least") if english else ("trên", "từ")
+    words = more if share.get("op") == "more-than" else least
     number, whole = share["num"], share["den"]
     return f"{words} {number} %" if whole == _PERCENT else f"{words} {number}/{whole}"

@@ -7,6 +7,7 @@ import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.reporting.desk.shapes import COMMITMENTS
+from services.reporting.desk.shares import written_share
 from thidua.words.codes import WORDS
 from thidua.words.fields import field_words
 
@@ -54,7 +55,7 @@ def _members(
 
 def _member(label: str, value: Any, event: str, path: tuple[str, ...], speech: Speech) -> Said:
     if isinstance(value, dict) and "num" in value:
-        return Said(label, _share(value, speech))
+        return Said(label, written_share(value, english=speech.english))
     if isinstance(value, dict):
         return Said(label, parts=tuple(_members(value, event, path, speech)))
     if isinstance(value, list) and any(isinstance(one, dict) for one in value):
@@ -66,12 +67,6 @@ def _member(label: str, value: Any, event: str, path: tuple[str, ...], speech: S
     # What is said for each unit is a code of the same kind.
     codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes
     return Said(label, ", ".join(_text(one, codes, speech) for one in texts))
-
-
-def _share(value: dict[str, Any], speech: Speech) -> str:
-    is_more = value.get("op") == "more-than"
-    least = speech.t("trên", "more than") if is_more else speech.t("từ", "at least")
-    return f"{least} {value['num']}/{value['den']}"
 
 
 def _text(value: Any, codes: str, speech: Speech) -> str:
