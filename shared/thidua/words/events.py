@@ -141,14 +141,14 @@ _ROWS: Final = {
         "{who} erased the personal data behind a commitment of {unit}: {basis}",
     ),
     "units.access-granted": (
-        "cho phép gửi thẳng vào Redis",
-        "{who} cho phép {unit} gửi thẳng vào Redis: {basis}",
-        "{who} allowed {unit} to publish straight into Redis: {basis}",
+        "cho phép phần mềm của đơn vị kết nối trực tiếp",
+        "{who} cho phép phần mềm của {unit} kết nối trực tiếp: {basis}",
+        "{who} allowed the software of {unit} to connect directly: {basis}",
     ),
     "units.access-revoked": (
-        "thôi cho phép gửi thẳng vào Redis",
-        "{who} thôi cho phép {unit} gửi thẳng vào Redis: {reason}",
-        "{who} no longer allows {unit} to publish straight into Redis: {reason}",
+        "thôi cho phép phần mềm của đơn vị kết nối trực tiếp",
+        "{who} thôi cho phép phần mềm của {unit} kết nối trực tiếp: {reason}",
+        "{who} no longer allows the software of {unit} to connect directly: {reason}",
     ),
     "units.cluster-formed": (
         "thành lập cụm",
