@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from fastapi import FastAPI
 
 YEAR = f"/v1/cycles/{CYCLE}"
+BELOW_YEAR = re.compile(r"/v1/cycles/\{authority}/\{cluster}/\{year}/[\w-]+")
+"""Paths that need nothing but a year: each is asked for without being listed."""
 RESOURCES = {
     "/v1/units": "/v1/units",
     "/v1/units/LCA": "/v1/units/{code}",
@@ -38,26 +40,10 @@ RESOURCES = {
         f"{YEAR}{under}": f"/v1/cycles/{{authority}}/{{cluster}}/{{year}}{as_known}"
         for under, as_known in (
             ("", ""),
-            ("/board", "/board"),
-            ("/milestones", "/milestones"),
-            ("/rulebook", "/rulebook"),
-            ("/officers", "/officers"),
-            ("/ranking", "/ranking"),
-            ("/classes", "/classes"),
             ("/scores/CBG", "/scores/{code}"),
             ("/evidence/CBG", "/evidence/{code}"),
-            ("/pledge", "/pledge"),
-            ("/examples", "/examples"),
-            ("/inspections", "/inspections"),
-            ("/conferences", "/conferences"),
-            ("/nominations", "/nominations"),
-            ("/eligibility", "/eligibility"),
-            ("/ballots", "/ballots"),
             ("/ballots/phieu-3", "/ballots/{ballot}"),
             ("/ballots/phieu-1/minutes", "/ballots/{ballot}/minutes"),
-            ("/awards", "/awards"),
-            ("/commendations", "/commendations"),
-            ("/dossiers", "/dossiers"),
         )
     },
     "/v1/timeline?most=50": "/v1/timeline",
@@ -71,7 +57,12 @@ RESOURCES = {
     "/v1/checks": "/v1/checks",
     f"/v1/receipt?hash={event_at(64)}": "/v1/receipt",
 }
-"""Every address asked for here, and the path of the OpenAPI document that describes it."""
+"""Every other address asked for here, and the path of the OpenAPI document that describes it."""
+
+
+def resources(document: dict[str, Any]) -> dict[str, str]:
+    below = (path for path in document["paths"] if BELOW_YEAR.fullmatch(path))
+    return RESOURCES | {f"{YEAR}/{path.rpartition('/')[2]}": path for path in below}
 
 
 async def data(client: httpx.AsyncClient, path: str) -> Any:
@@ -111,25 +102,26 @@ def mismatch(value: Any, schema: dict[str, Any], known: dict[str, Any], at: str 
     return next((f for one in inside if (f := mismatch(*one[:2], known, one[2]))), None)
 
 
-@pytest.mark.parametrize("path", RESOURCES)
 async def test_every_answer_is_as_the_openapi_document_says(
-    path: str, client: httpx.AsyncClient
+    client: httpx.AsyncClient, subtests: pytest.Subtests
 ) -> None:
     document = (await client.get("/v1/openapi.json")).json()
-    answer = await client.get(path)
-    assert answer.status_code == 200
-    described = document["paths"][RESOURCES[path]]["get"]
-    schema = described["responses"]["200"]["content"]["application/json"]["schema"]
-    assert mismatch(answer.json(), schema, document["components"]["schemas"]) is None
-    assert described["summary"]
-    assert described["description"]
+    for path, known in resources(document).items():
+        with subtests.test(path=path):
+            answer = await client.get(path)
+            assert answer.status_code == 200
+            described = document["paths"][known]["get"]
+            schema = described["responses"]["200"]["content"]["application/json"]["schema"]
+            assert mismatch(answer.json(), schema, document["components"]["schemas"]) is None
+            assert described["summary"]
+            assert described["description"]
 
 
 async def test_every_path_of_the_openapi_document_is_asked_for_here(
     client: httpx.AsyncClient,
 ) -> None:
     document = (await client.get("/v1/openapi.json")).json()
-    assert set(document["paths"]) - set(RESOURCES.values()) == {
+    assert set(document["paths"]) - set(resources(document).values()) == {
         "/v1/refused/{position}",
         "/v1/proofs/{position}",
         "/v1/entries/{position}",
