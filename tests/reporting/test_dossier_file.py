@@ -117,6 +117,7 @@ async def test_the_page_names_what_is_missing_and_gives_the_part_that_is_public(
     assert "Sở VHTTDL Hà Giang đăng ký thi đua" in page.text
     assert SIGNED in shown
     assert "✓ chữ ký số nguyên vẹn, nơi cấp chưa được kiểm chứng (2)" in page.text
+    assert "chưa xác minh với nơi cấp việc chứng thư có bị thu hồi hay không" in page.text
     assert "✗ tệp đã bị sửa sau khi ký số" in page.text
     assert answer.content == dossier.archive()
     assert dossier.name in answer.headers["content-disposition"]

@@ -26,6 +26,8 @@ from pyhanko.sign.validation import (
 from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko_certvalidator import ValidationContext
 
+from services.door.evidence.revocation import is_revoked, revocation_lists
+
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
@@ -57,12 +59,12 @@ def _signatures(pdf: BinaryIO, moment: datetime, roots: Sequence[str]) -> Iterat
         reader.decrypt("")
     known = (one for file in roots for one in load_pem_x509_certificates(Path(file).read_bytes()))
     trusted = [Certificate.load(one.public_bytes(Encoding.DER)) for one in known]
+    lists = [one for file in roots for one in revocation_lists(Path(file).read_bytes())]
     found = reader.embedded_regular_signatures
     if len(found) > MOST_SIGNATURES:
         yield {"state": "unreadable"}
         return
     for one in found:
-        # Without a network nobody says whether a certificate was revoked.
         context = ValidationContext(trust_roots=trusted, moment=moment, allow_fetching=False)
         try:
             status = validate_pdf_signature(one, context, key_usage_settings=_ANY_USE)
@@ -70,22 +72,25 @@ def _signatures(pdf: BinaryIO, moment: datetime, roots: Sequence[str]) -> Iterat
             yield {"state": "unreadable"}
             continue
         said = status.signer_reported_dt
+        chain = status.validation_path or (status.signing_cert,)
+        revoked = any(is_revoked(certificate, lists, moment) for certificate in chain)
         yield {
-            "state": _state(status),
+            "state": _state(status, revoked=revoked),
+            "revoked": revoked,
             "signer": _named(status.signing_cert.subject),
             "issuer": _named(status.signing_cert.issuer),
             "signed": None if said is None else said.astimezone(UTC).isoformat(),
         }
 
 
-def _state(status: PdfSignatureStatus) -> str:
+def _state(status: PdfSignatureStatus, *, revoked: bool) -> str:
     if not (status.intact and status.valid):
         return "changed"
     covers_its_revision = status.coverage >= SignatureCoverageLevel.ENTIRE_REVISION
     # Whoever signs next adds to the file, and so does who fills in a form that the signer left open.
     if not covers_its_revision or status.modification_level is ModificationLevel.OTHER:
         return "partial"
-    return "trusted" if status.trusted else "intact"
+    return "trusted" if status.trusted and not revoked else "intact"
 
 
 def _named(name: Name) -> str:

@@ -57,7 +57,10 @@ class EvidenceSettings(Settings):
                 return None
             from cryptography.x509 import load_pem_x509_certificates  # noqa: PLC0415 - few doors have roots to read
 
+            from services.door.evidence.revocation import revocation_lists  # noqa: PLC0415 - as above
+
             load_pem_x509_certificates(text)
+            revocation_lists(text)
         except (OSError, ValueError) as error:
             raise SettingsError("THIDUA_SIGNATURE_ROOTS", str(error)) from None
         return self.signature_roots

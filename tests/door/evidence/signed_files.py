@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import io
 import warnings
+from datetime import UTC, datetime, timedelta
 from functools import cache
 
 from cryptography import x509
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding
 
 from tests import certificates
 
@@ -61,3 +64,19 @@ def added_to(content: bytes) -> bytes:
     writer.add_stream_to_page(0, writer.add_object(text))
     writer.write(made)
     return made.getvalue()
+
+
+def revoking(
+    days_ago: int, *, serial: int = 0, issuer: x509.Name = certificates.AUTHORITY
+) -> bytes:
+    """A list that is current for a week and revokes the signer's certificate, or that of *serial*."""
+    when = datetime.now(UTC) - timedelta(days=days_ago)
+    own = _signer().signing_cert
+    assert own is not None
+    entry = x509.RevokedCertificateBuilder(serial or own.serial_number, when).build()
+    made = x509.CertificateRevocationListBuilder(issuer, when, when + timedelta(days=7))
+    return (
+        made.add_revoked_certificate(entry)
+        .sign(certificates.KEY, SHA256())
+        .public_bytes(Encoding.PEM)
+    )

@@ -9,6 +9,7 @@ from io import BytesIO
 from typing import TYPE_CHECKING
 
 import pytest
+from cryptography import x509
 from pydantic import SecretStr
 
 from services.door.evidence import pdf_signatures, signatures
@@ -16,7 +17,7 @@ from services.door.evidence.signatures import Signature, Signatures
 from services.door.evidence.store import FolderStore, Use
 from services.door.settings import DoorSettings
 from tests.door.evidence.sender import STORED, Sender
-from tests.door.evidence.signed_files import OFFICE, ROOT, SIGNER, added_to, plain, signed
+from tests.door.evidence.signed_files import OFFICE, ROOT, SIGNER, added_to, plain, revoking, signed
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
 from thidua.signing import parse_jws
@@ -88,13 +89,45 @@ def test_an_issuer_is_trusted_once_the_operator_has_installed_its_root(tmp_path:
     assert found.issuer == "Example CA"
 
 
+LISTS = {
+    "revoked yesterday": (revoking(1), True),
+    "in a list that nobody renewed": (revoking(400), True),
+    "in the second list": (revoking(1, serial=7) + revoking(1), True),
+    "its issuer is revoked": (
+        revoking(1, serial=x509.load_pem_x509_certificate(ROOT).serial_number),
+        True,
+    ),
+    "revoked after the file was stored": (revoking(-1), False),
+    "another certificate": (revoking(1, serial=7), False),
+    "the same number of another issuer": (
+        revoking(1, issuer=x509.Name.from_rfc4514_string("CN=Other CA")),
+        False,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", LISTS)
+def test_a_certificate_that_an_installed_list_revokes_is_not_trusted(
+    tmp_path: Path, name: str
+) -> None:
+    lists, revoked = LISTS[name]
+    roots = tmp_path / "roots.pem"
+    roots.write_bytes(ROOT + lists)
+    [found] = pdf_signatures._signatures(BytesIO(ONE), datetime.now(UTC), [str(roots_of(roots))])
+    assert (found["state"], found["revoked"]) == ("intact" if revoked else "trusted", revoked)
+
+
 def test_a_file_of_roots_without_a_certificate_trusts_nobody(tmp_path: Path) -> None:
     roots = tmp_path / "roots.pem"
     roots.write_text("# none yet\n", encoding="utf-8")
     assert roots_of(roots) is None
 
 
-@pytest.mark.parametrize("text", [None, "-----BEGIN CERTIFICATE-----\nno\n"])
+@pytest.mark.parametrize(
+    "text",
+    [None, "-----BEGIN CERTIFICATE-----\nno\n", f"{ROOT.decode()}-----BEGIN X509 CRL-----\nno\n"],
+    ids=["no file", "a certificate", "a revocation list"],
+)
 def test_roots_that_cannot_be_read_are_named_at_the_start(tmp_path: Path, text: str | None) -> None:
     roots = tmp_path / "roots.pem"
     if text is not None:
