@@ -78,7 +78,7 @@ def test_the_number_of_the_page_stands_in_the_top_margin_but_on_the_first_sheet(
 
 
 def test_state_and_motto_stand_on_the_right_and_the_issuer_in_capitals_on_the_left() -> None:
-    [[left, right]], *_ = read_word(made("Cụm thi đua")).tables
+    [[left, right], _], *_ = read_word(made("Cụm thi đua")).tables
     assert left.split("\n")[:2] == ["CỤM THI ĐUA", "CỤM THI ĐUA"]
     assert right.split("\n")[:2] == [
         "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM",
@@ -156,3 +156,25 @@ def test_what_is_no_control_character_stays_as_it_was_written(text: str) -> None
 
 def test_a_mark_stands_under_every_sheet() -> None:
     assert read_word(made(sandbox=True)).foot == [*read_word(made()).foot, SANDBOX_MARK]
+
+
+def of_blocks(*blocks: a.Block) -> WordFile:
+    return read_word(to_word(a.Paper("Thử", MADE, blocks), Footing(7, None, False)))
+
+
+def test_number_and_day_are_level_under_an_issuer_of_any_length() -> None:
+    [[_, level]] = of_blocks(a.Head("Bộ", "Cụm thi đua " * 9, "Số: 05/BC")).tables
+    assert level == ["Số: 05/BC", a.dated(None)]
+
+
+def test_the_line_that_opens_a_list_stays_on_its_sheet() -> None:
+    lines = of_blocks(a.Line("Gồm:"), a.Items(("một",))).word.paragraphs
+    assert [line.paragraph_format.keep_with_next for line in lines] == [True, None]
+
+
+def test_a_decision_opens_in_the_middle_and_its_annex_names_it() -> None:
+    file = of_blocks(
+        a.Heading("QUYẾT ĐỊNH:", centred=True), a.Annex("DANH SÁCH", "Các đơn vị", "Quyết định")
+    )
+    assert file.word.paragraphs[0].alignment == WD_ALIGN_PARAGRAPH.CENTER
+    assert file.lines[-1].startswith("(Kèm theo Quyết định số ")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,6 +19,7 @@ from services.door.recent_events import Receipts, UnloggedAnswer
 from services.door.responses import rehearsed
 from services.reporting.database import open_engine
 from services.reporting.desk.conference import sitting
+from services.reporting.documents import blocks as a
 from services.reporting.documents.boxes import Boxes
 from services.reporting.documents.papers import paper_of, papers_of
 from services.reporting.following import Projector
@@ -206,12 +208,38 @@ def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(
     assert explained.conclusion.en == "signed in 2024, until 2028: 4/4 signatures"
 
 
+@pytest.fixture(name="papers", scope="module")
+def written(
+    engine: Engine, log: list[tuple[int, bytes]], events: list[Event]
+) -> dict[str, a.Paper]:
+    """The last paper of each kind."""
+    cycle, made = events[-1].subject, {}
+    with reading(engine) as read:
+        boxes = Boxes(lambda: len(log), lambda after, until: iter(log[after:until]))
+        for one, subjects in papers_of(read, boxes, cycle):
+            paper = paper_of(read, boxes, one, cycle, subjects[-1])
+            assert paper is not None, one.code
+            made[one.code] = paper
+    return made
+
+
+def test_signatures_follow_a_paragraph_that_moves_to_their_sheet(
+    papers: dict[str, a.Paper],
+) -> None:
+    assert [
+        code
+        for code, paper in papers.items()
+        for above, block in pairwise(paper.blocks)
+        if isinstance(block, a.Signatures) and not isinstance(above, a.Line | a.Items)
+    ] == []
+
+
 @pytest.mark.system
 async def test_its_pages_and_papers_have_no_word_of_another_kind(
-    kind: str, engine: Engine, log: list[tuple[int, bytes]], events: list[Event]
+    kind: str, engine: Engine, papers: dict[str, a.Paper], events: list[Event]
 ) -> None:
     year = f"/nam/{events[-1].subject}"
-    texts = {}
+    texts = {code: str(paper) for code, paper in papers.items()}
     transport: Any = httpx.ASGITransport(site_on(engine))
     async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
         todo = ["/", "/su-kien", "/don-vi", year]
@@ -223,10 +251,6 @@ async def test_its_pages_and_papers_have_no_word_of_another_kind(
                 texts[path] = page.text
                 own = {link for link in page.links if link.startswith(f"{year}/")}
                 todo += sorted(link for link in own.difference(todo) if "/van-ban/" not in link)
-    with reading(engine) as read:
-        boxes = Boxes(lambda: len(log), lambda after, until: iter(log[after:until]))
-        for paper, subjects in papers_of(read, boxes, events[-1].subject):
-            texts[paper.code] = str(paper_of(read, boxes, paper, events[-1].subject, subjects[0]))
     found = {
         place: text[max(0, wrong.start() - 40) : wrong.end() + 40]
         for place, text in texts.items()

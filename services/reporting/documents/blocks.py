@@ -93,10 +93,11 @@ class Bases:
 
 @dataclass(frozen=True, slots=True)
 class Heading:
-    """A numbered part."""
+    """A numbered part; *centred* is the word that opens the articles of a decision."""
 
     shape: ClassVar[str] = "heading"
     text: str
+    centred: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,6 +163,8 @@ class Signatures:
     """
     Places to sign, two beside each other; the sheet they stand on holds the end of the text, too.
 
+    That end is a paragraph: LibreOffice does not keep the last row of a table with what follows.
+
     *recipients* are the lines that say to whom the paper goes: on the left, level with who signs alone, else under the others.
     """
 
@@ -172,11 +175,17 @@ class Signatures:
 
 @dataclass(frozen=True, slots=True)
 class Annex:
-    """A new sheet with a title of its own."""
+    """A new sheet with a title of its own, which belongs to a paper of the kind *of*."""
 
     shape: ClassVar[str] = "annex"
     title: str
     about: str
+    of: str = "văn bản"
+
+    @property
+    def reference(self) -> str:
+        """The line that ties the sheet to its paper."""
+        return f"(Kèm theo {self.of} số {FEW} ngày {FEW} tháng {FEW} năm {FEW})"
 
 
 Block: TypeAlias = (

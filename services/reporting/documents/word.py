@@ -65,8 +65,9 @@ class _Drawing:
             case a.Bases() | a.Items():
                 for line in block.lines:
                     self._line(line).runs[0].italic = isinstance(block, a.Bases) or None
-            case a.Heading(text):
-                self._word.add_paragraph(clean(text), "Heading 1")
+            case a.Heading(text, centred):
+                heading = self._word.add_paragraph(clean(text), "Heading 1")
+                heading.alignment = _CENTRE if centred else None
             case a.Line(text):
                 self._line(text)
             case a.Signs():
@@ -80,27 +81,30 @@ class _Drawing:
                     clean(title), "Title"
                 ).paragraph_format.page_break_before = True
                 self._word.add_paragraph(clean(about), "Subtitle")
+                _put(self._word.add_paragraph(), block.reference, italic=True)
 
     def _head(self, head: a.Head) -> None:
-        table = self._table(1, _HEADS)
-        left, right = table.rows[0].cells
+        # Number and day have a row of their own: they are level however long the issuer's name is.
+        (left, right), (number, day) = (row.cells for row in self._table(2, _HEADS).rows)
         issuer = left.paragraphs[0]
         if head.parent:
             _put(issuer, head.parent.upper(), size=12)
             issuer = left.add_paragraph()
         _put(issuer, head.issuer.upper(), size=12, bold=True)
         _rule(left, Mm(20))
-        _put(left.add_paragraph(), head.number)
+        _put(number.paragraphs[0], head.number)
         if head.about is not None:
-            _put(left.add_paragraph(), f"V/v {head.about}", size=12)
+            _put(number.add_paragraph(), f"V/v {head.about}", size=12)
         _put(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
         _put(right.add_paragraph(), a.MOTTO, bold=True)
         _rule(right, Mm(19))
-        _put(right.add_paragraph(), head.place, italic=True)
+        _put(day.paragraphs[0], head.place, italic=True)
         self._gap()
 
     def _line(self, text: str) -> Paragraph:
         line = self._word.add_paragraph(clean(text), "Body Text")
+        if text.endswith(":"):
+            line.paragraph_format.keep_with_next = True
         if a.DOTS in text:
             # Justified, the words before a blank that stands on the next line would drift apart.
             line.alignment = _LEFT

@@ -96,13 +96,18 @@ class _Sheet:
             case a.Title(kind, subject) | a.Annex(kind, subject):
                 self._text(kind, bold=True, font_size=14, align="center")
                 self._text(subject, bold=True, font_size=14, align="center")
+                self._lines(
+                    [block.reference] if isinstance(block, a.Annex) else [],
+                    italic=True,
+                    align="center",
+                )
                 self._next(_GAP)
             case a.To():
                 self._lines(block.lines, align="center")
             case a.Bases():
                 self._lines(block.lines, italic=True)
-            case a.Heading(text):
-                self._text(text, bold=True)
+            case a.Heading(text, centred):
+                self._text(text, bold=True, align="center" if centred else "left")
             case a.Line(text):
                 self._text(text)
             case a.Items():

@@ -149,7 +149,7 @@ async def test_the_file_of_a_secret_ballot_has_fingerprint_trustees_bel_and_trac
 async def test_what_the_log_does_not_say_is_a_blank_to_fill(site: FastAPI) -> None:
     for ballot in ("phieu-1", "phieu-3"):
         file = await opened(site, ballot)
-        [[left, right]] = file.tables[0]
+        [_, [left, right]] = file.tables[0]
         assert left.split("\n")[-1] == "Số: ……/BB-……"
         assert right.split("\n")[-1] == "………………, ngày …… tháng …… năm ……"
         [places] = file.tables[-1]

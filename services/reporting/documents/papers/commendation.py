@@ -56,6 +56,7 @@ def commendation_submission(facts: Facts) -> Paper | None:
         *facts.by_unit("TTr", "TỜ TRÌNH", f"Đề nghị {asked}", to=authority),
         Line(f"{unit} kính trình {authority} xem xét, {asked} cho:"),
         Table("Danh sách đề nghị", columns, rows),
+        Line(f"Kính trình {authority} xem xét, quyết định."),
         *signed(Signature((facts.head,)), recipients=("Như trên",)),
     )
 
@@ -75,7 +76,7 @@ def commendation_decision(facts: Facts) -> Paper | None:
         f"Quyết định {decided} theo đề nghị của {facts.about}",
         *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc {decided}"),
         Line(f"Xét đề nghị của {unit},"),
-        Heading("QUYẾT ĐỊNH:"),
+        Heading("QUYẾT ĐỊNH:", centred=True),
         Line(f"Điều 1. {decided[:1].upper()}{decided[1:]} như sau:"),
         Items(given),
         Line("Điều 2. Tiền thưởng được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."),

@@ -57,7 +57,7 @@ def submission(facts: Facts) -> Paper | None:
         Items(asked),
         Line("(Danh sách, biên bản hội nghị và biên bản kiểm phiếu kèm theo)."),
         *facts.signed_by_chair("Như trên", facts.members),
-        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}"),
+        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}", "Tờ trình"),
         _list(facts, proposed),
     )
 
@@ -114,7 +114,8 @@ def achievement_report(facts: Facts) -> Paper | None:
         Line(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {DOTS}"),
         Heading("III. Các hình thức đã được khen thưởng"),
         _earlier(facts),
-        *signed(Signature(("Xác nhận của cấp trên trực tiếp",)), Signature((facts.head,)), recipients=("Như trên",)),
+        Line(f"Trên đây là báo cáo thành tích của {facts.unit(facts.about)}."),
+        *signed(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.head,)), recipients=("Như trên",)),
     )  # fmt: skip
 
 
@@ -211,6 +212,7 @@ def notice(facts: Facts) -> Paper | None:
         "Thông báo kết quả khen thưởng",
         *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
         Table("Kết quả xét khen thưởng", columns, rows),
+        Line(f"{facts.say.full(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
         *signed(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
     )  # fmt: skip
 
@@ -239,11 +241,11 @@ def decision(facts: Facts) -> Paper | None:
         f"Quyết định tặng {facts.about}",
         *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc tặng {title} năm {facts.year_named}"),
         Line(f"Xét đề nghị của {facts.cluster} và của Hội đồng Thi đua - Khen thưởng,"),
-        Heading("QUYẾT ĐỊNH:"),
+        Heading("QUYẾT ĐỊNH:", centred=True),
         Line(f"Điều 1. Tặng {title} cho {len(found)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
         Line("Điều 2. Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."),
         Line("Điều 3. Quyết định này có hiệu lực từ ngày ký. Các đơn vị có tên trong danh sách chịu trách nhiệm thi hành."),
         *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
-        Annex("DANH SÁCH", f"Các đơn vị được tặng {title} năm {facts.year_named}"),
+        Annex("DANH SÁCH", f"Các đơn vị được tặng {title} năm {facts.year_named}", "Quyết định"),
         Table("Danh sách được tặng", columns, rows),
     )  # fmt: skip

@@ -158,7 +158,7 @@ def self_score_sheet(facts: Facts) -> Paper | None:
         f"Bảng tự chấm điểm của {facts.about}",
         *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
         Table("Điểm từng tiêu chí", columns, tuple(rows)),
-        *([Line(sent)] if sent else []),
+        Line(f"Trên đây là kết quả tự chấm điểm của đơn vị. {sent}".rstrip()),
         *signed(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
     )  # fmt: skip
 
@@ -235,7 +235,7 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
         Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
-        *signed(Signature(("Đại diện đơn vị được kiểm tra",)), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
+        *signed(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
     )  # fmt: skip
 
 
@@ -284,6 +284,7 @@ def consolidated_ranking(facts: Facts) -> Paper | None:
         Table("Điểm và xếp hạng", columns, rows),
         *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
         *listed(Heading("Điểm thưởng, điểm trừ"), reasons),
+        Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
         *facts.signed_by_chair(facts.say.full(facts.authority), facts.members),
         source=f"bảng xếp hạng ở mục {found.position}",
     )
