@@ -16,6 +16,7 @@ from hypothesis import strategies as st
 
 from services.reporting.documents import blocks as a
 from services.reporting.documents.footing import SANDBOX_MARK, Footing
+from services.reporting.documents.papers.facts import paragraphs
 from services.reporting.documents.sheet import blank
 from services.reporting.documents.word import clean, to_word
 from tests.reporting.word_files import WordFile, read_word
@@ -178,3 +179,11 @@ def test_a_decision_opens_in_the_middle_and_its_annex_names_it() -> None:
     )
     assert file.word.paragraphs[0].alignment == WD_ALIGN_PARAGRAPH.CENTER
     assert file.lines[-1].startswith("(Kèm theo Quyết định số ")
+
+
+def test_what_somebody_wrote_keeps_its_paragraphs() -> None:
+    assert of_blocks(*paragraphs("Một.\r\n\nHai."), *paragraphs(" ")).lines == [
+        "Một.",
+        "Hai.",
+        a.DOTS,
+    ]

@@ -234,6 +234,31 @@ def test_signatures_follow_a_paragraph_that_moves_to_their_sheet(
     ] == []
 
 
+def test_a_submission_counts_each_unit_once_and_says_how_they_were_chosen(
+    papers: dict[str, a.Paper], events: list[Event]
+) -> None:
+    data, text = [one.data for one in events], str(papers["to-trinh"])
+    units = {one.unit for one in data if isinstance(one, b.ProposalRecorded)}
+    assert f"tặng thưởng {len(units)} đơn vị" in text
+    assert ("thống nhất suy tôn" in text) == any(isinstance(one, b.TitleAgreed) for one in data)
+
+
+def test_a_decision_is_that_of_who_confers_the_title_and_promises_no_money_without_any(
+    kind: str, papers: dict[str, a.Paper]
+) -> None:
+    """The last title of a *khối* of departments is its own rotating flag."""
+    text = str(papers["quyet-dinh"])
+    for own in ("issuer='Khối thi đua'", "Cờ luân lưu của Khối không kèm theo tiền thưởng"):
+        assert (own in text) == (kind == "khoi-so")
+
+
+def test_papers_keep_the_word_for_appraising_dossiers_away_from_cross_checks(
+    papers: dict[str, a.Paper],
+) -> None:
+    for code in ("ke-hoach-kiem-tra", "bien-ban-kiem-tra", "xep-hang"):
+        assert "thẩm định" not in str(papers[code]).lower()
+
+
 @pytest.mark.system
 async def test_its_pages_and_papers_have_no_word_of_another_kind(
     kind: str, engine: Engine, papers: dict[str, a.Paper], events: list[Event]

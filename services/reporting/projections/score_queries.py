@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.rules import rulebook
 from services.reporting.projections.scores import (
     adjustments,
     evidence,
@@ -50,12 +51,14 @@ class Scores:
 
 
 def scores(read: Reading, cycle: str, unit: str) -> Scores:
-    """A unit's scores in a cycle, criterion by criterion."""
+    """A unit's scores in a cycle, criterion by criterion in the order of the scoring table."""
     sheet = read.one(sheets, cycle=cycle, unit=unit)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
     found = {row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)}
     lines = []
-    for criterion in sorted({*marks, *found}):
+    rules = rulebook(read, cycle)
+    table = {one.code: at for at, one in enumerate(rules.rules.scoring.criteria)} if rules else {}
+    for criterion in sorted({*marks, *found}, key=lambda code: (table.get(code, len(table)), code)):
         mark, finding = marks.get(criterion), found.get(criterion)
         own = mark["points"] if mark else None
         lines.append(

@@ -8,8 +8,11 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.documents.papers import (
     commendation,
     conference,
+    inspection,
     launch,
     proposal,
+    recognition,
+    reports,
     scoring,
     subjects,
 )
@@ -30,7 +33,7 @@ class Kind:
     """
     A kind of paper: *subjects* are what the log has the facts for, and *write* gives none for anything else.
 
-    What a paper is about is a unit, a conference, a ballot, a title or office, or :data:`subjects.YEAR`. *is_list* says that
+    What a paper is about is a unit, an inspection, a conference, a ballot, a title or office, or :data:`subjects.YEAR`. *is_list* says that
     offices pass it on as a workbook, too.
     """
 
@@ -45,15 +48,19 @@ class Kind:
 KINDS: Final = {
     kind.code: kind
     for kind in (
+        Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.led, recognition.recognition_decision),
         Kind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.launched, launch.movement_plan),
         Kind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered, launch.registration, is_list=True),
         Kind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.pledged, launch.pledge_paper),
-        Kind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.members, scoring.half_year_report),
-        Kind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.members, scoring.yearly_report),
+        Kind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.members, reports.half_year_report),
+        Kind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.planned, inspection.inspection_plan),
+        Kind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.planned, inspection.inspection_minutes),
+        Kind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.members, reports.yearly_report),
         Kind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", subjects.scoring, scoring.self_score_sheet, is_list=True),
         Kind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", subjects.planned, scoring.cross_check_plan, is_list=True),
         Kind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", subjects.checked, scoring.cross_check_minutes, is_list=True),
         Kind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", subjects.ranked, scoring.consolidated_ranking, is_list=True),
+        Kind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", subjects.scored_at_all, reports.cluster_report),
         Kind("giay-moi", "Giấy mời hội nghị", "Invitation", subjects.convened, conference.invitation),
         Kind("phieu-bau", "Phiếu bầu để in", "Ballot slip", subjects.nominated, conference.ballot_slip),
         Kind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", subjects.counted, counting_minutes_paper),

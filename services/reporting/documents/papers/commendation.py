@@ -23,12 +23,13 @@ if TYPE_CHECKING:
     from services.reporting.projections.commendations import Commendation
 
 _KINDS: Final = {"sudden": "đột xuất", "thematic": "theo chuyên đề"}
+_STANDING: Final = ("proposed", "decided")
 
 
 def commended(facts: Facts) -> list[str]:
-    """The units that proposed somebody whom the authority has not turned down."""
+    """The units that proposed somebody whom the authority has neither turned down nor revoked."""
     known = commendations_of(facts.read, facts.cycle)
-    return sorted({one.unit for one in known if one.state != "refused"})
+    return sorted({one.unit for one in known if one.state in _STANDING})
 
 
 def commendation_submission(facts: Facts) -> Paper | None:
@@ -102,8 +103,4 @@ def _whom(one: Commendation) -> str:
 def _proposed(facts: Facts) -> list[Commendation]:
     """Whom the unit proposed, the first one first, without those turned down or revoked."""
     known = commendations_of(facts.read, facts.cycle)
-    return [
-        one
-        for one in reversed(known)
-        if one.unit == facts.about and one.state in {"proposed", "decided"}
-    ]
+    return [one for one in reversed(known) if one.unit == facts.about and one.state in _STANDING]

@@ -192,9 +192,11 @@ class Facts:
         head = Head(parent, self.unit(self.about), number, place=dated(known.place))
         return self._opening(head, kind, subject, to)
 
-    def by_authority(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
-        """The opening of a paper that the authority issues."""
-        head = Head("", self.say.full(self.authority), f"Số: {FEW}/{sign}-{FEW}")
+    def by_authority(
+        self, sign: str, kind: str, subject: str, *, issuer: str | None = None
+    ) -> tuple[Block, ...]:
+        """The opening of a paper that the authority issues, or another *issuer* under its regulation."""
+        head = Head("", issuer or self.say.full(self.authority), f"Số: {FEW}/{sign}-{FEW}")
         bases = (in_words(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
         return head, _DRAFT, Title(kind, subject), Bases(bases)
 
@@ -235,6 +237,12 @@ def listed(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
     """A list under its first line; nothing where it is empty."""
     items = tuple(texts)
     return (lead, Items(items)) if items else ()
+
+
+def paragraphs(written: str | None) -> tuple[Line, ...]:
+    """What somebody wrote, with its breaks; a blank where nobody did."""
+    lines = (line.strip() for line in (written or "").splitlines())
+    return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
 
 
 def in_words(basis: str) -> str:

@@ -15,7 +15,7 @@ from services.reporting.documents.blocks import (
     Signatures,
     Table,
 )
-from services.reporting.documents.papers.facts import in_full, listed, signed
+from services.reporting.documents.papers.facts import in_full, listed, paragraphs, signed
 from services.reporting.projections.board import last_valid_day
 from services.reporting.projections.pledge_queries import launch, pledge
 
@@ -151,7 +151,7 @@ def pledge_paper(facts: Facts) -> Paper | None:
         draft,
         title,
         Line(f"Chủ đề: “{agreed.theme}”." if agreed.theme else f"Chủ đề: {DOTS}."),
-        Line(agreed.text or DOTS),
+        *paragraphs(agreed.text),
         Heading("Các chỉ tiêu thi đua"),
         targets(facts, agreed),
         *((Line(lasting),) if lasting else ()),

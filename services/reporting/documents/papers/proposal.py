@@ -45,17 +45,22 @@ def submission(facts: Facts) -> Paper | None:
         for title, number in counted.items()
     )
     authority = facts.say.full(facts.authority)
+    balloted = {one.ballot is not None for one in proposed}
+    how = ", ".join(
+        word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
+    )
+    counting = " và biên bản kiểm phiếu" if any(balloted) else ""
     return facts.paper(
         "Tờ trình đề nghị khen thưởng",
         *facts.by_cluster(
             "TTr", "TỜ TRÌNH", f"Đề nghị khen thưởng năm {facts.year_named}", to=authority
         ),
         Line(
-            f"{facts.cluster} đã họp bình xét và bỏ phiếu suy tôn. Kính trình {authority} xem xét, "
-            f"tặng thưởng {len(proposed)} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
+            f"{facts.cluster} đã họp bình xét và {how} suy tôn. Kính trình {authority} xem xét, "
+            f"tặng thưởng {len({one.unit for one in proposed})} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
         ),
         Items(asked),
-        Line("(Danh sách, biên bản hội nghị và biên bản kiểm phiếu kèm theo)."),
+        Line(f"(Danh sách, biên bản hội nghị{counting} kèm theo)."),
         *facts.signed_by_chair("Như trên", facts.members),
         Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}", "Tờ trình"),
         _list(facts, proposed),
@@ -95,9 +100,9 @@ def achievement_report(facts: Facts) -> Paper | None:
     ranked = ranking(facts.read, facts.cycle)
     line = next((one for one in ranked.rows if one.unit == facts.about), None) if ranked else None
     known = [
-        f"{facts.own('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.say.title(one.award)}, {one.votes} phiếu"
+        f"{facts.own('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.say.title(one.award)}"
+        + ("" if one.votes is None else f", {one.votes} phiếu")
         for one in proposed
-        if one.votes is not None
     ]
     classes = classes_of(facts.read, facts.cycle)
     if classes and (classed := classes.of(facts.about)):
@@ -123,7 +128,11 @@ def _earlier(facts: Facts) -> Table:
     """Awards of earlier years that stand in this log, and lines for others."""
     authority, cluster, _ = facts.cycle.split("/")
     rows = [
-        (f"{year}", facts.say.title(one.award), one.decision or FEW)
+        (
+            facts.say.terms.span(year),
+            facts.say.of(f"{authority}/{cluster}/{year}").title(one.award),
+            one.decision or FEW,
+        )
         for year in range(facts.year - _YEARS_BACK, facts.year)
         for one in awards_of(facts.read, f"{authority}/{cluster}/{year}").rows
         if one.unit == facts.about and one.paid
@@ -228,7 +237,11 @@ def decision(facts: Facts) -> Paper | None:
         return None
     title = facts.say.title(facts.about)
     rows = tuple(
-        (f"{place}", facts.unit(one.unit), facts.say.number(one.reward) if one.reward else FEW)
+        (
+            f"{place}",
+            facts.unit(one.unit),
+            facts.say.number(one.reward) if one.reward is not None else FEW,
+        )
         for place, one in enumerate(found, 1)
     )
     columns = (
@@ -237,15 +250,20 @@ def decision(facts: Facts) -> Paper | None:
         Column("Tiền thưởng (đồng)", 50, figures=True),
     )
     authority = facts.say.full(facts.authority)
+    issuer = conferred_by(facts.read, facts.cycle).get(facts.about)
+    titles = facts.regulation.titles if facts.regulation else ()
+    money = "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
+    if any(one.code == facts.about and not one.multiple for one in titles):
+        money = f"{title} không kèm theo tiền thưởng."
     return facts.paper(
         f"Quyết định tặng {facts.about}",
-        *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc tặng {title} năm {facts.year_named}"),
+        *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc tặng {title} năm {facts.year_named}", issuer=issuer),
         Line(f"Xét đề nghị của {facts.cluster} và của Hội đồng Thi đua - Khen thưởng,"),
         Heading("QUYẾT ĐỊNH:", centred=True),
         Line(f"Điều 1. Tặng {title} cho {len(found)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
-        Line("Điều 2. Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."),
+        Line(f"Điều 2. {money}"),
         Line("Điều 3. Quyết định này có hiệu lực từ ngày ký. Các đơn vị có tên trong danh sách chịu trách nhiệm thi hành."),
-        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
+        *signed(Signature((issuer or "Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
         Annex("DANH SÁCH", f"Các đơn vị được tặng {title} năm {facts.year_named}", "Quyết định"),
         Table("Danh sách được tặng", columns, rows),
     )  # fmt: skip

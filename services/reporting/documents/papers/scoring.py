@@ -1,9 +1,9 @@
-"""The papers of reporting and scoring: reports, self-scores, cross-checks, the consolidated ranking."""
+"""The papers of scoring: self-scores, cross-checks, the consolidated ranking."""
 
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from services.reporting.documents.blocks import (
     DOTS,
@@ -16,118 +16,15 @@ from services.reporting.documents.blocks import (
     Table,
 )
 from services.reporting.documents.papers.facts import in_full, listed, signed
-from services.reporting.documents.papers.movement import (
-    commendations_told,
-    examples_told,
-    shortcomings_told,
-)
 from services.reporting.projections.classes import classes_of
-from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.ranking import ranking
-from services.reporting.projections.score_queries import reports_of, scores
+from services.reporting.projections.score_queries import scores
 from services.reporting.projections.scores import teams
 
 if TYPE_CHECKING:
-    from services.reporting.documents.blocks import Block, Paper
+    from services.reporting.documents.blocks import Paper
     from services.reporting.documents.papers.facts import Facts
     from services.reporting.rows import Row
-
-_KINDS: Final = {
-    "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),
-    "yearly": ("Tổng kết công tác thi đua, khen thưởng năm", "Phương hướng năm sau"),
-}
-
-
-def half_year_report(facts: Facts) -> Paper | None:
-    """A unit's report on half a year."""
-    return _report(facts, "half-year")
-
-
-def yearly_report(facts: Facts) -> Paper | None:
-    """A unit's report on the year."""
-    return _report(facts, "yearly")
-
-
-def _report(facts: Facts, kind: str) -> Paper | None:
-    """The form of a report: summary, figures and results of targets stand in it, the rest is for the unit to write."""
-    if facts.about not in facts.units:
-        return None
-    sent = next(
-        (
-            each
-            for each in reports_of(facts.read, facts.cycle, facts.about)
-            if each["kind"] == kind and each["state"] == "submitted"
-        ),
-        None,
-    )
-    about, ahead = _KINDS[kind]
-    # What half a year had brought is not told apart.
-    examples, commended, lacking = (
-        (examples_told(facts), commendations_told(facts), shortcomings_told(facts))
-        if kind == "yearly"
-        else ((), (), ())
-    )
-    told: list[Block] = [Line(sent["summary"] if sent and sent["summary"] else DOTS)]
-    if sent and sent["figures"]:
-        columns = (Column("Số liệu", 110), Column("Giá trị", 50, figures=True))
-        agreed = pledge(facts.read, facts.cycle)
-        called = {each.target: each.name_vi for each in agreed.targets} if agreed else {}
-        rows = tuple(
-            (called.get(code, code), facts.say.number(value))
-            for code, value in sent["figures"].items()
-        )
-        told.append(Table("Số liệu đã báo cáo", columns, rows))
-    return facts.paper(
-        f"Báo cáo của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO", f"{about} {facts.year_named}", to=facts.cluster),
-        Heading("I. Đặc điểm tình hình"),
-        Line(DOTS),
-        Heading("II. Kết quả thực hiện nhiệm vụ"),
-        *told,
-        Heading("III. Kết quả thực hiện giao ước thi đua"),
-        *_results(facts),
-        Heading("IV. Công tác thi đua, khen thưởng"),
-        Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
-        *_known("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples),
-        *_known("3. Công tác khen thưởng", commended),
-        Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *_known("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
-        Heading(f"VI. {ahead}"),
-        Line(DOTS),
-        Heading("VII. Kiến nghị, đề xuất"),
-        Line(DOTS),
-        *signed(Signature((facts.head,)), recipients=("Như trên", facts.say.full(facts.authority))),
-    )
-
-
-def _known(lead: str, told: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
-    """What the log knows under its first line, else a dotted one."""
-    items = (text.removesuffix(".") for text in told)
-    return listed(Line(f"{lead}:"), items) or (Line(empty or f"{lead}: {DOTS}"),)
-
-
-def _results(facts: Facts) -> list[Block]:
-    agreed = pledge(facts.read, facts.cycle)
-    if agreed is None:
-        return [Line(DOTS)]
-    rows = []
-    for place, target in enumerate(agreed.targets, 1):
-        if target.of and facts.about not in target.of:
-            continue
-        asked = facts.say.target(target.sense, target.value, target.measure)
-        own = [one for one in target.results if one.unit == facts.about]
-        reached = f"{facts.say.number(own[-1].value)} {target.measure}" if own else FEW
-        short = "đang thực hiện" if target.ahead else "chưa đạt"
-        met = ("đạt" if own[-1].met else short) if own else FEW
-        rows.append((f"{place}", target.name_vi, asked, reached, met))
-    columns = (
-        Column("TT", 10, figures=True),
-        Column("Chỉ tiêu", 60),
-        Column("Mức phấn đấu", 35),
-        Column("Kết quả", 30),
-        Column("Đánh giá", 25),
-    )
-    return [Table("Kết quả từng chỉ tiêu", columns, tuple(rows))]
 
 
 def self_score_sheet(facts: Facts) -> Paper | None:
@@ -188,7 +85,7 @@ def cross_check_plan(facts: Facts) -> Paper | None:
         "Kế hoạch kiểm tra chéo",
         *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra chéo công tác thi đua năm {facts.year_named}"),
         Heading("I. Mục đích, yêu cầu"),
-        Line(facts.own("Thẩm định điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
+        Line(facts.own("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
         Heading("II. Thời gian, địa điểm"),
         Line(f"Từ {in_full(first['starts'])} đến {in_full(first['ends'])}, tại {first['place'] or DOTS}."),
         Heading("III. Các đoàn kiểm tra"),
@@ -216,11 +113,12 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
     total = sum((Decimal(line.points or 0) for line in own.criteria), Decimal(0))
     totals = (facts.say.points(own.self_total), facts.say.points(str(total)))
     rows.append(("", "Tổng cộng", *totals, ""))
+    others = facts.list(each for each in team["members"] if each != team["lead"])
     columns = (
         Column("Mục", 14),
         Column("Tiêu chí", 56),
         Column("Tự chấm", 20, figures=True),
-        Column("Thẩm định", 22, figures=True),
+        Column("Chấm chéo", 22, figures=True),
         Column("Lý do thay đổi", 48),
     )
     return facts.paper(
@@ -228,10 +126,10 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
         *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit(facts.about)}"),
         Heading("I. Thời gian, địa điểm, thành phần"),
         Line(_place(team)),
-        Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {facts.list(each for each in team['members'] if each != team['lead'])}."),
+        Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
         Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
-        Heading("II. Kết quả thẩm định"),
-        Table("Điểm tự chấm và điểm thẩm định", columns, tuple(rows)),
+        Heading("II. Kết quả chấm chéo"),
+        Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows)),
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
         Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
@@ -265,7 +163,7 @@ def consolidated_ranking(facts: Facts) -> Paper | None:
         Column("Đơn vị", 34 if classes else 45),
         *(
             Column(each, width if classes else 20, figures=True)
-            for each, width in (("Tự chấm", 16), ("Thẩm định", 17), ("Thưởng", 19), ("Trừ", 12), ("Tổng", 15))
+            for each, width in (("Tự chấm", 16), ("Chấm chéo", 17), ("Thưởng", 19), ("Trừ", 12), ("Tổng", 15))
         ),
         *([Column("Xếp loại", 32)] if classes else []),
     )  # fmt: skip

@@ -54,6 +54,11 @@ def scoring(facts: Facts) -> list[str]:
     return facts.units if facts.rulebook else []
 
 
+def scored_at_all(facts: Facts) -> list[str]:
+    """The year, once it has members and a scoring table."""
+    return _once(scoring(facts))
+
+
 def planned(facts: Facts) -> list[str]:
     """The year, once cross-checks are planned."""
     return _once(facts.read.rows(teams, cycle=facts.cycle))
