@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 
 from services.reporting.projections.awards import proposals
 from services.reporting.projections.cycles import milestones_of, steps, suspended_units
+from services.reporting.projections.organisations import terms_of
 from services.reporting.projections.rules import regulation
 from services.reporting.projections.timeline import newest_moment
 from services.reporting.projections.unit_queries import members
@@ -110,7 +111,8 @@ def board(read: Reading, cycle: str, now: datetime | None = None) -> Board:
     rules = regulation(read, authority, int(year))
     deadlines = rules.deadlines if rules else None
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
-    in_year = min(max(today, date(int(year), 1, 1)), date(int(year), 12, 31))
+    terms = terms_of(read, cycle)
+    in_year = min(max(today, date(int(year), terms.first_month, 1)), terms.last_day(int(year)))
     units = sorted({*members(read, authority, cluster, in_year), *(unit for unit, _ in done)})
     stopped = suspended_units(read, cycle)
     proposed = {row["unit"] for row in read.rows(proposals, cycle=cycle)}

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
+from services.reporting.documents.dossier import missing_of
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
     ballot_in_full,
@@ -42,10 +43,11 @@ from services.reporting.web.page_route import PageRoute
 from services.reporting.web.year_line import year_line
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterable
     from typing import Any, TypeAlias
 
     from services.reporting.history_cache import Moments
+    from services.reporting.projections.dossiers import Dossier
     from services.reporting.web.rendering import Renderer
 
     Show: TypeAlias = Callable[
@@ -98,17 +100,30 @@ def cycle_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
     return routes
 
 
+def _missing(read: Reading, cycle: str, sent: Iterable[Dossier]) -> dict[str, list[str]]:
+    """By unit what its dossier lacks: what it was returned for, else what the authority's list asks until it is appraised."""
+    lacks = {}
+    for one in sent:
+        if one.state == "returned":
+            lacks[one.unit] = list(one.missing)
+        elif not one.appraised and (asked := missing_of(read, cycle, one.unit)):
+            lacks[one.unit] = list(asked)
+    return lacks
+
+
 def _scoring(routes: APIRouter, show: Show) -> None:
     @routes.get(YEAR)
     def board_page(cycle: given.Cycle) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
             of_units, passed = board(read, cycle), milestones_of(read, cycle)
+            year = cycle_of(read, cycle)
             return {
                 "board": of_units,
                 "steps": STEPS,
                 "milestones": passed,
-                "line": year_line(of_units, passed),
+                "line": year_line(of_units, passed, closed=bool(year and year.closed)),
                 "ballots": ballots_of(read, cycle),
+                "awards": awards_of(read, cycle).rows,
                 "officers": officers_of(read, cycle),
                 "led": leading(read, cycle),
                 "launch": launch(read, cycle),
@@ -147,7 +162,7 @@ def _scoring(routes: APIRouter, show: Show) -> None:
             classes = classes_of(read, cycle)
             return {
                 "code": code,
-                "dossier": next(sent, None),
+                "missing": _missing(read, cycle, sent).get(code),
                 "line": next((line for line in lines if line.unit == code), None),
                 "ranking": ranked,
                 "classed": classes.of(code) if classes else None,
@@ -259,6 +274,7 @@ def _deciding(routes: APIRouter, show: Show) -> None:
             proposed = {one.unit for one in awards_of(read, cycle).rows if one.proposal_position}
             return {
                 "dossiers": sent,
+                "missing": _missing(read, cycle, sent),
                 "owing": sorted(proposed - {one.unit for one in sent}),
                 "signatures": signatures_of(read, cycle),
             }

@@ -8,9 +8,11 @@ from fastapi import APIRouter, Depends, FastAPI
 from fastapi.responses import HTMLResponse
 
 from services.reporting.history_cache import ask
+from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.board import STEPS, board
 from services.reporting.projections.cycles import all_cycles, milestones_of
+from services.reporting.projections.holders import titles_held
 from services.reporting.projections.officers import officers_through_years
 from services.reporting.projections.organisations import shared_terms
 from services.reporting.projections.parked import parked_entries
@@ -35,6 +37,7 @@ if TYPE_CHECKING:
     from services.reporting.archive import SealedLog
     from services.reporting.documents.boxes import Boxes
     from services.reporting.history_cache import Moments
+    from services.reporting.projections.awards import Award
     from services.reporting.projections.ballot_queries import Ballot
     from services.reporting.projections.board import Board
     from services.reporting.projections.cycles import Cycle
@@ -53,11 +56,14 @@ class YearAtAGlance(NamedTuple):
     ballots: list[Ballot]
     board: Board | None
     notified: bool
+    awards: list[Award]
 
     @property
     def finished(self) -> bool:
-        """Whether it is over, or a ballot has come to something."""
-        return bool(self.of.closed) or any(one.state == "decided" for one in self.ballots)
+        """Whether it is over, somebody is proposed, or a ballot has come to something."""
+        return bool(self.of.closed or self.awards) or any(
+            one.state == "decided" for one in self.ballots
+        )
 
 
 def add_pages(
@@ -134,6 +140,9 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
         with moments.reading() as read:
             named = (c for c in all_clusters(read) if c["cluster"] == cluster)
             one = next((c for c in named if c["authority"] == authority), None)
+            cycles = [
+                c for c in all_cycles(read) if (c.authority, c.cluster) == (authority, cluster)
+            ]
             return renderer.page(
                 "cluster.html",
                 language,
@@ -143,9 +152,8 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
                 about=found(one, f"{authority}/{cluster}"),
                 officers=officers_through_years(read, authority, cluster),
-                cycles=[
-                    c for c in all_cycles(read) if (c.authority, c.cluster) == (authority, cluster)
-                ],
+                cycles=cycles,
+                held=titles_held(read, cycles),
             )
 
     return routes
@@ -163,6 +171,7 @@ def _years(read: Reading) -> list[YearAtAGlance]:
                 ballots_of(read, one.cycle) if told else [],
                 board(read, one.cycle) if told else None,
                 "notified" in passed,
+                awards_of(read, one.cycle).rows if told else [],
             )
         )
     return sorted(years, key=lambda year: not year.finished)

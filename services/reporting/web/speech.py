@@ -82,6 +82,11 @@ class Speech:
         """A cycle's year after the word *năm*: ``2020``, ``học 2024–2025``."""
         return self.terms.span(year) if self.english else self.terms.year(year)
 
+    def span(self, cycle: str) -> str:
+        """The calendar years of any cluster's cycle: ``2020``, ``2024–2025``."""
+        terms = terms_of(self._read, cycle) if self._read else self.terms
+        return terms.span(int(cycle.rpartition("/")[2]))
+
     def word(self, kind: str, code: str | None) -> str:
         """What a code of the read models is called; a dash when there is none."""
         if code is None:

@@ -40,8 +40,10 @@ class Stage(NamedTuple):
     day: str | None
 
 
-def year_line(board: Board, milestones: Iterable[Milestone]) -> list[Stage]:
-    """The stages of a year in their order; a step is done once no unit owes it."""
+def year_line(
+    board: Board, milestones: Iterable[Milestone], *, closed: bool = False
+) -> list[Stage]:
+    """The stages of a year in their order; a step is done once no unit owes it, and a *closed* year has none ahead."""
     passed = {one.milestone: one.last for one in milestones}
     days = [_done(board, code) if kind == "step" else passed.get(code) for kind, code in _STAGES]
     farthest = max((at for at, day in enumerate(days) if day), default=-1)
@@ -50,7 +52,7 @@ def year_line(board: Board, milestones: Iterable[Milestone]) -> list[Stage]:
         for at, (kind, code) in enumerate(_STAGES[: farthest + 1])
         if days[at] is None and kind == "step" and not _missed(board, code)
     ]
-    now = open_still[0] if open_still else farthest + 1
+    now = len(_STAGES) if closed else open_still[0] if open_still else farthest + 1
     line = []
     for at, ((kind, code), day) in enumerate(zip(_STAGES, days, strict=True)):
         state: Literal["done", "gap", "now", "ahead"] = "done"
