@@ -169,6 +169,11 @@ def _scoring(routes: APIRouter, show: Show) -> None:
                 "scores": scores(read, cycle, code),
                 "criteria": {one.code: one for one in criteria},
                 "reports": reports_of(read, cycle, code),
+                "examples": [
+                    one
+                    for one in examples_of(read, cycle)
+                    if code in (one.unit, *(each["unit"] for each in one.adopted))
+                ],
                 "periodic": period_reports_of(read, cycle, code),
                 "evidence": evidence_of(read, cycle, code),
                 "row": next((r for r in board(read, cycle).rows if r.unit == code), None),

@@ -29,9 +29,9 @@ async def test_an_example_stands_with_who_followed_it_and_who_took_it_over(
         (year.CHAIR, NOTED),
         ("/units/HGI", LEARNED),
     )
-    every, heritage, nothing = await told(
+    every, heritage, nothing, own, learner, neither = await told(
         tmp_path, visit, *events,
-        under=("/dien-hinh", "/dien-hinh?field=Di+s%E1%BA%A3n", "/dien-hinh?place=Nowhere"),
+        under=("/dien-hinh", "/dien-hinh?field=Di+s%E1%BA%A3n", "/dien-hinh?place=Nowhere", "/don-vi/LCA", "/don-vi/HGI", "/don-vi/CBG"),
     )  # fmt: skip
     assert every.index(HOMESTAY.name_vi) < every.index("Chợ <b>phiên</b>")
     assert "2 điển hình; đơn vị khác đã học tập: 1." in every
@@ -41,6 +41,9 @@ async def test_an_example_stands_with_who_followed_it_and_who_took_it_over(
     assert "Chợ <b>phiên</b>" in heritage
     assert HOMESTAY.name_vi not in heritage
     assert "Chưa có điển hình nào phù hợp." in nothing
+    assert f"{HOMESTAY.name_vi}: của đơn vị" in own
+    assert f"{HOMESTAY.name_vi}: học tập từ Sở VHTTDL Lào Cai" in learner
+    assert HOMESTAY.name_vi not in neither
 
 
 async def test_a_units_yearly_report_names_what_spread_and_what_was_mended(
