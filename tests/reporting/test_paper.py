@@ -187,3 +187,16 @@ def test_what_somebody_wrote_keeps_its_paragraphs() -> None:
         "Hai.",
         a.DOTS,
     ]
+
+
+def test_all_who_sign_stay_with_the_end_of_the_text_where_one_sheet_holds_them() -> None:
+    file = of_blocks(a.Line("Hết."), a.Signatures((a.Signature(("Giám đốc",)),) * 7))
+    [table] = file.word.tables
+    places = [cell.paragraphs[0] for row in table.rows for cell in row.cells if cell.text]
+    kept = [line.paragraph_format.keep_with_next for line in (*file.word.paragraphs, *places)]
+    assert kept == [True] * 8
+
+
+def test_a_table_without_rows_has_one_to_fill() -> None:
+    [table] = of_blocks(a.Heading("I"), a.Table("Chỉ tiêu", (a.Column("TT", 160),), ())).tables
+    assert table == [["TT"], ["…"]]

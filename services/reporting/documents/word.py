@@ -67,7 +67,7 @@ class _Drawing:
                     self._line(line).runs[0].italic = isinstance(block, a.Bases) or None
             case a.Heading(text, centred):
                 heading = self._word.add_paragraph(clean(text), "Heading 1")
-                heading.alignment = _CENTRE if centred else None
+                heading.alignment = _CENTRE if centred else _LEFT
             case a.Line(text):
                 self._line(text)
             case a.Signs():
@@ -127,7 +127,7 @@ class _Drawing:
         for cell, column in zip(made.rows[0].cells, table.columns, strict=True):
             _put(cell.paragraphs[0], column.heading, size=12, bold=True)
         _mark_row(made, "w:tblHeader")
-        for row in table.rows:
+        for row in table.rows or [("…",) * len(widths)]:
             cells = made.add_row().cells
             _mark_row(made, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
@@ -139,19 +139,20 @@ class _Drawing:
 
     def _signatures(self, places: Sequence[a.Signature], recipients: Sequence[str]) -> None:
         self._keep_with_next()
-        for first in range(0, len(places), 2):
-            pair = places[first : first + 2]
-            # One place alone stands on the right, where who answers for the paper signs.
-            cells = (None, *pair) if len(pair) == 1 else pair
-            table = self._table(1, (WIDTH // 2, WIDTH - WIDTH // 2))
+        pairs = [places[first : first + 2] for first in range(0, len(places), 2)]
+        if not pairs:
+            return
+        # One table: LibreOffice keeps its rows together, but not one table with the next.
+        table: Any = self._table(0, (WIDTH // 2, WIDTH - WIDTH // 2))
+        for at, pair in enumerate(pairs):
+            cells = table.add_row().cells
             _mark_row(table, "w:cantSplit")
-            for cell, one in zip(table.rows[0].cells, cells, strict=True):
-                if one is not None:
-                    _signature(cell, one)
-            if first + 2 < len(places):
-                self._gap()
-            elif recipients:
-                _recipients(table.rows[0].cells[0], recipients)
+            # One place alone stands on the right, where who answers for the paper signs.
+            for cell, one in zip(cells[-len(pair) :], pair, strict=True):
+                _signature(cell, one)
+                cell.paragraphs[0].paragraph_format.space_before = Pt(14 if at else 0)
+        if recipients:
+            _recipients(table.rows[-1].cells[0], recipients)
 
     def _keep_with_next(self) -> None:
         """The last paragraphs stay on the sheet of what follows: no sheet has signatures alone."""

@@ -144,16 +144,18 @@ class _Sheet:
         left = [
             *([(head.parent.upper(), plain)] if head.parent else []),
             (head.issuer.upper(), bold),
-            (head.number, {}),
-            *([(f"V/v {head.about}", plain)] if head.about is not None else []),
         ]
         one_line = {"text_wrap": False, "shrink": True}
         right = [
             (a.STATE.upper(), {**bold, **one_line}),
             (a.MOTTO, {"bold": True, "underline": 1, **one_line}),
-            (head.place, {"italic": True, **one_line}),
         ]
-        self._beside(left, right, self._split(_LETTER[0]))
+        split = self._split(_LETTER[0])
+        self._beside(left, right, split)
+        about = [] if head.about is None else [(f"V/v {head.about}", plain)]
+        self._beside(
+            [(head.number, {}), *about], [(head.place, {"italic": True, **one_line})], split
+        )
         self._next(_GAP)
 
     def _signatures(self, places: Sequence[a.Signature]) -> None:
