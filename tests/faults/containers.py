@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 
 from tests.deploy.stack import OURS, STORES, Stack, StackError, run
+from thidua.contracts import SERVICES
 
 if TYPE_CHECKING:
     from tests.faults.tape import Tape
@@ -181,9 +182,9 @@ class Containers:
             PAUSE.wait(seconds)
         return "an hour on, an hour back, right again"
 
-    def cut_file(self, appends: int) -> str:
+    def cut_file(self, *, sealed_too: bool) -> str:
         """
-        Redis dies, and its file ends before the last *appends* appends to the log, of which the last was not sealed.
+        Redis dies, and its file ends before the last append to the log, which was not sealed, or before one that was.
 
         The gate must close and name the loss. Then what the manual says is done: processes stopped, log restored
         from the archive, read models made anew.
@@ -194,22 +195,26 @@ class Containers:
         deadline = time.monotonic() + 30
         while self._tail() <= sealed and time.monotonic() < deadline:
             PAUSE.wait(0.05)
+        # Publishers go on; what is counted here must be all that the file holds.
+        self.stack.compose("pause", *SERVICES)
         before = self.stack.entries("projector")
         self.stack.compose("kill", "--signal", "SIGKILL", "redis")
+        self.stack.compose("unpause", *SERVICES)
         path = max(
             (self.disk("redis") / "appendonlydir").glob("*.incr.aof"),
             key=lambda one: one.stat().st_mtime,
         )
         written = path.read_bytes()
-        path.write_bytes(written[: place_of_cut(written, appends)])
+        lost = len(before) - sealed + 1 if sealed_too else 1
+        path.write_bytes(written[: place_of_cut(written, lost)])
         self.stack.compose("up", "--detach", "--no-build", "--no-deps", "--wait", "redis")
         left = len(self.stack.entries("projector"))
         self.stack.compose("up", "--detach", "--no-build", "--no-deps", "archive")
         named = self._closed()
         loss = Loss(before, sealed, left, named)
         self.losses.append(loss)
-        if left >= len(before):
-            self.faults.append("the cut file lost nothing: the case proves nothing")
+        if left > len(before) - lost:
+            self.faults.append("the cut file lost too little: the case proves nothing")
         self._restore()
         after = self.stack.entries()
         if [one.raw for one in after[:sealed]] != [one.raw for one in before[:sealed]]:
@@ -272,10 +277,9 @@ class Containers:
         raise StackError(f"{name} did not become healthy again")
 
 
-def place_of_cut(written: bytes, appends: int) -> int:
-    """Where an append-only file must end to lack its last *appends* appends to the log, each a transaction."""
+def place_of_cut(written: bytes, entries: int) -> int:
+    """Where an append-only file must end to lack the log's last *entries*: before the transaction of the first of them."""
     end = len(written)
-    for _ in range(appends):
+    for _ in range(entries):
         end = written.rindex(LOG_APPEND, 0, end)
-        end = written.rindex(MULTI, 0, end)
-    return end
+    return written.rindex(MULTI, 0, end)

@@ -121,7 +121,7 @@ def _strikes(
         ("the clock moved", partial(containers.move_clock, 6)),
         (
             "the file of redis cut, what is sealed too",
-            partial(containers.cut_file, chance.randrange(3, 8)),
+            partial(containers.cut_file, sealed_too=True),
         ),
     ]
     if ENGINE_RESTART in os.environ:
@@ -129,7 +129,12 @@ def _strikes(
     else:
         containers.skipped.append(f"the engine was not killed: {ENGINE_RESTART} says no command")
     if not short:
-        kinds.append(("the file of redis cut, its last append", partial(containers.cut_file, 1)))
+        kinds.append(
+            (
+                "the file of redis cut, its last append",
+                partial(containers.cut_file, sealed_too=False),
+            )
+        )
     kinds = [one for one in kinds if not only or any(word in one[0] for word in only)]
     chance.shuffle(kinds)
     ats = sorted(chance.randrange(5, events) for _ in kinds)
