@@ -76,7 +76,6 @@ def _signatures(pdf: BinaryIO, moment: datetime, roots: Sequence[str]) -> Iterat
         revoked = any(is_revoked(certificate, lists, moment) for certificate in chain)
         yield {
             "state": _state(status, revoked=revoked),
-            "revoked": revoked,
             "signer": _named(status.signing_cert.subject),
             "issuer": _named(status.signing_cert.issuer),
             "signed": None if said is None else said.astimezone(UTC).isoformat(),
@@ -86,11 +85,13 @@ def _signatures(pdf: BinaryIO, moment: datetime, roots: Sequence[str]) -> Iterat
 def _state(status: PdfSignatureStatus, *, revoked: bool) -> str:
     if not (status.intact and status.valid):
         return "changed"
+    if revoked:
+        return "revoked"
     covers_its_revision = status.coverage >= SignatureCoverageLevel.ENTIRE_REVISION
     # Whoever signs next adds to the file, and so does who fills in a form that the signer left open.
     if not covers_its_revision or status.modification_level is ModificationLevel.OTHER:
         return "partial"
-    return "trusted" if status.trusted and not revoked else "intact"
+    return "trusted" if status.trusted else "intact"
 
 
 def _named(name: Name) -> str:

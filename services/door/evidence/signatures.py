@@ -27,17 +27,12 @@ _MARK: Final = b"/ByteRange"
 
 
 class Signature(NamedTuple):
-    """
-    One signature; *signer* and *issuer* are what the certificate calls them, *signed* is when the signer says it was.
-
-    *revoked*: a list that the operator installed names its certificate or one above it. False proves nothing.
-    """
+    """One signature; *signer* and *issuer* are what the certificate calls them, *signed* is when the signer says it was."""
 
     state: SignatureState
     signer: str = ""
     issuer: str = ""
     signed: str | None = None
-    revoked: bool = False
 
 
 class Signatures:

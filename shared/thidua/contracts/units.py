@@ -58,7 +58,7 @@ ErasureGround = Literal["request", "purpose-fulfilled", "retention-over", "decis
 """On request, its purpose fulfilled, its retention over, by decision of an authority, by agreement."""
 KeyUse = Literal["sign", "prepare"]
 """What a key is for: to sign events, or to prepare what another key signs."""
-SignatureState = Literal["trusted", "intact", "partial", "changed", "unreadable"]
+SignatureState = Literal["trusted", "intact", "revoked", "partial", "changed", "unreadable"]
 """What a digital signature inside a file is worth; :class:`EvidenceStoredV2` says what each means."""
 Salary = Annotated[int, Field(ge=1, le=10**10)]
 
@@ -657,9 +657,9 @@ class EvidenceStoredV2(EvidenceStored):
     """
     The evidence store holds this file for *unit*, and what the digital signatures inside it are worth, one word each.
 
-    ``intact``: nothing was changed since; ``trusted``: so, and the operator trusts who issued the certificate; ``partial``: what
-    was added later is not signed; ``changed`` and ``unreadable``. Whom a signature names stays in the file. Without the
-    member nobody looked.
+    ``intact``: nothing was changed since; ``trusted``: so, and the operator trusts who issued the certificate; ``revoked``: so, but
+    a list of the operator revokes the certificate; ``partial``: what was added later is not signed; ``changed`` and
+    ``unreadable``. Whom a signature names stays in the file. Without the member nobody looked.
     """
 
     TYPE: ClassVar[str] = "thidua.units.evidence-stored.v2"

@@ -297,6 +297,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
             "✓ chữ ký số nguyên vẹn, nơi cấp chưa được kiểm chứng",
             "✓ digital signature intact, its issuer was not verified",
         ),
+        "revoked": (
+            "✗ chứng thư chữ ký số đã bị thu hồi",
+            "✗ the signature's certificate is revoked",
+        ),
         "partial": (
             "⚠ chữ ký số không gồm nội dung thêm vào sau khi ký",
             "⚠ digital signature without what was added after it",

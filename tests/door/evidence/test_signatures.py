@@ -114,7 +114,7 @@ def test_a_certificate_that_an_installed_list_revokes_is_not_trusted(
     roots = tmp_path / "roots.pem"
     roots.write_bytes(ROOT + lists)
     [found] = pdf_signatures._signatures(BytesIO(ONE), datetime.now(UTC), [str(roots_of(roots))])
-    assert (found["state"], found["revoked"]) == ("intact" if revoked else "trusted", revoked)
+    assert found["state"] == ("revoked" if revoked else "trusted")
 
 
 def test_a_file_of_roots_without_a_certificate_trusts_nobody(tmp_path: Path) -> None:
