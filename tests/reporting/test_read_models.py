@@ -29,6 +29,8 @@ from services.reporting.projections.timeline import happening, happenings
 from services.reporting.projections.unit_queries import members, names
 from services.reporting.projections.unit_queries import unit as unit_of
 from services.reporting.reading import NothingYetError, Reading, reading
+from tests.reporting import secret_ballot
+from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, spring, year_2020
 from tests.reporting.year import ranking as ranked
@@ -624,3 +626,10 @@ def test_a_rotated_and_a_revoked_key_keep_their_end(engine: Engine) -> None:
         )
         assert keys["LCA/2021-1"].status == "revoked"
         assert keys["LCA/2021-1"].owner == "/units/LCA"
+
+
+def test_a_secret_ballot_that_was_never_opened_is_named_after_its_question(engine: Engine) -> None:
+    follow(engine, secret_ballot.entries(secret_ballot.counted()))
+    with reading(engine) as read:
+        told = [one.vi for one in happenings(read, type="thidua.ballots.ballot-voided.v1")]
+    assert "Việc bỏ phiếu “Cụm phó” bị hủy: Chia lại người giữ khóa" in told

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.projections.ballots import ballots, counts, nominations, votes
 from services.reporting.projections.organisations import terms_of
 from services.reporting.projections.rules import title_names
+from services.reporting.projections.secret_ballots import elections
 from services.reporting.projections.secret_queries import (
     CheckedTrackers,
     TrackedVote,
@@ -28,14 +30,18 @@ def ballot_names(read: Reading, cycle: str, *, english: bool = False) -> dict[st
     titles, language = title_names(read, cycle, english=english), "en" if english else "vi"
     terms = terms_of(read, cycle)
     called: dict[str, str] = {}
-    for row in sorted(read.rows(ballots, cycle=cycle), key=lambda row: row["position"]):
+    opened = {row["ballot"]: row for row in read.rows(ballots, cycle=cycle)}
+    # A secret ballot that was only prepared takes no number from one that was held.
+    drafts = [row for row in read.rows(elections, cycle=cycle) if row["ballot"] not in opened]
+    by_position = itemgetter("position")
+    for row in (*sorted(opened.values(), key=by_position), *sorted(drafts, key=by_position)):
         office = WORDS["office"].get(row["about"])
         name = (
             terms.say(office.inside(language))
             if office
             else str(titles.get(row["about"], row["about"]))
         )
-        if row["for_year"]:
+        if row.get("for_year"):
             year = terms.span(row["for_year"]) if english else f"năm {terms.year(row['for_year'])}"
             name = f"{name} {year}"
         again = sum(one == name or one.startswith(f"{name}, ") for one in called.values())
