@@ -102,6 +102,12 @@ class Ledger:
         known = dict.fromkeys((founder, *self.registry(founder).authorities))
         return tuple(known) if founder else ()
 
+    def cluster_of(self, unit: str | None) -> str | None:
+        """The cluster that a unit joined last, whose terms its people use; ``None`` for who is in none."""
+        registries = map(self.registry, self.authorities())
+        joined = [one.cluster for of in registries for one in of.memberships if one.unit == unit]
+        return joined[-1] if joined else None
+
     def now(self, real: datetime) -> datetime:
         """What time it is for the judges: *real*, or the log's own time in a sandbox."""
         if not self.is_sandbox:

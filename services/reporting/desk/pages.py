@@ -175,7 +175,7 @@ class _Pages(DeskPages):
                     reverse=True,
                 ),
                 led=sorted({one.offer.subject for one in open_tasks if one.event in LEADERS}),
-                years=years,
+                years=[one for one in years if visit.ledger.frame(one).opened],
                 together={one.tasks[0].event: one for one in reversed(groups(open_tasks))},
                 files=list(own_files(visit, years)),
                 most_bytes=MOST_BYTES,

@@ -91,7 +91,8 @@ class DeskPages:
         ledger = self.live.newest()
         source = found(source_of(ledger, code), code)
         now = ledger.now(self.clock.now())
-        return Visit(code, source, ledger, now, read, Speech(self.language, read))
+        speech = Speech(self.language, read, cluster=ledger.cluster_of(code))
+        return Visit(code, source, ledger, now, read, speech)
 
     def page(
         self, template: str, path: str, read: Reading, ledger: Ledger, **given_here: Any
@@ -101,6 +102,8 @@ class DeskPages:
         wall = format_instant(self.clock.now())
         always = {"desk": ROOT, "log": log, "code": None, "instant": format_instant, "wall": wall}
         here: dict[str, Any] = {**always, "looks": PATTERN, **given_here}
+        if "cycle" not in here:
+            here.setdefault("cluster", ledger.cluster_of(here["code"]))
         made = self.renderer.page(template, self.language, path, read, **here)
         made.headers["content-security-policy"] = POLICY
         made.headers["cache-control"] = "no-store"
