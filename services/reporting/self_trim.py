@@ -74,6 +74,7 @@ class SelfTrim:
             self._rests_until = now + REST_SECONDS
             log.warning("log_not_trimmed", reason=str(error))
         else:
+            self._rests_until = 0.0
             if went:
                 log.info("log_trimmed", entries=went)
 

@@ -302,7 +302,11 @@ def test_what_could_not_be_trimmed_goes_after_an_hour(place: Place) -> None:
     place.run(act)
 
 
-def test_a_new_backup_lets_the_log_be_trimmed_at_once(place: Place) -> None:
+def test_a_new_backup_lets_the_log_be_trimmed_at_once_in_as_many_steps_as_it_takes(
+    place: Place, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.reporting.self_trim.AT_ONCE", (ALL - 100) // 2)
+
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
         trimming = SelfTrim(SealedLog(place.archive), log, own_policy(place), 100)
@@ -310,6 +314,8 @@ def test_a_new_backup_lets_the_log_be_trimmed_at_once(place: Place) -> None:
         assert (await log.outline()).length == ALL
         await log.note_backup((place.copy / "archive" / CHECKPOINT).read_text(encoding="utf-8"))
         await trimming.step(1.0)
+        assert 100 < (await log.outline()).length < ALL
+        await trimming.step(2.0)
         assert (await log.outline()).length == 100
 
     place.run(act)
