@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from services.units.domain.member_offers import MOST_PAPERS
 from tests.units import telling
 from tests.units import year_2020 as year
 from tests.units.telling import accept, assert_refused
 from thidua.contracts import units as u
+from thidua.deciding.offers import offers
 from thidua.refusals import Code
+from thidua.testing.story import local
 
 AT = "2021-03-01 08:00"
 SCAN, BETTER_SCAN = "ab" * 32, "cd" * 32
@@ -42,3 +45,15 @@ def test_a_paper_belongs_to_an_event_that_stands_in_the_year() -> None:
     paper = u.PaperAttached(event="A" * 43, document=SCAN)
     judgement = telling.closed().when(AT, "/units/HGI", paper)
     assert_refused(judgement, Code.REFERENCE_UNKNOWN, what="event signed on paper", given="A" * 43)
+
+
+def test_of_a_report_sent_again_and_again_the_latest_are_offered_and_all_are_taken() -> None:
+    story, at = telling.registered(), "2020-10-26 08:00"
+    for _ in range(MOST_PAPERS + 1):
+        accept(story, at, "/units/HGI", u.ReportSubmitted(unit="HGI", kind="yearly"))
+    first, *latest = (event.hash for event in story.events[-MOST_PAPERS - 1 :])
+
+    found = offers(story.judge, story.fold.view(), story.cycle, "/units/HGI", local(at))
+
+    assert [one.data.event for one in found if isinstance(one.data, u.PaperAttached)] == latest
+    accept(story, at, "/units/HGI", u.PaperAttached(event=first, document=SCAN))

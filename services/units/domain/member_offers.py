@@ -19,6 +19,9 @@ if TYPE_CHECKING:
 
 _KINDS: Final = get_args(u.ReportSubmittedV2.model_fields["kind"].annotation)
 
+MOST_PAPERS: Final = 100
+"""More than a unit has in a year. A program that sends its report again every hour must not flood its people's desk."""
+
 
 def member_offers(case: CycleCase, unit: str) -> Iterator[Offer]:
     """Candidates of *unit*, in the order of a year."""
@@ -167,8 +170,8 @@ def _protests(case: CycleCase, unit: str) -> Iterator[Offer]:
 
 
 def signed_papers(case: CycleCase, speaker: str | None) -> Iterator[Offer]:
-    """The signed paper of each event that *speaker* published; without one, of what the service itself said."""
-    for event, by in case.cycle.signable().items():
-        if by == speaker:
-            attached = u.PaperAttached(event=event, document=HASH)
-            yield Offer(attached, case.frame.subject, frozenset({"document"}))
+    """The signed paper of the latest events that *speaker* published; without one, of what the service itself said."""
+    own = [event for event, by in case.cycle.signable().items() if by == speaker]
+    for event in own[-MOST_PAPERS:]:
+        attached = u.PaperAttached(event=event, document=HASH)
+        yield Offer(attached, case.frame.subject, frozenset({"document"}))
