@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 SOON: Final = 15.0
 """Seconds after which a publisher that gets nowhere sends what it sent before once more."""
 BACK: Final = 12
-"""So many events it goes back then; what is in the log is answered by the same receipt."""
+"""So many events it sends again while it waits; what is in the log is answered by the same receipt."""
 ROUND_SECONDS: Final = 5400.0
 GATE_FOLLOWS: Final = 20.0
 
@@ -152,7 +152,7 @@ def _strikes(
 
 
 def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
-    """Send the tape as outboxes would: in order, and again from before when nothing is answered for good."""
+    """Send the tape as outboxes would: in order, and again from its beginning when nothing is answered for good."""
     striking, ledger = Striking(strikes), Ledger()
     striking.start()
     door = DoorClient(stack.door_url)
@@ -164,7 +164,8 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
         while number < len(tape.said) or striking.is_alive():
             if time.monotonic() > deadline or striking.error is not None:
                 break
-            if number == len(tape.said):
+            # A year is played in less time than one fault lasts; each fault is to meet events that are new.
+            if number == len(tape.said) or striking.is_behind(number):
                 striking.reached(number)
                 PAUSE.wait(1)
                 # A file cut after the last event: its publishers look whether they still have their receipts.
@@ -175,10 +176,10 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
             try:
                 reply = player.deliver(one.jws, one.arrival)
             except (DoorUnreachableError, NotQuietError, httpx.HTTPError, ValueError):
-                number = max(0, number - BACK)
+                number = 0
                 continue
             if not reply.in_log:
-                number = max(0, number - BACK)
+                number = 0
                 PAUSE.wait(0.5)
                 continue
             hold_to(number, one, reply)

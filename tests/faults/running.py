@@ -124,6 +124,7 @@ class Striking(threading.Thread):
         super().__init__(name="striking", daemon=True)
         self.error: BaseException | None = None
         self._strikes = strikes
+        self._begun = 0
         self._at = -1
         self._moved = threading.Condition()
         self._over = threading.Event()
@@ -141,6 +142,10 @@ class Striking(threading.Thread):
             self._at = number
             self._moved.notify_all()
 
+    def is_behind(self, number: int) -> bool:
+        """Whether a strike that was due before this event has not begun."""
+        return any(strike.at < number for strike in self._strikes[self._begun :])
+
     def finish(self) -> None:
         """Do what is left at once, and wait for it."""
         self._over.set()
@@ -157,6 +162,7 @@ class Striking(threading.Thread):
                 self._over.wait(strike.after)
                 if self._abandoned:
                     return
+                self._begun += 1
                 strike.blow()
         except BaseException as error:  # noqa: BLE001 - it is raised again where the run is waited for
             self.error = error
