@@ -30,7 +30,6 @@ from services.reporting.projections.unit_queries import members, names
 from services.reporting.projections.unit_queries import unit as unit_of
 from services.reporting.reading import NothingYetError, Reading, reading
 from tests.reporting import secret_ballot
-from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, spring, year_2020
 from tests.reporting.year import ranking as ranked
