@@ -27,6 +27,7 @@ LONG = {
     "shared/thidua/contracts/ballots.py": "contracts of one service stand together",
     "shared/thidua/contracts/units.py": "contracts of one service stand together",
     "shared/thidua/excel/faults.py": "every fault of a workbook in two languages",
+    "shared/thidua/words/codes.py": "one row for each code",
     "shared/thidua/words/fields.py": "one row for each member of a form",
     "shared/thidua/refusals/fact_steps.py": "one row for each phrase",
     "shared/thidua/refusals/catalogue.py": "the catalogue: every refusal in two languages",
