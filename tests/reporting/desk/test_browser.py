@@ -229,6 +229,23 @@ def test_files_chosen_before_the_key_is_open_are_sent_once_it_is(
     ]
 
 
+def test_who_asks_for_the_review_during_an_upload_gets_it_with_the_file(
+    desks: Desks, clean: Browser
+) -> None:
+    clean.profile("DBN")
+    clean.open(f"{desks.box.site}/ban-lam-viec/DBN")
+    desks.open_key(clean, "DBN")
+    click_on(clean, "Nộp báo cáo: Báo cáo năm")
+    clean.run(
+        "(() => { const field = document.getElementById('o-evidence'), chosen = new DataTransfer();"
+        " chosen.items.add(new File(['%PDF-1.7 on its way'], 'bao-cao.pdf')); field.files = chosen.files;"
+        " field.dispatchEvent(new Event('change', { bubbles: true }));"
+        " document.querySelector('#form button.main').click(); })()"
+    )
+    clean.until("document.querySelector('#review [data-sha256]')")
+    assert "bao-cao.pdf" in clean.text("review")
+
+
 def test_a_unit_reports_with_two_files_and_scores_itself(
     desks: Desks, clean: Browser, tmp_path: Path
 ) -> None:

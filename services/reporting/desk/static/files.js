@@ -61,6 +61,15 @@ function waits(input, { closed, unlock, remove }) {
   return item;
 }
 
+/** What is being sent now, by field. */
+const underway = new Map();
+
+/** Waits for the files that are on their way; whether all that were chosen are stored then. */
+export async function arrived(form) {
+  await Promise.allSettled(underway.values());
+  return !hasUnsent(form) && form.querySelector(".files li.fault") === null;
+}
+
 /** Whether files were chosen that are not stored yet. */
 export const hasUnsent = (form) => [...form.querySelectorAll(".files input[type=file]")].some(isUnsent);
 
@@ -100,14 +109,13 @@ async function take(form, place, input) {
  * for a key.
  */
 export function attendFiles(form, changed) {
-  const busy = new Set();
   const send = async (input) => {
-    if (busy.has(input) || !isUnsent(input)) return;
-    busy.add(input);
+    if (underway.has(input) || !isUnsent(input)) return;
+    underway.set(input, take(form, input.closest(".files"), input));
     try {
-      await take(form, input.closest(".files"), input);
+      await underway.get(input);
     } finally {
-      busy.delete(input);
+      underway.delete(input);
     }
     changed();
   };

@@ -1,7 +1,7 @@
 /** A form: what is typed is saved as it is typed, found again after a crash, and looked at for names of persons. */
 
 import { draftOf, idOf, keepDraft } from "./drafts.js";
-import { attendFiles, hasUnsent, showFiles } from "./files.js";
+import { arrived, attendFiles, hasUnsent, showFiles } from "./files.js";
 import { attendHanding } from "./handing.js";
 import { now, tellKey } from "./key_state.js";
 
@@ -134,7 +134,10 @@ form.addEventListener("submit", async (event) => {
   if (hasUnsent(form)) {
     // They would be missing in what is signed.
     event.preventDefault();
-    told.textContent = unsent;
+    const { submitter } = event;
+    told.textContent = `${form.dataset.sending}…`;
+    if (await arrived(form)) form.requestSubmit(submitter);
+    else told.textContent = hasUnsent(form) ? unsent : form.querySelector(".files li.fault").textContent;
     return;
   }
   if (answers) return;
