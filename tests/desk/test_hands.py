@@ -35,7 +35,8 @@ def flags(chair: Seated, member: Seated, visitor: Visitor) -> None:
     chair.click("Kiểm tra và xem lại")
     visitor.looks("the review")
     chair.signs(checks=False)
-    assert "Lạng Sơn 5/6" in chair.stage
+    assert "Lạng Sơn 5 " in chair.stage
+    assert "6/7 đơn vị tham gia" in chair.stage
 
     member.sit_down()
     assert "tán thành Lào Cai, Lai Châu, Lạng Sơn." in member.browser.text("hand")

@@ -6,9 +6,11 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.desk.typed import NAMED, files_to_choose
+from thidua.clock import local_day, parse_instant
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
+    from datetime import datetime
 
     from services.reporting.desk.filling import Ready
     from services.reporting.desk.typed import Typed
@@ -27,8 +29,14 @@ def doubts(
     labels: Mapping[str, str],
     context: Mapping[str, Any],
     speech: Speech,
+    at: datetime,
 ) -> Iterator[str]:
-    """Sentences on a report's missing parts, on files that were named and never chosen, and on a protest for fewer points."""
+    """Sentences on a conference opened early, a protest for fewer points, a report's missing parts, and files never chosen."""
+    if convened := context.get("convened"):
+        starts = convened["resumes"] or convened["starts"]
+        if local_day(at) < local_day(parse_instant(starts)):
+            said = speech.t("Chưa đến ngày họp", "It is not the day of the conference yet")
+            yield f"{said} ({speech.moment(starts)})."
     score, claimed = context.get("score"), event.data.get("claimed")
     if score and claimed and score.points and Decimal(claimed) <= Decimal(score.points):
         said = speech.t("Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now")

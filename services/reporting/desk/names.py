@@ -9,15 +9,18 @@ from services.reporting.desk.standing import AGAIN, standing
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.commendations import commendations_of
-from services.reporting.projections.conferences import conferences_of
+from services.reporting.projections.conferences import conferences, conferences_of
+from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.examples import examples_of
 from services.reporting.projections.inspections import inspections_of
 from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.ranking import ranking
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.score_queries import scores
 from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import happening
 from thidua.clock import local_day
+from thidua.contracts import ballots as b
 from thidua.contracts.units import CycleOpened, ScoreProtestedV2
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -246,6 +249,15 @@ class Names:
                 "score": next((one for one in lines if one.criterion == data.criterion), None),
                 "maximum": str(line.maximum) if line is not None else None,
             }
+        match task.offer.data:
+            case b.ScoresAccepted(ranking=version) | b.RankingApproved(ranking=version):
+                return {"ranking": ranking(self._read, self.cycle, version)}
+            case b.ConferenceOpened(conference=name):
+                return {"convened": self._read.one(conferences, cycle=self.cycle, conference=name)}
+            case b.DossierCompleted(unit=unit):
+                return {"returned": self._read.one(dossiers, cycle=self.cycle, unit=unit)}
+            case _:
+                pass
         if task.event == "hands-recorded":
             rulebook = self._ledger.frame(self._subject).rulebook
             return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}

@@ -28,7 +28,7 @@ from services.reporting.desk.names import title_of
 from services.reporting.desk.opening import opened, whole
 from services.reporting.desk.own_files import own_files
 from services.reporting.desk.persons import persons_in
-from services.reporting.desk.points import contestable, total_of, unanswered
+from services.reporting.desk.points import adjusted, contestable, total_of, unanswered
 from services.reporting.desk.secret_drafts import (
     DRAFTED,
     begun,
@@ -158,6 +158,7 @@ class _Pages(DeskPages):
                 tasks=[(one, titles[one.name]) for one in open_tasks if one.name not in shown],
                 titles=titles,
                 points=points,
+                adjusted=adjusted(read, code, points),
                 unanswered=unanswered(read, code, years),
                 meetings=sorted(
                     {
@@ -331,6 +332,7 @@ class _Pages(DeskPages):
         )
         fields = [one for one in writer.fields(shapes) if one.name in event.data]
         called = {**names.called(event.data, task.event), **dict(chosen(fields))}
+        context = names.context(task)
         then = tasks(tried.ledger, visit.source, at)
         after = [one for one in then if one.offer.owed]
         fresh = opened_by(visit.tasks(at), after)
@@ -354,11 +356,9 @@ class _Pages(DeskPages):
             persons=persons_in(fields),
             changes=changes(asked_shapes(task), typed, fields, called),
             next=[(one, title_of(one, visit.names(one))) for one in (fresh or after)[:_NEXT]],
-            doubts=list(
-                doubts(event, typed, dict(labels(fields)), names.context(task), visit.speech)
-            ),
+            doubts=list(doubts(event, typed, dict(labels(fields)), context, visit.speech, at)),
             total=total_of(event.data),
-            ranking=ranking_in(tried.follows),
+            ranking=ranking_in(tried.follows) or context.get("ranking"),
             **_place(visit, task),
             late=task.is_late(at),
             mending=mending(task.event, english=visit.speech.english),

@@ -50,6 +50,12 @@ def unanswered(read: Reading, unit: str, cycles: Iterable[str]) -> list[dict[str
     return [dict(row) for row in sent if row["outcome"] is None]
 
 
+def adjusted(read: Reading, unit: str, points: Iterable[Contestable]) -> list[dict[str, Any]]:
+    """The bonus and minus points of *unit* in the years of *points*."""
+    cycles = sorted({one.task.offer.subject for one in points})
+    return [one for cycle in cycles for one in scores(read, cycle, unit).adjustments]
+
+
 def total_of(data: Mapping[str, Any]) -> str | None:
     """What the marks of a score sheet add up to; none for any other event."""
     marks = data.get("marks")

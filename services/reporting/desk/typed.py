@@ -172,7 +172,11 @@ class _Reader:
             return _value(kind, text)
         except CellFaultError as error:
             fault = Fault(error.code, error.expected, error.given)
-            self.faults.append(FieldFault(at, fault.title_vi, fault.title_en))
+            vi, en = fault.title_vi, fault.title_en
+            if error.code is SheetCode.NUMBER_AMBIGUOUS:
+                vi += ": hãy bỏ dấu ngăn cách hàng nghìn, ví dụ 10000"
+                en += ": leave thousands separators out, as in 10000"
+            self.faults.append(FieldFault(at, vi, en))
             return None
 
 
