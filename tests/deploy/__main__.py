@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import argparse
+import os
 import signal
 import sys
 import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
+from unittest.mock import patch
 
 import httpx
 
@@ -71,7 +73,8 @@ def main() -> int:
     steps = Steps()
     scenario = with_access(read_scenario(SEED))
     for part in parts:
-        with tempfile.TemporaryDirectory(prefix="thidua-deploy-") as name:
+        # A stack names its certificate in the environment, and the file goes with its folder.
+        with tempfile.TemporaryDirectory(prefix="thidua-deploy-") as name, patch.dict(os.environ):
             is_year = part == "year"
             first = format_instant(scenario.lines[0].arrival) if is_year else ""
             stack = Stack(Path(name), scenario.setup, first, tls=is_year)
