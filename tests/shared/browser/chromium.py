@@ -146,7 +146,9 @@ class Browser:
         began = time.monotonic()
         wait_until(
             lambda: self.run(f"Boolean({condition})"),
-            lambda: f"{condition}: {self.text()} {self.faults}",
+            lambda: (
+                f"{condition}: {self.text() or self.run('document.body?.innerText')} {self.faults}"
+            ),
         )
         return time.monotonic() - began
 
