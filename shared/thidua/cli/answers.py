@@ -137,7 +137,11 @@ class MachineFaultError(ThiduaError):
     )
 
     def __init__(self, error: OSError) -> None:
-        told = [str(one) for one in (error.filename, error.strerror or error) if one]
+        place, trusted = error.filename, os.environ.get("SSL_CERT_FILE", "")
+        # OpenSSL does not say which file it missed.
+        if not place and isinstance(error, FileNotFoundError) and not Path(trusted).exists():
+            place = f"SSL_CERT_FILE={trusted}"
+        told = [str(one) for one in (place, error.strerror or error) if one]
         super().__init__(": ".join(told))
 
 
