@@ -17,6 +17,7 @@ import httpx
 
 from tests.deploy.stack import OURS, STORES, Stack, StackError, run
 from thidua.contracts import SERVICES
+from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.faults.tape import Tape
@@ -198,6 +199,8 @@ class Containers:
         # Publishers go on; what is counted here must be all that the file holds.
         self.stack.compose("pause", *SERVICES)
         before = self.stack.entries("projector")
+        # The gate knows of an unsealed entry by the read models alone, which the fault before may still hold up.
+        wait_until(lambda: self._projected() >= len(before), "the read models")
         self.stack.compose("kill", "--signal", "SIGKILL", "redis")
         self.stack.compose("unpause", *SERVICES)
         path = max(
@@ -253,6 +256,12 @@ class Containers:
     def sealed(self) -> int:
         """How far the archive has sealed."""
         return int(httpx.get(f"{self.stack.pages_url}/v1/archive", timeout=10).json()["position"])
+
+    def _projected(self) -> int:
+        with suppress(httpx.HTTPError, ValueError, KeyError):
+            told = httpx.get(f"{self.stack.door_url}/v1/status", timeout=5).json()
+            return int(told["followed"]["projector"])
+        return 0
 
     def _tail(self) -> int:
         with suppress(httpx.HTTPError, ValueError, KeyError):
