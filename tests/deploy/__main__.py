@@ -9,7 +9,6 @@ import sys
 import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
-from unittest.mock import patch
 
 import httpx
 
@@ -72,9 +71,9 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     steps = Steps()
     scenario = with_access(read_scenario(SEED))
+    environment = dict(os.environ)
     for part in parts:
-        # A stack names its certificate in the environment, and the file goes with its folder.
-        with tempfile.TemporaryDirectory(prefix="thidua-deploy-") as name, patch.dict(os.environ):
+        with tempfile.TemporaryDirectory(prefix="thidua-deploy-") as name:
             is_year = part == "year"
             first = format_instant(scenario.lines[0].arrival) if is_year else ""
             stack = Stack(Path(name), scenario.setup, first, tls=is_year)
@@ -91,6 +90,9 @@ def main() -> int:
             finally:
                 with steps.step("everything taken away, volumes too"):
                     stack.remove()
+                # A stack names its certificate there, and the file goes with its folder.
+                os.environ.clear()
+                os.environ.update(environment)
     print(f"\n{steps.table()}")
     return 0
 
