@@ -137,7 +137,7 @@ class MachineFaultError(ThiduaError):
     )
 
     def __init__(self, error: OSError) -> None:
-        place, trusted = error.filename, os.environ.get("SSL_CERT_FILE", "")
+        place, trusted = error.filename, os.environ.get("SSL_CERT_FILE", "")  # noqa: TID251 - a command is a composition root
         # OpenSSL does not say which file it missed.
         if not place and isinstance(error, FileNotFoundError) and not Path(trusted).exists():
             place = f"SSL_CERT_FILE={trusted}"
