@@ -21,7 +21,8 @@ from services.backup.redis_state import FILE as REDIS
 from services.backup.redis_state import Beyond, read_beyond
 from services.operations.restore_log import Restoration, verified
 from services.reporting.checking import fingerprints_at
-from thidua.contracts import event_of, wire_names
+from thidua.contracts import wire_names
+from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.log import EntryError
 from thidua.signing import parse_jws
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
 
     from thidua.tlog.policy import Policy
 
-_STORED: Final = tuple(name.encode() for name in wire_names(EvidenceStoredV2))
+_STORED: Final = wire_names(EvidenceStoredV2)
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,7 +127,5 @@ def _said_to_be_stored(restoration: Restoration) -> Iterator[tuple[int, str]]:
         if "jws" not in entry or "refused" in entry:
             continue
         payload = parse_jws(entry["jws"].encode()).payload
-        if any(name in payload for name in _STORED):
-            event = json.loads(payload)
-            if event_of(event["type"]) is EvidenceStoredV2:
-                yield position, event["data"]["evidence"]["sha256"]
+        if type_of(payload) in _STORED:
+            yield position, json.loads(payload)["data"]["evidence"]["sha256"]

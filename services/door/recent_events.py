@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import json
-import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
 from services.door.event_index import Placed
 from thidua.clock import to_ms
 from thidua.contracts import CONTRACTS, Scope
+from thidua.contracts.envelope import type_of
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import judged_by, moment, open_jws
 from thidua.deciding.registries import Registries
@@ -25,9 +25,8 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 _REGISTRY_TYPES: Final = frozenset(
-    name.encode() for name, contract in CONTRACTS.items() if contract.scope is Scope.REGISTRY
+    name for name, contract in CONTRACTS.items() if contract.scope is Scope.REGISTRY
 )
-_TYPES: Final = re.compile(rb'"(thidua\.[a-z]+\.[a-z0-9-]+\.v[0-9]+)"')
 MOST_ANSWERS: Final = 20_000
 LATEST: Final = 10_000
 """Entries whose events' places are at hand at least; ten pages of the log."""
@@ -74,7 +73,7 @@ class Receipts:
         """Take in the next entry; whose event it is."""
         event_hash, kid, payload = _said(entry)
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
-        if entry.is_recorded and not _REGISTRY_TYPES.isdisjoint(_TYPES.findall(payload)):
+        if entry.is_recorded and type_of(payload) in _REGISTRY_TYPES:
             self.register(entry)
         chain = judged_by(entry), kid
         self._lengths[chain] = self._lengths.get(chain, 0) + 1

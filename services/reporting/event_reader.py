@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, cast
 
@@ -13,7 +12,7 @@ from services.reporting.projected import ProjectedEntry
 from services.reporting.projections.parked import parked
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS, upcast
-from thidua.contracts.envelope import believe_envelope
+from thidua.contracts.envelope import believe_envelope, type_of
 from thidua.errors import RejectError
 from thidua.log import read_entry
 from thidua.signing import parse_jws
@@ -30,7 +29,6 @@ if TYPE_CHECKING:
 
 _RX: Final = slice(13, 37)
 """Where the arrival stands in every entry: after ``{"v":1,"rx":"``."""
-_TYPE: Final = re.compile(rb'"type" ?: ?"([a-z0-9.-]{1,80})"')
 _INSTANT: Final = r"^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\.[0-9]{3}Z$"
 """How the log writes times; that there is such a moment was seen to when the event was judged."""
 
@@ -121,8 +119,7 @@ def _said(entry: Entry, said: Mapping[str, Any], rx: str) -> ProjectedEntry:
 
 def _read(payload: bytes) -> _Told:
     """The event of a payload, its time as the log writes times."""
-    guess = _TYPE.search(payload)
-    if guess and (name := guess.group(1).decode()) in CONTRACTS:
+    if (name := type_of(payload)) in CONTRACTS:
         try:
             told: _Told = _told(name).validate_json(payload)
         except ValidationError:

@@ -12,7 +12,7 @@ from thidua.audit.workers import entries_of
 from thidua.client.personal_data import DisclosedRow, Disclosure, DisclosureError, read_disclosure
 from thidua.contracts import Event, wire_names
 from thidua.contracts.ballots import CountingBoardElected
-from thidua.contracts.envelope import EnvelopeError, FormError
+from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.contracts.units import (
     DelegateAppointed,
     KeyRegisteredV2,
@@ -27,17 +27,14 @@ from thidua.log.entry import Entry
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws
 from thidua.text_files import as_utf8
 
-_CONCERNED: Final = tuple(
-    name.encode()
-    for name in wire_names(
-        LogOpened,
-        KeyRegisteredV2,
-        KeyRotated,
-        KeyRevoked,
-        DelegateAppointed,
-        CountingBoardElected,
-        PersonalDataErased,
-    )
+_CONCERNED: Final = wire_names(
+    LogOpened,
+    KeyRegisteredV2,
+    KeyRotated,
+    KeyRevoked,
+    DelegateAppointed,
+    CountingBoardElected,
+    PersonalDataErased,
 )
 Of = tuple[str, str, str]
 """Subject, unit and commitment."""
@@ -83,7 +80,7 @@ class _Persons:
         if not entry.is_recorded:
             return
         payload = parse_jws(entry.jws or b"").payload
-        if any(name in payload for name in _CONCERNED):
+        if type_of(payload) in _CONCERNED:
             self._believe(entry.position, recorded_event(entry))
 
     def _believe(self, position: int, event: Event) -> None:

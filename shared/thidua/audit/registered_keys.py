@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts import wire_names
+from thidua.contracts.envelope import type_of
 from thidua.contracts.units import KeyRegisteredV2, KeyRotated, LogOpened
 from thidua.deciding.log_index import recorded_event
-from thidua.log.entry import read_entry
-from thidua.signing.base64url import encode_base64url
+from thidua.errors import MalformedError
+from thidua.log.entry import EntryError, read_entry
+from thidua.signing import payload_of
 from thidua.tlog.tiles import TileFolder
 
 if TYPE_CHECKING:
@@ -25,22 +27,7 @@ class KeyLine(NamedTuple):
     alg: str
 
 
-def _inside_base64(text: bytes) -> tuple[bytes, ...]:
-    """How *text* looks within base64url, at each of the three places where it may begin."""
-    cut = ((0, 0), (1, 2), (2, 3))
-    coded = (encode_base64url(b"\0" * before + text).encode() for before, _ in cut)
-    return tuple(
-        one[skip : len(one) - (1 if (len(text) + before) % 3 else 0)]
-        for one, (before, skip) in zip(coded, cut, strict=True)
-    )
-
-
-_SAYS_A_KEY: Final = tuple(
-    piece
-    for name in wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
-    for piece in _inside_base64(name.encode())
-)
-"""An event with a key, found in its JWS without decoding that."""
+_SAYS_A_KEY: Final = wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
 
 
 def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
@@ -61,13 +48,12 @@ def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
 
 
 def _with_a_key(files: TileFolder) -> Iterator[Entry]:
-    """The recorded entries that may register a key; hardly a bundle has one, so whole bundles are searched."""
-    for after, bundle in files.bundles():
-        whole = b"\n".join(bundle)
-        if not any(piece in whole for piece in _SAYS_A_KEY):
+    """The recorded entries that register a key. What cannot be read registers none, and fails the check of its form."""
+    for position, raw in files.entries():
+        try:
+            entry = read_entry(position, raw)
+            kind = type_of(payload_of(entry.jws or b"")) if entry.is_recorded else ""
+        except (EntryError, MalformedError):
             continue
-        for position, raw in enumerate(bundle, after + 1):
-            if any(piece in raw for piece in _SAYS_A_KEY):
-                entry = read_entry(position, raw)
-                if entry.is_recorded:
-                    yield entry
+        if kind in _SAYS_A_KEY:
+            yield entry

@@ -8,12 +8,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from thidua.contracts.envelope import EnvelopeError, FormError
+from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
 from thidua.log.entry import read_entry
 from thidua.refusals.fact_phrases import Shape
-from thidua.signing.base64url import decode_base64url
+from thidua.signing import payload_of
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.tiles import TileFolder
 from thidua.voting.canonical import hex_hash, parse
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 CHECK: Final = "V16"
 _OF_SECRET_BALLOTS: Final = re.compile(
-    rb"thidua\.ballots\.(?:election|trustee|credential|secret|tally|partially|result|roll-frozen|ballot-voided)"
+    r"thidua\.ballots\.(?:election|trustee|credential|secret|tally|partially|result|roll-frozen|ballot-voided)"
 )
 _BY_BALLOTS: Final = b'"by":"ballots/'
 NOTHING_HELD: Final = "không có phiếu kín trong sổ / no secret ballot in this log"
@@ -55,8 +55,7 @@ def _is_told(entry: Entry) -> bool:
     """Whether an event may be of a secret ballot; most of a log is not, and is not read for it."""
     if not entry.is_recorded or not entry.by.startswith("ballots/"):
         return False
-    payload = decode_base64url((entry.jws or b"").split(b".")[1])
-    return _OF_SECRET_BALLOTS.search(payload) is not None
+    return _OF_SECRET_BALLOTS.match(type_of(payload_of(entry.jws or b""))) is not None
 
 
 @dataclass(slots=True)

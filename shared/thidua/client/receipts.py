@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
 from thidua.clock import format_ms
-from thidua.contracts.envelope import EnvelopeError, EventHash, FormError
+from thidua.contracts.envelope import EnvelopeError, EventHash, FormError, type_of
 from thidua.contracts.secret_ballots import Digest, SecretVoteCast
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.log_index import own_kid, own_source, recorded_event
@@ -34,7 +34,6 @@ if TYPE_CHECKING:
     from thidua.signing import ParsedJws, SigningKey
 
 RECEIPT_TYP: Final = "thidua-receipt+jws"
-_VOTE: Final = f'"{SecretVoteCast.TYPE}"'.encode()
 DOOR: Final = "door"
 DOOR_KID: Final = own_kid(DOOR)
 """The name of the door's first key."""
@@ -100,10 +99,9 @@ def tracker_in(entry: Entry) -> str | None:
     if not entry.is_recorded:
         return None
     payload = parse_jws(entry.jws or b"").payload
-    if _VOTE not in payload:
+    if type_of(payload) != SecretVoteCast.TYPE:
         return None
-    event = json.loads(payload)
-    return str(event["data"]["tracker"]) if event["type"] == SecretVoteCast.TYPE else None
+    return str(json.loads(payload)["data"]["tracker"])
 
 
 def hash_in(entry: Entry) -> str:

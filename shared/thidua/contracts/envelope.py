@@ -34,7 +34,8 @@ if TYPE_CHECKING:
 EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 REGISTRY_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 CYCLE_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}/[A-Z0-9][A-Z0-9-]{1,15}/(19|20|21)\d\d")
-_TYPE: Final = re.compile(rb'"type" ?: ?"([a-z0-9.-]{1,80})"')
+_TYPE: Final = re.compile(rb'\{(?:"[^"\\]*+": ?"[^"\\]*+", ?)*?"type": ?"([a-z0-9.-]{1,80})"')
+"""The envelope's ``type`` where only plain texts stand before it, as most publishers write it."""
 _PLAIN: Final = re.compile(r"[A-Za-z0-9_.-]{1,40}")
 _SHOWN: Final = 12
 
@@ -102,10 +103,24 @@ def _typed(data: type[EventData]) -> SchemaValidator:
     return cast("SchemaValidator", model.__pydantic_validator__)
 
 
+def type_of(payload: bytes) -> str:
+    """
+    The wire type of a payload, without reading its data; empty if it has no envelope.
+
+    Searching the bytes for a type's name is not enough: JSON may spell any letter as an escape.
+    """
+    if plain := _TYPE.match(payload):
+        return plain[1].decode()
+    try:
+        said: _Outlined = _OUTLINED.validate_json(payload)
+    except ValidationError:
+        return ""
+    return said.type
+
+
 def _typed_by(payload: bytes) -> SchemaValidator | None:
-    """What reads a payload by the first type it names; ``None`` when that is no known one."""
-    guess = _TYPE.search(payload)
-    contract = CONTRACTS.get(guess.group(1).decode()) if guess else None
+    """What reads a payload by its type; ``None`` when that is no known one."""
+    contract = CONTRACTS.get(type_of(payload))
     return None if contract is None else _typed(contract.data)
 
 
@@ -173,12 +188,10 @@ def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
 
     ``None`` when the event is to be read whole, by :func:`believe_envelope`.
     """
-    guess = _TYPE.search(payload)
-    if guess is None or guess.group(1) in wanted:
+    kind = type_of(payload)
+    if not kind or kind.encode() in wanted:
         return None
     said: _Outlined = _OUTLINED.validate_json(payload)
-    if said.type.encode() != guess.group(1):
-        return None
     return Outline(said.source, said.id, said.subject)
 
 
@@ -194,7 +207,7 @@ def _path(loc: tuple[int | str, ...]) -> str:
 
 
 def _explain(payload: bytes) -> Envelope:
-    """The slow way round: says what is wrong, or reads a payload whose first ``type`` was not its own."""
+    """Reads envelope and data one after the other, to say which of them is wrong."""
     try:
         plain = Envelope.model_validate_json(payload)
     except ValidationError as error:

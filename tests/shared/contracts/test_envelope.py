@@ -17,6 +17,7 @@ from thidua.contracts.envelope import (
     FormError,
     believe_envelope,
     read_envelope,
+    type_of,
 )
 
 SIGNED = "thidua.pledges.pledge-signed.v1"
@@ -155,3 +156,18 @@ def test_whatever_stands_in_an_envelopes_place_is_read_or_one_of_two_errors(
         return
     assert isinstance(envelope, Envelope)
     assert envelope.type in CONTRACTS
+
+
+@given(st.permutations([*GOOD]), st.sampled_from([None, 0]), st.text('{}":, \\type', max_size=12))
+def test_the_type_is_the_envelopes_own_wherever_it_stands(
+    order: list[str], indent: int | None, text: str
+) -> None:
+    other = {"type": "thidua.units.key-revoked.v1"}
+    said = GOOD | {"data": other, "aud": text + json.dumps(other), "id": text}
+    written = json.dumps({name: said[name] for name in order}, indent=indent)
+    assert type_of(written.encode()) == SIGNED
+
+
+@pytest.mark.parametrize("given", [b"", b"[]", b'{"type":1}', b"\xff"])
+def test_what_has_no_envelope_has_no_type(given: bytes) -> None:
+    assert type_of(given) == ""
