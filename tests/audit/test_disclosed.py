@@ -8,8 +8,11 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.audit.persons import AUTHORITY, KEYS, NAMES, Persons, row, token
+from tests.reporting.entries import CYCLE
 from thidua.audit.checks import Result, Verdict
 from thidua.cli.app import app
+from thidua.contracts import EventData
+from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.tlog.policy import write_policy
 
@@ -42,6 +45,27 @@ def test_rows_open_the_commitments_of_a_delegate_and_of_a_counter(persons: Perso
         ("LCA", persons.delegate, None),
         ("HGI", persons.counter, None),
     ]
+
+
+@pytest.mark.parametrize(
+    "named",
+    [
+        p.PledgeSigned(unit="LCA", version=1, signer_role="Giám đốc", signer=row().commitment),
+        p.ExampleReported(
+            unit="LCA",
+            example="thu-vien",
+            person=row().commitment,
+            **dict.fromkeys(("name_vi", "field", "place", "who", "done", "result"), "Thư viện"),
+        ),
+    ],
+)
+def test_a_row_opens_who_signed_a_pledge_or_stands_in_an_example(
+    persons: Persons, named: EventData
+) -> None:
+    persons.log.says("/units/LCA", named)
+    found, rows = persons.hold(token(row(subject=CYCLE)))
+    assert verdict(found).verdict is Verdict.HOLDS
+    assert [one.position for one in rows] == [len(persons.log.raw)]
 
 
 def test_a_row_says_by_which_entry_it_was_erased(persons: Persons) -> None:

@@ -13,6 +13,7 @@ from thidua.client.personal_data import DisclosedRow, Disclosure, DisclosureErro
 from thidua.contracts import Event, wire_names
 from thidua.contracts.ballots import CountingBoardElected
 from thidua.contracts.envelope import EnvelopeError, FormError, type_of
+from thidua.contracts.pledges import ExampleReported, PledgeSigned
 from thidua.contracts.units import (
     DelegateAppointed,
     KeyRegisteredV2,
@@ -34,6 +35,8 @@ _CONCERNED: Final = wire_names(
     KeyRevoked,
     DelegateAppointed,
     CountingBoardElected,
+    PledgeSigned,
+    ExampleReported,
     PersonalDataErased,
 )
 Of = tuple[str, str, str]
@@ -93,8 +96,12 @@ class _Persons:
                 self.keys.setdefault(data.new_kid, _Key(event.source, data.spki, data.alg))
             case KeyRevoked() as data:
                 self.revoked.add(data.kid)
-            case DelegateAppointed() as data:
-                self.made.setdefault((event.subject, data.unit, data.commitment), position)
+            case (
+                DelegateAppointed(unit=unit, commitment=commitment)
+                | PledgeSigned(unit=unit, signer=str(commitment))
+                | ExampleReported(unit=unit, person=str(commitment))
+            ):
+                self.made.setdefault((event.subject, unit, commitment), position)
             case CountingBoardElected() as data:
                 for one in data.members:
                     if one.commitment is not None:
