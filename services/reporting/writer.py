@@ -36,8 +36,12 @@ class Writer:
         mark = "%s" if self._on_postgres else "?"
         into = f"{quote(table.name)} ({', '.join(names)})"
         if self._on_postgres:
-            arrays = (f"%s::{column.type.compile(dialect)}[]" for column in columns)
-            given = f"SELECT * FROM unnest({', '.join(arrays)})"  # noqa: S608 - our own names
+            # The type json keeps a document's text as it is; jsonb would write it anew.
+            typed = (
+                f"{quote(one.name)} {'json' if n in self._documents else one.type.compile(dialect)}"
+                for n, one in enumerate(columns)
+            )
+            given = f"SELECT * FROM json_to_recordset(%s::json) AS given ({', '.join(typed)})"  # noqa: S608 - our own names
         else:
             given = f"VALUES ({', '.join(mark for _ in columns)})"
         others = [name for name in names if name not in key]
@@ -56,8 +60,8 @@ class Writer:
         elif self._appended:
             self._append(connection, rows)
         else:
-            columns = tuple(map(list, zip(*self._values(rows), strict=True)))
-            connection.exec_driver_sql(self._write, columns)
+            # One JSON text costs a third of what the driver takes for an array of each column.
+            connection.exec_driver_sql(self._write, (as_json(rows),))
 
     def delete(self, connection: Connection, keys: list[tuple[Any, ...]]) -> None:
         """Remove the rows under *keys*."""
