@@ -7,16 +7,13 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy.exc import SQLAlchemyError
-
 from services.reporting.columns import APPENDED
 from services.reporting.database import create_generation, open_engine, prepare, writing
-from services.reporting.event_reader import UnprojectableError, projected
 from services.reporting.fingerprint import RowDigests, fingerprints_of, versions
-from services.reporting.projected import ProjectedEntry, as_text
+from services.reporting.projected import ProjectedEntry, UnprojectableError, projected
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import parked
+from services.reporting.projections.parked import park
 from services.reporting.reading import reading
 from services.reporting.rows import Rows
 from thidua.contracts.envelope import EnvelopeError, FormError
@@ -34,8 +31,6 @@ if TYPE_CHECKING:
 
 MOST: Final = 500
 """Entries in one transaction."""
-_RX: Final = slice(13, 37)
-"""Where the arrival stands in every entry: after ``{"v":1,"rx":"``."""
 
 
 @contextmanager
@@ -74,9 +69,9 @@ class Rebuild:
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
         """The next entry; its event is read here unless it was *opened* before."""
         try:
-            self._batch.append(projected(entry) if opened is None else _projected(entry, opened))
+            self._batch.append(projected(entry, opened))
         except (RejectError, EnvelopeError, FormError) as error:
-            self._left_out[entry.position] = _reason(error)
+            self._left_out[entry.position] = UnprojectableError(entry.position, error).reason
         if len(self._batch) >= MOST:
             self._write()
 
@@ -101,51 +96,13 @@ class Rebuild:
         try:
             with writing(self._engine, lasting=False) as connection:
                 rows.begin(connection)
-                for position, reason in self._left_out.items():
-                    rows.put(parked, position=position, reason=reason)
-                for entry in self._batch:
-                    if entry.position not in self._left_out:
-                        self._project(entry)
+                park(rows, self._left_out)
+                kept = [one for one in self._batch if one.position not in self._left_out]
+                self._plan.project_batch(kept, rows)
                 rows.flush()
         except BaseException:
             rows.forget()
             raise
-
-    def _project(self, entry: ProjectedEntry) -> None:
-        try:
-            self._plan.project(entry, self._rows)
-        except SQLAlchemyError:
-            raise
-        except Exception as error:
-            raise UnprojectableError(entry.position, _reason(error)) from error
-
-
-def _reason(error: Exception) -> str:
-    return f"{type(error).__name__}: {error}".splitlines()[0][:300]
-
-
-def _projected(entry: Entry, opened: Opened) -> ProjectedEntry:
-    """An entry whose event was opened before, as the projections see it."""
-    event, envelope = opened
-    refused = entry.refused or {}
-    # By place, which takes half as long.
-    return ProjectedEntry(
-        entry.position,
-        entry.raw[_RX].decode(),
-        entry.by,
-        "recorded" if entry.is_recorded else "refused",
-        event.hash,
-        event.kid,
-        envelope.seq,
-        event.id,
-        event.source,
-        envelope.type,
-        event.subject,
-        as_text(event.time) or "",
-        event.data,
-        refused.get("code"),
-        refused.get("facts"),
-    )
 
 
 def fingerprints_at(pages: Pages, position: int) -> dict[str, str]:

@@ -28,12 +28,12 @@ from services.reporting.database import (
     prepare,
     writing,
 )
-from services.reporting.event_reader import UnprojectableError, project_batch
 from services.reporting.metrics import ProjectorMetrics
+from services.reporting.projected import UnprojectableError, read_batch
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import parked
-from services.reporting.rebuild import switch
+from services.reporting.projections.parked import park, parked
+from services.reporting.rebuild import MOST, switch
 from services.reporting.rows import Rows
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua.service.stream_reader import Follower
@@ -50,8 +50,6 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-MOST = 500
-"""Entries in one transaction."""
 MOST_PARKED = 50
 GATHER_SECONDS = 0.02
 """Pause after a batch of several entries: a transaction costs as much as projecting twenty entries."""
@@ -180,8 +178,9 @@ class Projector:
                 rows.begin(connection)
                 # First, so that a second replica waits here and not at the rows.
                 move_position(connection, generation, self._position, last)
-                project_batch(self.plan, rows, entries, left_out)
+                self.plan.project_batch(read_batch(entries, left_out), rows)
                 if left_out:
+                    park(rows, left_out)
                     self._check_parked(rows, max(left_out))
                 rows.flush()
                 return generation.state == "building" and self._switch(connection, generation, last)

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.database import is_prepared
-from services.reporting.following import MOST
 from services.reporting.projections.timeline import timeline
 from services.reporting.reading import NothingYetError, reading
+from services.reporting.rebuild import MOST
 from thidua.errors import LogTrimmedError
 from thidua.log import read_entry
 from thidua.signing import parse_jws

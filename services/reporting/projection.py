@@ -6,6 +6,10 @@ import hashlib
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.reporting.projected import UnprojectableError
+
 if TYPE_CHECKING:
     from sqlalchemy import Table
 
@@ -36,6 +40,7 @@ class Projection:
         self.steps: dict[type[EventData], Step] = {}
         self.fillers: set[type[EventData]] = set()
         self.steps_of_all: list[Step] = []
+        self.steps_of_refused: list[Step] = []
 
     def on(
         self, *kinds: type[D], fills: bool = True
@@ -61,13 +66,9 @@ class Projection:
         """Registers the decorated function for every entry, refused ones included."""
         self.steps_of_all.append(step)
 
-    def project(self, entry: ProjectedEntry, rows: Rows) -> None:
-        """Updates this read model with *entry*."""
-        for step in self.steps_of_all:
-            step(entry, entry.data, rows)
-        data = entry.data
-        if entry.outcome == "recorded" and data is not None and type(data) in self.steps:
-            self.steps[type(data)](entry, data, rows)
+    def on_refused(self, step: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
+        """Registers the decorated function for every refused entry."""
+        self.steps_of_refused.append(step)
 
 
 class Plan:
@@ -77,20 +78,34 @@ class Plan:
         self.projections = tuple(projections)
         self.tables = tuple(table for p in self.projections for table in p.tables)
         self._of_all = tuple(step for p in self.projections for step in p.steps_of_all)
+        self._of_refused = self._of_all + tuple(
+            step for p in self.projections for step in p.steps_of_refused
+        )
         kinds = {kind for p in self.projections for kind in p.steps}
-        self._steps: Mapping[type[EventData], tuple[Step, ...]] = {
-            kind: tuple(p.steps[kind] for p in self.projections if kind in p.steps)
+        self._steps: Mapping[type, tuple[Step, ...]] = {
+            kind: self._of_all + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
             for kind in kinds
         }
 
     def project(self, entry: ProjectedEntry, rows: Rows) -> None:
         """Updates all read models with *entry*."""
-        data = entry.data
-        for step in self._of_all:
+        data, is_recorded = entry.data, entry.outcome == "recorded"
+        for step in self._steps.get(type(data), self._of_all) if is_recorded else self._of_refused:
             step(entry, data, rows)
-        if entry.outcome == "recorded" and data is not None:
-            for step in self._steps.get(type(data), ()):
-                step(entry, data, rows)
+
+    def project_batch(self, entries: Iterable[ProjectedEntry], rows: Rows) -> None:
+        """
+        Projects *entries* in order.
+
+        After ``UnprojectableError`` the rows hold half an entry: forget them, and begin the batch again without it.
+        """
+        for entry in entries:
+            try:
+                self.project(entry, rows)
+            except SQLAlchemyError:
+                raise
+            except Exception as error:
+                raise UnprojectableError(entry.position, error) from error
 
     @property
     def columns(self) -> dict[str, list[str]]:

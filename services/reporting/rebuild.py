@@ -28,10 +28,10 @@ from services.reporting.database import (
     table_of,
     writing,
 )
-from services.reporting.event_reader import UnprojectableError, project_batch
+from services.reporting.projected import UnprojectableError, read_batch
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import parked
+from services.reporting.projections.parked import park, parked
 from services.reporting.rows import Rows
 from thidua.errors import LogCorruptError, StopError
 
@@ -43,7 +43,8 @@ if TYPE_CHECKING:
 Pages = Callable[[int, int], Sequence[tuple[int, bytes]]]
 """``pages(after, most)``: at most so many entries after a position, with their positions."""
 
-MOST = 500
+MOST = 1000
+"""Entries in one transaction."""
 
 
 class NothingKeptError(StopError):
@@ -208,7 +209,8 @@ def _write(
     with writing(engine, lasting=False) as connection:
         rows.begin(connection)
         move_position(connection, new, position, page[-1][0])
-        project_batch(plan, rows, page, left_out)
+        plan.project_batch(read_batch(page, left_out), rows)
+        park(rows, left_out)
         rows.flush()
 
 

@@ -17,7 +17,8 @@ import psutil
 import redis
 
 from services.reporting.database import open_engine
-from services.reporting.following import MOST, Projector
+from services.reporting.following import Projector
+from services.reporting.rebuild import MOST
 from services.scenarios.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
@@ -117,7 +118,7 @@ def cold_start(on: Bench, number: int) -> tuple[float, int]:
 
 
 def projected(url: str, entries: Sequence[tuple[int, bytes]]) -> float:
-    """Seconds to project *entries* into all read models of an empty database, 500 in a transaction."""
+    """Seconds to project *entries* into all read models of an empty database, as the projector does when it is behind."""
     engine = open_engine(url)
     try:
         projector = Projector(engine)

@@ -9,7 +9,10 @@ from services.reporting.columns import position, read_model, text
 from services.reporting.projection import Projection
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.reporting.reading import Reading
+    from services.reporting.rows import Rows
 
 parked = read_model(
     "parked",
@@ -21,6 +24,12 @@ parked = read_model(
 
 PARKED = Projection("parked", "Mục để riêng", "Parked entries", 1, parked)
 """Its rows are written by whoever projects."""
+
+
+def park(rows: Rows, left_out: Mapping[int, str]) -> None:
+    """Notes the positions that are *left_out* of a batch, with their reasons."""
+    for at, reason in left_out.items():
+        rows.put(parked, position=at, reason=reason)
 
 
 @dataclass(frozen=True, slots=True)

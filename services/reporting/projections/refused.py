@@ -49,10 +49,8 @@ refusals = read_model(
 REFUSED = Projection("refused", "Sự kiện bị từ chối", "Refused events", 1, refusals)
 
 
-@REFUSED.on_all
+@REFUSED.on_refused
 def _refused(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
-    if entry.outcome == "recorded":
-        return
     key = rows.get(keys, entry.kid)
     rows.put(
         refusals,

@@ -266,11 +266,13 @@ class EventData(Value):
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
         """What an event of a former version of this type says, in this one."""
-        # Most events are published in a former version, and every process reads them. Built as pickle does it, which
-        # takes a fifth of the time of ``model_construct``.
-        new = cls.__new__(cls)
-        said = {**data.__dict__, **_added(cls, type(data))}
-        new.__setstate__({**data.__getstate__(), "__dict__": said})
+        # Most events are published in a former version, and every process reads them. Built as pydantic copies a
+        # model, which takes a tenth of the time of ``model_construct``.
+        new = object.__new__(cls)
+        _set(new, "__dict__", data.__dict__ | _added(cls, type(data)))
+        _set(new, "__pydantic_fields_set__", data.__pydantic_fields_set__)
+        _set(new, "__pydantic_extra__", None)
+        _set(new, "__pydantic_private__", None)
         return new
 
     @classmethod
@@ -285,6 +287,9 @@ class EventData(Value):
     def touches(self, subject: str) -> tuple[str, ...]:  # noqa: ARG002 - most events touch their own subject alone
         """Further subjects whose state this event changes beside its own *subject*."""
         return ()
+
+
+_set = object.__setattr__
 
 
 @cache

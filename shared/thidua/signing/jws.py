@@ -30,6 +30,7 @@ __all__ = [
     "ParsedJws",
     "SigningKey",
     "VerifyingKey",
+    "believe_jws",
     "check_possession",
     "event_hash",
     "parse_jws",
@@ -137,6 +138,21 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
         digest,
         encode_base64url(digest),
     )
+
+
+def believe_jws(token: bytes) -> tuple[str, str, bytes]:
+    """
+    The key's name, the event hash and the payload of a token that :func:`parse_jws` has accepted before.
+
+    The signature is not read. Raises MalformedError as that function does.
+    """
+    signing_input = token[: token.rfind(b".")]
+    header, _, payload = signing_input.partition(b".")
+    try:
+        return _header(header, TYP).kid, event_hash(signing_input), decode_base64url(payload)
+    except (MalformedError, ValueError):
+        parse_jws(token)
+        raise
 
 
 def payload_of(token: bytes) -> bytes:
