@@ -256,11 +256,12 @@ class Archive(SealedLog):
     ) -> tuple[list[bytes], LogCorruptError | NotAuthenticError | None]:
         """The entries that may be sealed, and the fault of the first one that may not."""
         good: list[bytes] = []
+        read = self._authentic.read_ahead(fresh)
         for place, (position, raw) in enumerate(fresh, self.position + 1):
             if position != place:
                 return good, LogCorruptError(place, "the next entry", f"position {position}")
             try:
-                self._authentic.take(read_entry(position, raw))
+                self._authentic.take(next(read))
             except NotAuthenticError as error:
                 return good, error
             except StopError as error:

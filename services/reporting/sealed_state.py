@@ -48,7 +48,11 @@ class SealedState:
         assert isinstance(used, int)  # noqa: S101 - ids are numbers
         asked = "SELECT 1 FROM used WHERE id = ?"
         with _as_disk_fault():
-            return self._open().execute(asked, (_id(used),)).fetchone() is not None
+            rows = self._open()
+            if not rows.in_transaction:
+                # It lasts until the next write; without it SQLite locks the file anew for every id.
+                rows.execute("BEGIN")
+            return rows.execute(asked, (_id(used),)).fetchone() is not None
 
     def add(self, used: int) -> None:
         """Another event has this id."""

@@ -8,11 +8,12 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.archive import Archive
 from tests.bench.load import ORIGIN
 from thidua.audit.authentic import Authenticity
+from thidua.log import read_entry
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
     from thidua.deciding.log_index import Opened
@@ -23,6 +24,10 @@ BATCH: Final = 1000
 
 class Unchecked(Authenticity):
     """Takes every entry as it is: what tree and disk alone cost."""
+
+    def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
+        """Open no event."""
+        return (read_entry(position, raw) for position, raw in entries)
 
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         """Take the entry."""

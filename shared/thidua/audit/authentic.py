@@ -25,13 +25,15 @@ from thidua.deciding.log_index import (
 from thidua.deciding.registries import Registries
 from thidua.deciding.registry import Key, Registry
 from thidua.errors import RejectError, StopError
+from thidua.log.entry import Entry, read_entry
 from thidua.signing import VerifyingKey, parse_jws, parse_payload
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from thidua.log.entry import Entry
     from thidua.signing import ParsedJws
+
+_AHEAD: Final = 64
 
 
 class UsedIds(Protocol):
@@ -86,6 +88,27 @@ class Authenticity:
         self._judged = WhoJudged()
         self._root = ""
         self._sandbox = origin.startswith("sandbox/")
+        self._ahead: dict[int, tuple[Entry, ParsedJws, Opened]] = {}
+
+    def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
+        """
+        The entries with these positions and bytes, for :meth:`take`; raises ``EntryError`` at bytes that are none.
+
+        Their events are opened many at a time, which saves a tenth: one kind of work stays in the processor's caches.
+        """
+        for first in range(0, len(entries), _AHEAD):
+            part = entries[first : first + _AHEAD]
+            try:
+                read = [read_entry(position, raw) for position, raw in part]
+                signed = [(one, self._parsed(one)) for one in read if one.said is None]
+                self._ahead = {
+                    one.position: (one, parsed, self._opened(one, parsed)) for one, parsed in signed
+                }
+            except (StopError, ValueError):
+                # One by one, so that the first fault of any kind is the one that is raised.
+                yield from (read_entry(position, raw) for position, raw in part)
+            else:
+                yield from read
 
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         """
@@ -106,8 +129,7 @@ class Authenticity:
             self._judged_by(entry, None)
             self.position = entry.position
             return None
-        parsed = self._parsed(entry)
-        opened = self._opened(entry, parsed)
+        parsed, opened = self._read(entry)
         self._keyed(entry, parsed, opened, signatures=signatures)
         envelope = opened.envelope
         self._link(entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash)
@@ -165,6 +187,13 @@ class Authenticity:
     def registries(self) -> dict[str, Registry]:
         """The registries by now, by authority."""
         return dict(self._registries)
+
+    def _read(self, entry: Entry) -> tuple[ParsedJws, Opened]:
+        ahead = self._ahead.pop(entry.position, None)
+        if ahead is not None and ahead[0] is entry:
+            return ahead[1:]
+        parsed = self._parsed(entry)
+        return parsed, self._opened(entry, parsed)
 
     def _parsed(self, entry: Entry) -> ParsedJws:
         try:

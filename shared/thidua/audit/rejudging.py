@@ -73,10 +73,6 @@ class _Pending:
     owned: deque[tuple[int, Own]] = field(default_factory=deque)
 
 
-def _version(entry: Entry) -> int:
-    return int(entry.by.partition("/")[2])
-
-
 class Missing(NamedTuple):
     """An own event that must come next: who says it in which judge version, its arrival and exact payload."""
 
@@ -136,14 +132,14 @@ class Rejudging:
             self.counts.recorded += 1
             self._evolve(opened.event)
             return opened
-        version = _version(entry)
+        version = int(entry.by.partition("/")[2])
         if version > fold.judge.version:
             raise JudgeTooOldError(service, fold.judge.version, version)
         self.counts.versions[version] = self.counts.versions.get(version, 0) + 1
         if opened.event.source == own_source(service):
-            self._own(entry, fold, opened)
+            self._own(entry, fold, opened, version)
         else:
-            self._judge(entry, fold, opened)
+            self._judge(entry, fold, opened, version)
         if entry.is_recorded:
             self._evolve(opened.event)
         return opened
@@ -185,11 +181,11 @@ class Rejudging:
         voice = _Voice(service, self.origin)
         return own_payload(voice, own, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after)
 
-    def _judge(self, entry: Entry, fold: Folded[Any], opened: Opened) -> None:
+    def _judge(self, entry: Entry, fold: Folded[Any], opened: Opened, version: int) -> None:
         event = opened.event
         judge = fold.judge
         self._nothing_pending(entry, judge.service)
-        if event.since > _version(entry):
+        if event.since > version:
             kind = opened.envelope.type
             raise NotFollowingError(entry.position, f"{kind} is of judge version {event.since}")
         judgement: Recorded | Refused
@@ -197,7 +193,7 @@ class Rejudging:
         if not entry.is_recorded and self.authentic.is_used(opened):
             judgement = Refused(Code.DUPLICATE_ID, {"id": event.id})
         else:
-            view = fold.view(version=_version(entry))
+            view = fold.view(version=version)
             owed = judge.due(view, event.subject, event.rx)
             if owed:
                 raise NotFollowingError(
@@ -224,11 +220,11 @@ class Rejudging:
                     )
                 self.counts.recorded += 1
 
-    def _own(self, entry: Entry, fold: Folded[Any], opened: Opened) -> None:
+    def _own(self, entry: Entry, fold: Folded[Any], opened: Opened, version: int) -> None:
         judge, said = fold.judge, opened.envelope
         pending = self._pending.get(judge.service)
         if pending is None or not pending.owned:
-            view = fold.view(version=_version(entry))
+            view = fold.view(version=version)
             owed = judge.due(view, opened.event.subject, opened.event.rx)
             pending = self._pending[judge.service] = _Pending(
                 "", entry.rx_ms, deque(enumerate(owed))

@@ -228,7 +228,7 @@ def _judged(
     )
     authentic, part = rejudging.authentic, WorkerFindings((*JUDGED, "V11"))
     with _into(part):
-        for entry in entries_of(folder, size):
+        for entry in _entries_for(authentic, folder, size):
             try:
                 opened = rejudging.take(entry)
             except (LookupError, ValueError, TypeError, AttributeError, ArithmeticError) as error:
@@ -258,7 +258,7 @@ def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) 
     part, said = WorkerFindings((*AUTHENTIC, "V11")), 0
     authentic = Authenticity(origin, root_spki, one_reading=True)
     with _into(part):
-        for entry in entries_of(folder, size):
+        for entry in _entries_for(authentic, folder, size):
             said += authentic.take(entry, signatures=False) is None
     _conclude(part, AUTHENTIC, authentic.position - said)
     _seen(part, authentic, TileFolder(folder, size))
@@ -312,6 +312,11 @@ def rebuilt_part(folder: Path, size: int, to: Held, rebuilding: Rebuilding) -> W
             rebuild.take(entry)
         part.prints, part.versions = dict(rebuild.prints()), dict(rebuild.versions)
     return part
+
+
+def _entries_for(authentic: Authenticity, folder: Path, size: int) -> Iterator[Entry]:
+    for before, bundle in TileFolder(folder, size).bundles():
+        yield from authentic.read_ahead([*enumerate(bundle, before + 1)])
 
 
 def entries_of(

@@ -69,13 +69,12 @@ def read_bundle(data: bytes, width: int, where: str) -> list[bytes]:
     anything stands after it.
     """
     entries: list[bytes] = []
-    at = 0
-    while len(entries) < width:
-        end = at + _LENGTH + int.from_bytes(data[at : at + _LENGTH], "big")
-        if at + _LENGTH > len(data) or end > len(data):
+    at, size = 0, len(data)
+    for _ in range(width):
+        begin = at + _LENGTH
+        if begin > size or (at := begin + (data[at] << 8 | data[at + 1])) > size:
             raise ArchiveCutError(where, f"{len(entries)} / {width}", tuple(entries))
-        entries.append(data[at + _LENGTH : end])
-        at = end
+        entries.append(data[begin:at])
     if at != len(data):
         raise ArchiveFaultError(where, f"{width} entries in {at} bytes", f"{len(data)} bytes")
     return entries
@@ -241,7 +240,8 @@ def read_inside(folder: Path, relative: str, most: int) -> bytes:
                 raise ArchiveFaultError(relative, "tệp / a plain file", "thứ khác / another thing")
             if told.st_size > most:
                 raise ArchiveFaultError(relative, f"at most {most} bytes", f"{told.st_size}")
-            return file.read(most + 1)
+            # Asking for *most* would reserve that much memory for every file.
+            return file.read(told.st_size)
     except FileNotFoundError:
         raise ArchiveUnreadableError(relative, "không có / is missing") from None
     except OSError as error:
