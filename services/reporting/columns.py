@@ -11,6 +11,7 @@ import json
 from typing import Any, Final, NamedTuple
 
 import orjson
+from pydantic_core import from_json
 from sqlalchemy import BigInteger, Boolean, Column, Integer, MetaData, Table, Text
 from sqlalchemy.types import TypeDecorator
 
@@ -53,7 +54,7 @@ class Document(TypeDecorator[Any]):
 
     def process_result_value(self, value: Any, dialect: Any) -> Any:  # noqa: ARG002 - the signature is the library's
         """Read it back."""
-        return None if value is None else json.loads(value)
+        return None if value is None else from_json(value)
 
 
 _WHOLE = BigInteger().with_variant(Integer(), "sqlite")

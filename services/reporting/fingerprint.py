@@ -13,15 +13,17 @@ import time
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from sqlalchemy import select
+
 from services.reporting.columns import BOUND_TO_LOG, as_json
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
 from services.reporting.reading import Reading, reading
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from sqlalchemy import Engine, RowMapping, Table
+    from sqlalchemy import Engine, Table
 
     from services.reporting.projection import Projection
 
@@ -106,15 +108,20 @@ class RowDigests:
 
     def __init__(self, table: Table, *, bound_to_log: bool = True) -> None:
         columns = [c for c in table.columns if bound_to_log or BOUND_TO_LOG not in c.info]
-        self._names = [column.name for column in columns]
+        self.names = [column.name for column in columns]
         # By their first byte, so that never more than a small part of them is sorted at once.
         self._parts = tuple(bytearray() for _ in range(256))
 
-    def add(self, rows: Iterable[Mapping[str, Any] | RowMapping]) -> None:
-        """More rows, each with every column: the values in the columns' order are digested."""
-        names, parts = self._names, self._parts
-        for row in rows:
-            digest = hashlib.sha256(as_json([row[name] for name in names]).encode()).digest()
+    def add(self, rows: Iterable[Mapping[str, Any]]) -> None:
+        """More rows, each with every column."""
+        names = self.names
+        self.add_values([row[name] for name in names] for row in rows)
+
+    def add_values(self, rows: Iterable[Sequence[Any]]) -> None:
+        """More rows, each as its values in the order of ``names``."""
+        parts = self._parts
+        for values in rows:
+            digest = hashlib.sha256(as_json(values).encode()).digest()
             parts[digest[0]].extend(digest)
 
     def ordered(self) -> Iterator[bytes]:
@@ -144,7 +151,8 @@ def _fingerprint(
 
 def _digests(read: Reading, table: Table, *, bound_to_log: bool) -> RowDigests:
     here = read.table(table)
-    found = read.connection.execute(here.select(), execution_options={"yield_per": 1000}).mappings()
     digests = RowDigests(table, bound_to_log=bound_to_log)
-    digests.add(found)
+    asked = select(*(here.c[name] for name in digests.names))
+    found = read.connection.execute(asked, execution_options={"yield_per": 1000})
+    digests.add_values(map(tuple, found))
     return digests

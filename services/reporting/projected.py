@@ -16,7 +16,7 @@ from thidua.log import read_entry
 from thidua.signing.jws import believe_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Sequence
+    from collections.abc import Container, Iterator, Mapping, Sequence
 
     from pydantic_core import SchemaValidator
 

@@ -250,6 +250,7 @@ def _step(
         unit=unit,
         step=step,
         rx=entry.rx,
+        sent_on=None,
         said=said,
         hash=entry.hash,
         position=entry.position,

@@ -156,6 +156,7 @@ def _reported(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> N
             {"sha256": f.sha256, "bytes": f.bytes, "name": f.name, "criterion": f.criterion}
             for f in data.evidence
         ],
+        reason=None,
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
