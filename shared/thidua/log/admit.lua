@@ -31,9 +31,11 @@ if most > 0 then
     if waiting + count > most then return {'full', service, waiting} end
   end
 end
-local ids, next_item = {}, string.gmatch(ARGV[11], '([^\n]*)\n')
+local ids, ends = {}, 0
 for service, subject, arrival, kind in string.gmatch(ARGV[10], '(%S+) (%S+) (%S+) (%S+)\n') do
-  local item, i, field, rx = next_item(), #ids + 1, service, now
+  local begins = ends + 1
+  ends = string.find(ARGV[11], '\n', begins, true)
+  local item, i, field, rx = string.sub(ARGV[11], begins, ends - 1), #ids + 1, service, now
   if sandbox then field, rx = subject, tonumber(arrival) end
   local seen = tonumber(redis.call('HGET', KEYS[2], field) or '-1')
   if sandbox and kind ~= 'wake' and rx < seen then

@@ -47,21 +47,24 @@ end
 local erasable_at = at + 3
 local answers_at = erasable_at + 1 + 2 * tonumber(ARGV[erasable_at])
 
-local heads, first, next_entry = {}, last + 1, string.gmatch(entries, '([^\n]*)\n')
+local heads, first, ends = {}, last + 1, 0
 local places, arrived, is_told = {}, '', true
 for id, publisher, hash, outcome, code, chain, subjects in
     string.gmatch(lines, '(%S+) (%S+) (%S+) (%S+) (%S+) (%S+)([^\n]*)\n') do
   last = last + 1
-  local entry, place = next_entry(), struct.pack('>I4', last)
-  redis.call('XADD', KEYS[1], last .. '-0', 'e', entry)
+  -- A plain search: a pattern would take longer over an entry's bytes than XADD does.
+  local begins = ends + 1
+  ends = string.find(entries, '\n', begins, true)
+  local entry, place, position = string.sub(entries, begins, ends - 1), struct.pack('>I4', last), tostring(last)
+  redis.call('XADD', KEYS[1], position .. '-0', 'e', entry)
   local rx, key = string.sub(entry, 14, 37), prefix .. 'links:' .. chain
   if rx > arrived then arrived = rx end
   if chain == '-' then is_told = false end
   places[key] = (places[key] or '') .. place
-  if id ~= '-' then redis.call('HSET', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4), last) end
+  if id ~= '-' then redis.call('HSET', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4), position) end
   if publisher ~= '-' then
-    redis.call('XADD', prefix .. 'receipts:' .. publisher, 'MAXLEN', '~', 1000, '*', 'hash', hash,
-      'position', last, 'outcome', outcome, 'code', code == '-' and '' or code)
+    redis.call('XADD', prefix .. 'receipts:' .. publisher, 'MAXLEN', '~', '1000', '*', 'hash', hash,
+      'position', position, 'outcome', outcome, 'code', code == '-' and '' or code)
   end
   for subject in string.gmatch(subjects, '%S+') do
     key = prefix .. 'under:' .. subject

@@ -368,9 +368,9 @@ def _traces_of(items: Sequence[Admission]) -> str:
 
 def _entry_line(entry: NewEntry) -> str:
     """What the script is told of an entry."""
-    receipt, subjects = entry.receipt, " ".join(entry.subjects)
-    told = "- - - -" if receipt is None else " ".join((*receipt[:3], receipt.code or "-"))
-    return f"{entry.id_key or '-'} {told} {entry.chain or '-'} {subjects}\n"
+    publisher, event_hash, outcome, code = entry.receipt or ("-", "-", "-", None)
+    told = f"{publisher} {event_hash} {outcome} {code or '-'}"
+    return f"{entry.id_key or '-'} {told} {entry.chain or '-'} {' '.join(entry.subjects)}\n"
 
 
 def _runs(positions: Sequence[int]) -> list[tuple[int, int]]:

@@ -53,6 +53,8 @@ BELL_SECONDS = 0.02
 """Pause after a signal from the log. The inbox does not wait for it, and most signals come from the service's own entries."""
 CROWD_SECONDS = 0.1
 """The same pause after a signal that announced several entries at once."""
+GATHER_SECONDS = 0.025
+"""Pause after several events of the inbox: an append costs as much as judging twenty, and fewer appends collide less often."""
 
 
 class ServiceSettings(Settings):
@@ -164,7 +166,12 @@ def deciding_app(
     deciding = Deciding(judging)
     telling = Telling(event_log, {service: lambda: judging.settled})
     inbox = Follower(
-        broker, names.inbox(service), deciding.from_inbox, lambda: judging.offset, most=PAGE
+        broker,
+        names.inbox(service),
+        deciding.from_inbox,
+        lambda: judging.offset,
+        most=PAGE,
+        gather=GATHER_SECONDS,
     )
     entries = Follower(
         broker, names.log, deciding.from_log, lambda: f"{judging.position}-0", most=1, bell=True

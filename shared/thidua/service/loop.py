@@ -11,7 +11,7 @@ from __future__ import annotations
 import asyncio
 import gc
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Generic, TypeVar
@@ -63,7 +63,7 @@ S = TypeVar("S")
 T = TypeVar("T")
 log = structlog.get_logger(__name__)
 
-BATCH = 100
+BATCH = 250
 PAGE = 500
 CHUNK_BYTES = 256_000
 """Bytes judged at once. A secret vote has 45 kB and takes 0.1 s, so other tasks wait half a second at most."""
@@ -159,8 +159,11 @@ class Judging(Generic[S]):
         consumed = order(self.offset)
         waiting = list(dropwhile(lambda item: order(item.id) <= consumed, items))
         ready: list[ReadItem] = []
+        answer: AppendAnswer | None = None
         while waiting:
-            await self.catch_up()
+            # An append that went through has shown where the log ends.
+            if not (isinstance(answer, Appended) and answer.last == self.position):
+                await self.catch_up()
             _make_ready(ready, waiting, size)
             chunk = ready[: _no_more_than(ready, size)]
             last = chunk[-1].item.id
@@ -263,7 +266,7 @@ class Judging(Generic[S]):
     def _authorities(self) -> set[str]:
         return {subject for subject in self.knowledge.heads if "/" not in subject}
 
-    def _mark(self, subjects: Sequence[str]) -> None:
+    def _mark(self, subjects: Iterable[str]) -> None:
         for subject in subjects:
             if "/" in subject:
                 self._dirty.add(subject)
@@ -310,9 +313,7 @@ class Judging(Generic[S]):
 
     def _corrected(self, draft: Draft[S]) -> dict[str, int]:
         """For each service the time from which arrivals continue, if *draft* corrects the clock."""
-        found = [
-            e.event for e in draft.entries if e.event and isinstance(e.event.data, ClockCorrected)
-        ]
+        found = [e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected]
         if not found:
             return {}
         right_ms, wrong_ms = to_ms(found[-1].time), to_ms(found[-1].rx)
@@ -326,15 +327,16 @@ class Judging(Generic[S]):
         if first > self.position + 1:
             await self.catch_up(first - 1)
         knowledge.fold.adopt(draft.fold)
-        for position, entry in enumerate(draft.entries, first):
-            rx_ms = arrival_of(entry.new.raw)
+        changed: set[str] = set()
+        for position, (new, kid, event_hash, event) in enumerate(draft.entries, first):
+            rx_ms = arrival_of(new.raw)
             knowledge.arrivals.take(self.judge.service, rx_ms)
-            knowledge.link(entry.kid, entry.hash, position)
-            if entry.event is not None:
-                subjects = entry.new.subjects
-                knowledge.note(entry.event, subjects, position, entry.new.id_key or "")
+            knowledge.link(kid, event_hash, position)
+            if event is not None:
+                knowledge.note(event, new.subjects, position, new.id_key or "")
                 knowledge.clock_ms = max(knowledge.clock_ms, rx_ms)
-                self._mark(subjects)
+                changed.update(new.subjects)
+        self._mark(changed)
         knowledge.position = first + len(draft.entries) - 1
         if self._recall is not None:
             self._recall.forget()
@@ -363,15 +365,12 @@ def _answer_text(answer: DraftAnswer) -> str:
 
 def inbox_item(stream_id: str, fields: dict[bytes, bytes]) -> InboxItem:
     """Parses an inbox entry as the door's script wrote it."""
-    wake = fields.get(b"wake")
-    dry = fields.get(b"dry")
-    return InboxItem(
-        id=stream_id,
-        rx_ms=int(fields[b"rx"]),
-        jws=fields.get(b"jws", dry),
-        wake=None if wake is None else wake.decode(),
-        dry=dry is not None,
-    )
+    rx_ms = int(fields[b"rx"])
+    if b"jws" in fields:
+        return InboxItem(stream_id, rx_ms, fields[b"jws"])
+    if b"wake" in fields:
+        return InboxItem(stream_id, rx_ms, wake=fields[b"wake"].decode())
+    return InboxItem(stream_id, rx_ms, fields.get(b"dry"), dry=True)
 
 
 __all__ = ["BATCH", "CHUNK_BYTES", "PAGE", "Judging", "inbox_item", "moment", "order"]
