@@ -111,9 +111,8 @@ class LogReader:
     async def standing_of(self, events: Iterable[Admissible]) -> dict[str, Entry]:
         """By their hashes the entries of those of the *events* that stand in the log; about new ones nobody is asked."""
         may_stand = self.receipts.may_stand
-        return await self.standing(
-            event.hash for event in events if may_stand(event.service, event.kid, event.seq)
-        )
+        old = [event.hash for event in events if may_stand(event.service, event.kid, event.seq)]
+        return await self.standing(old) if old else {}
 
     async def standing(self, hashes: Iterable[str]) -> dict[str, Entry]:
         """By their hashes the entries of those events that stand in the log."""
@@ -124,7 +123,8 @@ class LogReader:
     async def find(self, hashes: Iterable[str]) -> dict[str, int]:
         """The positions of those of the events that stand in the log."""
         found = {one: self.receipts.latest(one) for one in hashes}
-        older = await self.places.find(one for one, at in found.items() if at is None)
+        missing = [one for one, at in found.items() if at is None]
+        older = await self.places.find(missing) if missing else {}
         return {one: at for one, at in found.items() if at is not None} | older
 
     async def result(self, event_hash: str) -> Answer | None:

@@ -16,6 +16,7 @@ from thidua.deciding.log_index import judged_by, moment, open_jws
 from thidua.deciding.registries import Registries
 from thidua.deciding.registry import Key, Registry
 from thidua.signing import parse_jws
+from thidua.signing.jws import believe_jws
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
@@ -227,8 +228,8 @@ def _said(entry: Entry) -> tuple[str, str, bytes]:
     """An entry's event hash, the name of its key, and its payload where the log keeps it."""
     if entry.said is not None:
         return str(entry.said["hash"]), str(entry.said["kid"]), b""
-    parsed = parse_jws(entry.jws or b"")
-    return parsed.hash, parsed.kid, parsed.payload
+    kid, event_hash, payload = believe_jws(entry.jws or b"")
+    return event_hash, kid, payload
 
 
 def _code(source: str) -> str:

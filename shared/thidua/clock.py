@@ -35,6 +35,7 @@ def parse_instant(text: str) -> datetime:
     return datetime.fromisoformat(text)
 
 
+@lru_cache(maxsize=16)
 def parse_rfc3339(text: str) -> datetime:
     """
     The moment of a publisher's ``time``, in UTC; digits beyond microseconds are dropped.
@@ -64,6 +65,8 @@ def from_ms(ms: int) -> datetime:
     return _EPOCH + timedelta(milliseconds=ms)
 
 
+# The events of one request arrive in one millisecond.
+@lru_cache(maxsize=16)
 def format_ms(ms: int) -> str:
     """Milliseconds as they stand in the log."""
     minute, rest = divmod(ms, _MINUTE_MS)
@@ -76,6 +79,7 @@ def _minute_text(minute: int) -> str:
     return f"{_EPOCH + timedelta(minutes=minute):%Y-%m-%dT%H:%M:}"
 
 
+@lru_cache(maxsize=16)
 def parse_ms(text: str) -> int:
     """The milliseconds of an instant of the log; ValueError for any other text."""
     try:

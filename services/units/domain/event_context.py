@@ -116,11 +116,12 @@ def genesis_fault(case: RegistryCase) -> Refused | None:
 
 def cycle_fault(case: CycleCase) -> Refused | None:
     """Whether the cycle takes events: it was opened and is not closed."""
-    subject = case.frame.subject
-    if not case.frame.opened:
+    frame = case.frame
+    subject = frame.subject
+    if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": subject, "subject": subject})
-    if case.frame.closed:
-        return Refused(Code.CYCLE_CLOSED, {"given": subject, "date": str(case.frame.closed_on)})
+    if frame.closed:
+        return Refused(Code.CYCLE_CLOSED, {"given": subject, "date": str(frame.closed_on)})
     return None
 
 
@@ -133,12 +134,13 @@ def publisher_fault(case: CycleCase, data: EventData, *units: str) -> Refused | 
     """
     if fault := cycle_fault(case):
         return fault
-    source = (case.event.unit,) if case.event.unit is not None else ()
+    publisher = case.event.unit
+    source = () if publisher is None else (publisher,)
     for unit in source if units == source else (*source, *units):
         if fault := unit_fault(case.registry, unit, case.day):
             return fault
     # A member needs no look at who acts as chair or deputy.
-    speaks_as_member = Role.MEMBER in data.ROLES and case.event.unit in case.members
+    speaks_as_member = Role.MEMBER in data.ROLES and publisher in case.members
     if not speaks_as_member and (
         fault := role_fault(case.event, held_roles(case), case.frame.year)
     ):
@@ -196,6 +198,8 @@ def local_text(moment: datetime) -> str:
 
 def duplicate(items: tuple[T, ...]) -> T | None:
     """The first item that stands twice."""
+    if len(set(items)) == len(items):
+        return None
     seen: set[T] = set()
     for item in items:
         if item in seen:

@@ -34,7 +34,7 @@ from services.units.domain.state import BELIEVED, Cycle, evolve, start
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
-from thidua.deciding import Judge, Judgement, Own, View, naming_officers, role_required
+from thidua.deciding import Judge, Judgement, Own, Recorded, View, naming_officers, role_required
 from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
@@ -51,6 +51,8 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         return registry_fault(case) or _registry(data, case, view)
     year_case = cycle_case(event, view, rx)
     judgement = _cycle(data, year_case, view)
+    if isinstance(judgement, Recorded):
+        return judgement
     return naming_officers(
         judgement,
         year_case.registry,

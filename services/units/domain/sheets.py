@@ -30,18 +30,17 @@ def score_sheet_submitted(data: u.ScoreSheetSubmittedV2, case: CycleCase) -> Jud
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
-    if twice := duplicate(tuple(mark.criterion for mark in data.marks)):
+    marked = tuple([mark.criterion for mark in data.marks])
+    if twice := duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
-    table = rulebook.scoring.lines
-    for mark in data.marks:
-        criterion = table.get(mark.criterion)
+    table, step = rulebook.scoring.lines, rulebook.scoring.step
+    for code, mark in zip(marked, data.marks, strict=True):
+        criterion = table.get(code)
         if criterion is None:
-            return Refused(Code.CRITERION_UNKNOWN, {"criterion": mark.criterion})
-        if fault := points_fault(criterion, mark.points, rulebook.scoring.step) or _evidence_fault(
-            criterion, mark
-        ):
+            return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
+        if fault := points_fault(criterion, mark.points, step) or _evidence_fault(criterion, mark):
             return fault
-    missing = sorted(table.keys() - {mark.criterion for mark in data.marks})
+    missing = sorted(table.keys() - marked)
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else Recorded()
 
 

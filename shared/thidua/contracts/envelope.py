@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import re
 from datetime import datetime
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple, cast
 
 from pydantic import (
@@ -34,8 +34,7 @@ if TYPE_CHECKING:
 EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 REGISTRY_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 CYCLE_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}/[A-Z0-9][A-Z0-9-]{1,15}/(19|20|21)\d\d")
-_TYPE: Final = re.compile(rb'\{(?:"[^"\\]*+": ?"[^"\\]*+", ?)*?"type": ?"([a-z0-9.-]{1,80})"')
-"""The envelope's ``type`` where only plain texts stand before it, as most publishers write it."""
+_TYPE: Final = re.compile(rb'"type": ?"([a-z0-9.-]{1,80})"')
 _PLAIN: Final = re.compile(r"[A-Za-z0-9_.-]{1,40}")
 _SHOWN: Final = 12
 
@@ -109,7 +108,8 @@ def type_of(payload: bytes) -> str:
 
     Searching the bytes for a type's name is not enough: JSON may spell any letter as an escape.
     """
-    if plain := _TYPE.match(payload):
+    # Before any inner object has begun, the member is the envelope's own.
+    if (plain := _TYPE.search(payload)) and payload.find(b"{", 1, plain.start()) < 0:
         return plain[1].decode()
     try:
         said: _Outlined = _OUTLINED.validate_json(payload)
@@ -195,6 +195,7 @@ def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     return Outline(said.source, said.id, said.subject)
 
 
+@lru_cache(maxsize=256)
 def subject_fits(subject: str, scope: Scope) -> bool:
     """Whether *subject* is written as events of that scope have it."""
     pattern = REGISTRY_SUBJECT if scope is Scope.REGISTRY else CYCLE_SUBJECT

@@ -14,10 +14,10 @@ from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
 from thidua.deciding.judge import Own, Refused
-from thidua.deciding.kept_out import kept_out
+from thidua.deciding.kept_out import OF_THE_LOG, kept_out
 from thidua.deciding.log_index import ChainHead, Knowledge, id_key, moment, open_jws, own_kid
 from thidua.deciding.own_events import OwnIdUsedError, Voice, derived_id, own_payload
-from thidua.deciding.state import Folded, registry_of
+from thidua.deciding.state import Folded
 from thidua.log import NewEntry, Receipt
 from thidua.log.entry import read_entry, write_recorded, write_refused, write_said
 from thidua.refusals import CATALOGUE, Code, Stage
@@ -192,7 +192,7 @@ class Drafting(Generic[S]):
             unknown = FormError(envelope, Code.TYPE_UNKNOWN, {"path": "/type"})
             self._said(draft, item, unknown, event.kid, event.hash, jws)
             return
-        if kept := kept_out(event, self.knowledge.arrivals):
+        if type(event.data) in OF_THE_LOG and (kept := kept_out(event, self.knowledge.arrivals)):
             told = DraftAnswer(event.source, event.hash, kept.code, dict(kept.facts))
             draft.answers.append(told)
             return
@@ -246,18 +246,18 @@ class Drafting(Generic[S]):
             draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_UNKNOWN, {"kid": kid}))
             return False
         subject, key = found
-        draft.noted.add(registry_of(subject))
-        head = self._head(draft, kid)
-        if envelope.seq <= head.seq:
-            if fork := self._fork(draft, kid, envelope.seq, event_hash):
+        draft.noted.add(subject)
+        seq, (last_seq, last_hash) = envelope.seq, self._head(draft, kid)
+        if seq <= last_seq:
+            if fork := self._fork(draft, kid, seq, event_hash):
                 draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_FORK, fork))
             return False
-        if envelope.seq != head.seq + 1 or envelope.prev != head.hash:
+        if seq != last_seq + 1 or envelope.prev != last_hash:
             facts = {
                 "kid": kid,
-                "expected_seq": head.seq + 1,
-                "expected_prev": head.hash,
-                "given_seq": envelope.seq,
+                "expected_seq": last_seq + 1,
+                "expected_prev": last_hash,
+                "given_seq": seq,
             }
             draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_EXPECTED, facts))
             return False
@@ -287,9 +287,9 @@ class Drafting(Generic[S]):
             return None
         return {**fork, "recorded_position": stands.position}
 
-    def _head(self, draft: Draft[S], kid: str) -> ChainHead:
+    def _head(self, draft: Draft[S], kid: str) -> tuple[int, str]:
         links, chain = draft.links.get(kid), self.knowledge.chain(kid)
-        return ChainHead(chain.seq + len(links), links[-1]) if links else chain.head
+        return (chain.seq + len(links), links[-1]) if links else chain.head
 
     def _refuse(
         self, draft: Draft[S], item: InboxItem, event: Event, jws: bytes, refused: Refused
@@ -336,7 +336,7 @@ class Drafting(Generic[S]):
         rx_ms = to_ms(rx)
         for ordinal, own in enumerate(owned):
             cause = own.cause or judged
-            head = self._head(draft, self.signer.kid)
+            head = ChainHead(*self._head(draft, self.signer.kid))
             payload = own_payload(
                 self.signer, own, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
             )
@@ -354,7 +354,7 @@ class Drafting(Generic[S]):
         subjects = draft.fold.apply(event)
         draft.noted.update(subjects)
         draft.ids.add(used_id)
-        new = NewEntry(raw, subjects, used_id, receipt, chain=self._chain(event.kid))
+        new = NewEntry(raw, subjects, used_id, receipt, None, self._chain(event.kid))
         self._link(draft, DraftEntry(new, event.kid, event.hash, event))
 
     def _chain(self, kid: str) -> str:
@@ -363,11 +363,7 @@ class Drafting(Generic[S]):
 
     def _link(self, draft: Draft[S], entry: DraftEntry) -> None:
         draft.entries.append(entry)
-        links = draft.links.get(entry.kid)
-        if links is None:
-            draft.links[entry.kid] = [entry.hash]
-        else:
-            links.append(entry.hash)
+        draft.links.setdefault(entry.kid, []).append(entry.hash)
 
 
 def _code(source: str) -> str:

@@ -20,12 +20,11 @@ else:
         through ``__init__``, and that they exist is the type checker's to see. Those with ``init=False`` start anew.
         """
         cls = type(state)
-        new = object.__new__(cls)
-        members = new.__dict__
-        members.update(state.__dict__)
-        members.update(changes)
+        members = state.__dict__ | changes
         for name, factory in _fresh(cls):
             members[name] = factory()
+        new = object.__new__(cls)
+        object.__setattr__(new, "__dict__", members)
         return new
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts.units import ClockCorrected, JudgeActivatedV2
@@ -15,6 +15,9 @@ from thidua.refusals.fact_steps import Fact
 if TYPE_CHECKING:
     from thidua.contracts import Event
     from thidua.deciding.arrivals import Arrivals
+
+OF_THE_LOG: Final = frozenset({JudgeActivatedV2, ClockCorrected})
+"""The only events that may be kept out: those that change how the log itself goes on."""
 
 
 def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from thidua.clock import to_ms
@@ -18,10 +18,11 @@ from thidua.contracts.envelope import (
 )
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.arrivals import Arrivals
-from thidua.deciding.state import Folded, registry_of
+from thidua.deciding.state import Folded
 from thidua.errors import LogCorruptError
 from thidua.refusals.fact_steps import Fact
-from thidua.signing import EMPTY_HASH, parse_jws, payload_of
+from thidua.signing import EMPTY_HASH, payload_of
+from thidua.signing.jws import believe_jws
 
 if TYPE_CHECKING:
     from collections.abc import Container, Mapping, Sequence
@@ -83,6 +84,8 @@ def id_key(source: str, event_id: str) -> str:
     return hashlib.sha256(f"{source}\0{event_id}".encode()).hexdigest()[:19]
 
 
+# The events of one request arrive in one millisecond.
+@lru_cache(maxsize=16)
 def moment(rx_ms: int) -> datetime:
     """An arrival in milliseconds since 1970 as UTC."""
     return datetime.fromtimestamp(rx_ms / 1000, UTC)
@@ -124,12 +127,9 @@ def open_jws(parsed: ParsedJws, rx: datetime) -> Opened:
 
 def recorded_event(entry: Entry) -> Event:
     """The event of a recorded entry; it was judged, and is believed."""
-    return _believed(parse_jws(entry.jws or b""), entry.rx_ms)
-
-
-def _believed(parsed: ParsedJws, rx_ms: int) -> Event:
-    envelope = believe_envelope(parsed.payload)
-    return as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=moment(rx_ms))
+    kid, event_hash, payload = believe_jws(entry.jws or b"")
+    envelope = believe_envelope(payload)
+    return as_event(envelope, event_hash=event_hash, kid=kid, rx=moment(entry.rx_ms))
 
 
 class Knowledge(Generic[S]):
@@ -188,13 +188,10 @@ class Knowledge(Generic[S]):
         if entry.said is not None:
             if mine:
                 self.link(entry.said["kid"], entry.said["hash"], entry.position)
-        elif mine:
-            parsed = parse_jws(entry.jws or b"")
-            if entry.refused is None:
-                subjects = self._record(entry, parsed)
-            self.link(parsed.kid, parsed.hash, entry.position)
         elif entry.refused is None:
-            subjects = self._record(entry)
+            subjects = self._record(entry, mine=mine)
+        elif mine:
+            self.link(*believe_jws(entry.jws or b"")[:2], entry.position)
         self.position = entry.position
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
         return subjects
@@ -206,12 +203,13 @@ class Knowledge(Generic[S]):
             self.fold.apply(event, subjects)
             self._note_keys(event)
 
-    def _record(self, entry: Entry, parsed: ParsedJws | None = None) -> tuple[str, ...]:
-        # Most events of other services change no state here, so their token is not parsed.
-        payload = payload_of(entry.jws or b"") if parsed is None else parsed.payload
-        passed = outline(payload, self.fold.wanted)
+    def _record(self, entry: Entry, *, mine: bool) -> tuple[str, ...]:
+        # Most events of other services change no state here, so their data is not read.
+        passed = None if mine else outline(payload_of(entry.jws or b""), self.fold.wanted)
         if passed is None:
-            event = _believed(parsed or parse_jws(entry.jws or b""), entry.rx_ms)
+            event = recorded_event(entry)
+            if mine:
+                self.link(event.kid, event.hash, entry.position)
             subjects = self.fold.apply(event)
             self.note(event, subjects, entry.position, id_key(event.source, event.id))
             return subjects
@@ -225,9 +223,10 @@ class Knowledge(Generic[S]):
         for subject in subjects:
             self.heads[subject] = position
         self.ids.add(used_id)
-        if isinstance(event.data, ClockCorrected):
-            self.arrivals.correct(to_ms(event.time), to_ms(event.rx))
-        self._note_keys(event)
+        if "/" not in event.subject:
+            if isinstance(event.data, ClockCorrected):
+                self.arrivals.correct(to_ms(event.time), to_ms(event.rx))
+            self._note_keys(event)
 
     def _note_keys(self, event: Event) -> None:
         if "/" not in event.subject:
@@ -244,7 +243,7 @@ class Knowledge(Generic[S]):
         subject = self.keys_in.get(kid)
         if subject is None:
             return None
-        key = (fold or self.fold).registry(registry_of(subject)).keys.get(kid)
+        key = (fold or self.fold).registry(subject).keys.get(kid)
         return None if key is None else (subject, key)
 
     def chain(self, kid: str) -> Chain:

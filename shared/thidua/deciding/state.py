@@ -24,7 +24,7 @@ def touched(event: Event) -> tuple[str, ...]:
 
 def registry_of(subject: str) -> str:
     """The registry of *subject*: the authority's code, with which every subject begins."""
-    return subject.split("/", 1)[0]
+    return subject.partition("/")[0]
 
 
 def touching() -> set[type[EventData]]:
@@ -81,6 +81,7 @@ class Folded(Generic[S]):
         self._registries: dict[str, Registry] = {}
         self._cycles: dict[str, S] = {}
         self._resting: dict[str, S | None] = {}
+        self._version: int | None = None if parent is None else parent._version
         self.founder: str = "" if parent is None else parent.founder
         """The authority that founded the log; empty before its first entry."""
         self.wanted: frozenset[bytes] = wanted(judge) if parent is None else parent.wanted
@@ -100,7 +101,9 @@ class Folded(Generic[S]):
 
     def adopt(self, branch: Folded[S]) -> None:
         """Takes over the changes of *branch*."""
-        self._registries.update(branch._registries)
+        if branch._registries:
+            self._registries.update(branch._registries)
+            self._version = None
         for subject, state in branch._cycles.items():
             self.hold(subject, state)
         self.founder = branch.founder
@@ -161,7 +164,7 @@ class Folded(Generic[S]):
                 self.hold(subject, self.judge.evolve(self.cycle(subject), event))
             else:
                 registry = evolve_registry(self.registry(subject), event)
-                self._registries[subject] = registry
+                self._registries[subject], self._version = registry, None
                 if registry.origin:
                     self.founder = subject
         return subjects
@@ -180,7 +183,10 @@ class Folded(Generic[S]):
         """The judge version for the next entry; the newest one if no log was founded, as in trials."""
         if not self.founder:
             return self.judge.version
-        return version_in_force(self.registry(self.founder), self.judge.service, self.judge.version)
+        if self._version is None:
+            root = self.registry(self.founder)
+            self._version = version_in_force(root, self.judge.service, self.judge.version)
+        return self._version
 
     def view(self, noted: set[str] | None = None, version: int | None = None) -> NotedView[S]:
         """

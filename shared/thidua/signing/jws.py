@@ -43,7 +43,7 @@ __all__ = [
 
 TYP: Final = "thidua-event+jws"
 
-_PARTS: Final = 3
+_DOT: Final = ord(".")
 _MAX_HEADER: Final = 512
 _MAX_QUOTE: Final = 80
 _MEMBERS: Final = frozenset({"alg", "kid", "typ"})
@@ -117,17 +117,16 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
     """
     _bound(len(token))
     raw = token.encode("ascii", "replace") if isinstance(token, str) else bytes(token)
-    parts = raw.split(b".")
-    if len(parts) != _PARTS:
+    signing_input, _, signature = raw.rpartition(b".")
+    header, dot, payload = signing_input.partition(b".")
+    if not dot or _DOT in payload:
         raise MalformedError(
             Code.JWS_MALFORMED,
             "",
-            given=Shape.DOTS(len(parts) - 1),
+            given=Shape.DOTS(raw.count(b".")),
             expected=Shape.THREE_PARTS_AND_TWO_DOTS,
         )
-    header, payload, signature = parts
     alg, kid = _header(header, typ)
-    signing_input = raw[: -len(signature) - 1]
     digest = hashlib.sha256(signing_input).digest()
     return ParsedJws(
         alg,
