@@ -12,9 +12,9 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, Considered
+from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, Considered, Ranking
 from thidua.contracts import ballots as b
-from thidua.contracts import taken_by
+from thidua.contracts import EventData, taken_by
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
@@ -42,31 +42,45 @@ def determine(view: View[Cycle], subject: str) -> tuple[Own, ...]:
     """
     cycle = view.cycle(subject)
     frame, considered = cycle.frame, cycle.considered
-    ranking, last = considered.ranking, considered.determined
-    if frame.closed or ranking is None:
+    if frame.closed or considered.ranking is None:
         return ()
     if any(one.state == "open" and one.about not in OFFICES for one in cycle.ballots.values()):
         return ()
     registry = view.registry(subject)
+    # This is asked before every event, and finding out takes 3 ms in a cluster of 64 units.
+    grounds = [registry, frame, view.version]
+    if considered.settled_on == grounds:
+        return ()
+    owed = _owed(considered, considered.ranking, registry, frame, view.version)
+    if not owed:
+        considered.settled_on[:] = grounds
+    return tuple(Own(data, subject, considered.moved) for data in owed)
+
+
+def _owed(
+    considered: Considered, ranking: Ranking, registry: Registry, frame: Frame, judge: int
+) -> Sequence[EventData]:
+    """The next determination by *judge* version, unless it would say the same as the last one."""
+    last = considered.determined
     regulation = registry.regulations.get(frame.year)
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = registry.members(frame.cluster, ranking.day)
     found = {
-        unit: tuple(_findings(considered, registry, frame, unit, view.version)) for unit in members
+        unit: tuple(_findings(considered, registry, frame, unit, judge)) for unit in members
     }
     version = last.version + 1 if last is not None else 1
-    if view.version < _BY_TITLE:
+    if judge < _BY_TITLE:
         at_once = _of_all(titles, found, version, ranking.version)
         if last is not None and (last.ranking, last.rows) == (ranking.version, at_once.rows):
             return ()
-        return (Own(taken_by(at_once, view.version), subject, considered.moved),)
+        return (taken_by(at_once, judge),)
     determined = [_of_one(title, found, version, ranking.version) for title in titles]
     rows = frozenset(row for data in determined for row in data.rows)
     if last is not None and (last.ranking, frozenset(last.rows)) == (ranking.version, rows):
         return ()
-    return tuple(Own(data, subject, considered.moved) for data in determined)
+    return determined
 
 
 def _of_one(title: str, found: _Found, version: int, ranking: int) -> b.EligibilityDeterminedV2:

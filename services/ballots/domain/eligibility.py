@@ -89,6 +89,8 @@ class Considered:
     ranking: Ranking | None = None
     determined: b.EligibilityDeterminedV2 | None = None
     moved: str = ""
+    settled_on: list[object] = field(default_factory=list, init=False, repr=False, compare=False)
+    """Registry, frame and judge version under which the last determination was found to stand. A copy starts without."""
 
     def row(self, unit: str, title: str) -> b.Eligibility | None:
         """What was last determined of *unit* for *title*; ``None`` when nothing was."""
