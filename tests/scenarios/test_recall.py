@@ -248,6 +248,8 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
             await client.xtrim(read.names.log, minid=f"{begins}-0", approximate=False)
             await part.start(chance.choice(JUDGES).service)
         assert await read.tail() == len(kept.entries)
+        # Also a service that only follows what others record.
+        assert max(len(one.knowledge.ids) for one in part.judging.values()) < 2 * recall.LATEST
 
     # The last word in a closed year waits until the archive answers.
     await client.xtrim(read.names.log, minid=f"{len(kept.entries)}-0", approximate=False)

@@ -181,7 +181,7 @@ class Judging(Generic[S]):
                 case Appended(first=first):
                     self.metrics.appended(request)
                     self.metrics.answered(
-                        one.code for one in draft.answers if one.code and one.trial is None
+                        [one.code for one in draft.answers if one.code and one.trial is None]
                     )
                     await self._adopt(draft, first)
                     self.offset = last
@@ -250,6 +250,7 @@ class Judging(Generic[S]):
                     waiting.add(subject)
         if self._recall is not None:
             await self._recall.rest(self._dirty - waiting - self._alarms.keys())
+            self._recall.forget()
         self._dirty = waiting
         if not waiting:
             self.settled = self.position
@@ -338,8 +339,6 @@ class Judging(Generic[S]):
                 changed.update(new.subjects)
         self._mark(changed)
         knowledge.position = first + len(draft.entries) - 1
-        if self._recall is not None:
-            self._recall.forget()
 
 
 def _no_more_than(ready: Sequence[ReadItem], size: int) -> int:
