@@ -144,8 +144,8 @@ class Door:
         stored = [
             event for at, (event, _) in zip(places, events, strict=True) if isinstance(at, str)
         ]
-        self.metrics.accepted(event.service for event in stored)
-        self.receipts.stored(event.hash for event in stored)
+        self.metrics.accepted([event.service for event in stored])
+        self.receipts.stored([event.hash for event in stored])
         return [
             _backward(place, event, rx_ms) if isinstance(place, int) else None
             for place, (event, rx_ms) in zip(places, events, strict=True)
@@ -199,7 +199,7 @@ class Door:
                 results[index] = self._turned_away(found)
             else:
                 sent[index] = found
-        standing = await self.reading.standing_of(event for event, _ in sent.values())
+        standing = await self.reading.standing_of([event for event, _ in sent.values()])
         entering = {at: one for at, one in sent.items() if one[0].hash not in standing}
         if entering:
             events = [*entering.values()]
@@ -242,7 +242,7 @@ class Door:
                 results[index] = problem_of(found)
             else:
                 sent[index] = found
-        standing = await self.reading.standing_of(event for event, _ in sent.values())
+        standing = await self.reading.standing_of([event for event, _ in sent.values()])
         entering: list[tuple[int, Admissible, int]] = []
         for index, (event, rx_ms) in sent.items():
             entry = standing.get(event.hash)

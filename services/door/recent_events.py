@@ -13,8 +13,8 @@ from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import judged_by, moment, open_jws
-from thidua.deciding.registries import Registries
 from thidua.deciding.registry import Key, Registry
+from thidua.deciding.state import Registries
 from thidua.signing import parse_jws
 from thidua.signing.jws import believe_jws
 from thidua.words.terms import CLUSTER

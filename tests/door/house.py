@@ -253,7 +253,7 @@ async def settle_a_year(house: House) -> None:
     """
     batch: list[tuple[str, str]] = []
     for line in _year():
-        for wire_type, data in _said(house, line):
+        for wire_type, data in said_by(house, line):
             before = payload_of(batch[-1][1])["type"] if batch else wire_type
             new_voice = batch and batch[-1][0] != line.publisher
             if new_voice or service_of(before) != service_of(wire_type):
@@ -286,7 +286,7 @@ def _as(line: Line, when: Line, **data: Any) -> Line:
     return line.model_copy(update={"data": {**line.data, **data}, "time": when.time})
 
 
-def _said(house: House, line: Line) -> list[tuple[str, dict[str, Any]]]:
+def said_by(house: House, line: Line) -> list[tuple[str, dict[str, Any]]]:
     """What a line says; the authority registers a new unit's key right after the unit."""
     said = [(line.type, line.data)]
     if line.type == UNIT_REGISTERED:

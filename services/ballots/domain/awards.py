@@ -79,7 +79,7 @@ def judge_award_decided(data: b.AwardDecided, matter: Matter) -> Judgement:
 def judge_award_refused(data: b.AwardRefused, matter: Matter) -> Judgement:
     """The authority does not follow a proposal; an award already conferred is revoked instead."""
     case = (data.unit, data.title)
-    if case not in matter.proposals:
+    if case not in matter.cycle.proposed:
         return unfounded(data.unit, data.title, b.ProposalRecorded.word())
     if case in matter.decisions.awards:
         facts = {"state": b.AwardDecided.word(), "needed": b.AwardRevoked.word()}
@@ -134,7 +134,7 @@ def _ground(matter: Matter, award: UnitTitle, decided_on: date) -> Refused | Non
     """What is missing of proposal, qualified dossier and the council's vote, or a vote after it."""
     unit, title = award
     missing = []
-    if all(code != unit for code, _ in matter.proposals):
+    if all(code != unit for code, _ in matter.cycle.proposed):
         missing.append(b.ProposalRecorded.word())
     dossier = matter.decisions.dossiers.get(unit)
     if dossier is None or dossier.result != "qualified":

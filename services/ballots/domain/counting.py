@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.event_context import Matter
-from services.ballots.domain.officers import Seat
+from services.ballots.domain.event_context import Matter, Seat
 from services.ballots.domain.outcome import conclude
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Event

@@ -13,8 +13,8 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, Considered, Ranking
-from thidua.contracts import ballots as b
 from thidua.contracts import EventData, taken_by
+from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
@@ -67,9 +67,7 @@ def _owed(
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = registry.members(frame.cluster, ranking.day)
-    found = {
-        unit: tuple(_findings(considered, registry, frame, unit, judge)) for unit in members
-    }
+    found = {unit: tuple(_findings(considered, registry, frame, unit, judge)) for unit in members}
     version = last.version + 1 if last is not None else 1
     if judge < _BY_TITLE:
         at_once = _of_all(titles, found, version, ranking.version)

@@ -17,7 +17,7 @@ from thidua.refusals.fact_steps import Fact
 def judge_dossier_submitted(data: b.DossierSubmitted, matter: Matter) -> Judgement:
     """A unit sends one dossier for titles it is proposed for; its postmark says whether in time."""
     for title in data.titles:
-        if (data.unit, title) not in matter.proposals:
+        if (data.unit, title) not in matter.cycle.proposed:
             return unfounded(data.unit, title, b.ProposalRecorded.word())
     if data.unit in matter.decisions.dossiers:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_OF(data.unit)})
@@ -111,16 +111,17 @@ def judge_cluster_report_submitted(data: b.ClusterReportSubmitted, matter: Matte
     The first one keeps the deadline; a later one, of a corrected ranking, replaces it at any time.
     """
     current = matter.considered.ranking.version if matter.considered.ranking is not None else None
-    if current is None or matter.approved is None:
+    if current is None or matter.cycle.approved is None:
         open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
         state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)
         return state_fault(state, b.RankingApproved.word())
     if data.ranking != current:
         facts = {"given": data.ranking, "expected": current}
         return Refused(Code.RANKING_OUTDATED, facts)
-    if matter.approved != current:
+    if matter.cycle.approved != current:
         return state_fault(
-            Fact.RANKING_VERSION_APPROVED(matter.approved), Fact.RANKING_VERSION_APPROVED(current)
+            Fact.RANKING_VERSION_APPROVED(matter.cycle.approved),
+            Fact.RANKING_VERSION_APPROVED(current),
         )
     reported = matter.decisions.reported
     if reported == data.ranking:

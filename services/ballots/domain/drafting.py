@@ -6,8 +6,7 @@ from datetime import datetime
 
 from services.ballots.domain.elections import Election
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, member_fault, title_of
-from services.ballots.domain.officers import Seat
+from services.ballots.domain.event_context import Matter, Seat, member_fault, title_of
 from services.ballots.domain.opening import places_of, roll_of, strangers_fault
 from services.ballots.domain.records import GROUP, ballot_fault, trustees_in
 from services.ballots.domain.state import Cycle

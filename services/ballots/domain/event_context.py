@@ -1,20 +1,23 @@
-"""What nominations, officers, dossiers and decisions are judged on, and refusals they share."""
+"""What an event is judged on: the cycle and its offices on the day of its arrival, and refusals that many rules share."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 
-from services.ballots.domain.decisions import Decisions, UnitTitle
+from services.ballots.domain.decisions import Decisions
 from services.ballots.domain.eligibility import Considered
+from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Event, Role
+from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Title
-from thidua.deciding import Refused, stale_fault
-from thidua.deciding.registry import Frame, Registry
+from thidua.deciding import Refused, View, stale_fault
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import Frame, Registry, acting_chair, heirs, local_day, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -24,23 +27,33 @@ class Matter:
     """
     One event's surroundings on the local day of its arrival.
 
-    ``proposals`` are the conference's, ``approved`` is the ranking last approved, ``board`` are the
-    units of counting boards at work, ``roles`` what the publisher may speak as, ``acting`` is the unit that
-    acts as chair. ``version`` is the judge version that decides.
+    ``cycle`` has its conferences as they are led on that day, ``before`` is the year before. ``acting`` is the unit
+    that acts as chair, ``version`` the judge version that decides, ``roles`` what the publisher may speak as.
     """
 
     event: Event
     day: date
     registry: Registry
-    frame: Frame
-    roles: frozenset[Role]
-    considered: Considered
-    decisions: Decisions
-    proposals: frozenset[UnitTitle]
-    approved: int | None
-    board: frozenset[str]
+    cycle: Cycle
+    before: Frame
+    acting: str | None
     version: int
-    acting: str | None = None
+    roles: frozenset[Role] = frozenset()
+
+    @property
+    def frame(self) -> Frame:
+        """The cycle's frame."""
+        return self.cycle.frame
+
+    @property
+    def considered(self) -> Considered:
+        """Who may be considered for a title."""
+        return self.cycle.considered
+
+    @property
+    def decisions(self) -> Decisions:
+        """Nominations, dossiers and the authority's decisions."""
+        return self.cycle.decisions
 
     @property
     def regulation(self) -> u.RegulationIssuedV2 | None:
@@ -67,6 +80,87 @@ class Matter:
     def awarded(self, title: str) -> int:
         """How many awards of *title* are in force."""
         return sum(held == title for _, held in self.decisions.awards)
+
+
+def matter_of(event: Event, view: View[Cycle], rx: datetime) -> Matter:
+    """The surroundings of *event* at *rx*, without roles: the judge adds those."""
+    cycle, registry, day = view.cycle(event.subject), view.registry(event.subject), local_day(rx)
+    before = view.cycle(cycle.frame.before).frame
+    acting = acting_chair(registry, cycle.frame, before, day, view.version)
+    if view.version > 1:
+        cycle = _led_on(day, cycle, registry, acting)
+    return Matter(event, day, registry, cycle, before, acting, view.version)
+
+
+def _led_on(day: date, cycle: Cycle, registry: Registry, acting: str | None) -> Cycle:
+    """
+    *cycle* with its conferences as they are led on *day*.
+
+    Where the presiding unit is no member any more, the *acting* chair presides. A member of the counting
+    board publishes through the unit that its own went over into.
+    """
+    members = registry.members(cycle.frame.cluster, day)
+    led = {
+        name: _led(conference, registry, members, acting, day)
+        for name, conference in cycle.conferences.items()
+    }
+    return cycle if led == cycle.conferences else replace(cycle, conferences=led)
+
+
+def _led(
+    conference: Conference,
+    registry: Registry,
+    members: tuple[str, ...],
+    acting: str | None,
+    day: date,
+) -> Conference:
+    presiding = conference.presiding
+    if presiding is not None and presiding not in members and acting is not None:
+        presiding = acting
+    board = tuple(_seated(member, registry, day) for member in conference.board)
+    return replace(conference, presiding=presiding, board=board)
+
+
+def _seated(member: b.BoardMember, registry: Registry, day: date) -> b.BoardMember:
+    found = heirs(registry, member.unit, day)
+    if len(found) != 1 or found[0] == member.unit:
+        return member
+    return member.model_copy(update={"unit": found[0]})
+
+
+@dataclass(frozen=True)
+class Seat:
+    """A year's office at one moment: the units that hold it, how many may, and those that hold the other office."""
+
+    held: tuple[str, ...] = ()
+    barred: frozenset[str] = frozenset()
+    seats: int = 1
+
+    @property
+    def free(self) -> int:
+        """How many units may still come into it."""
+        return self.seats - len(self.held)
+
+    def taken(self, places: int = 1) -> str | None:
+        """Who holds it already, when it has no room for *places* more."""
+        return self.held[0] if self.held and self.free < places else None
+
+
+def seat_of(about: str, year: Frame, registry: Registry, day: date) -> Seat:
+    """
+    The office *about* of *year*.
+
+    Nobody holds it whose recognition was refused or whose unit has left the cluster.
+    """
+    chair, deputy = (
+        (officer.unit,) if officer is not None and officer.status != "refused" else ()
+        for officer in (year.chair, year.deputy)
+    )
+    deputies = (*deputy, *more_deputies(registry, year, day))
+    own, other = (chair, deputies) if about == "chair" else (deputies, chair)
+    members = registry.members(year.cluster, day)
+    seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
+    return Seat(tuple(unit for unit in own if unit in members), frozenset(other), seats)
 
 
 def title_of(matter: Matter, code: str, *, state_level: bool = False) -> Title | Refused:

@@ -18,10 +18,14 @@ from thidua.deciding.frozen import replace
 
 BELIEVED: Final[frozenset[type[EventData]]] = OF_ELIGIBILITY | {*get_args(b.BallotsEvent)}
 """The events whose data changes a state, beside those of every service's frame."""
+_OpenVotes = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
+"""They change their ballot and nothing else."""
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     """The state of *cycle* after *event*."""
+    if isinstance(event.data, _OpenVotes):
+        return _with(cycle, _voted(cycle.ballots[event.data.ballot], event.data, event.unit or ""))
     frame = evolve_frame(cycle.frame, event)
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
@@ -35,6 +39,20 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     if elections is not cycle.elections:
         cycle = replace(cycle, elections=elections)
     return _conference(_ballot(cycle, event), event)
+
+
+def _voted(ballot: Ballot, data: _OpenVotes, publisher: str) -> Ballot:
+    match data:
+        case b.VoteCast(marks=marks) | b.VoteCorrected(marks=marks):
+            votes = {**ballot.votes, publisher: marks}
+            return replace(ballot, votes=votes, by_hand=ballot.by_hand - {publisher})
+        case b.HandsRecorded(voters=voters):
+            own = {unit: one for unit, one in ballot.votes.items() if unit not in ballot.by_hand}
+            return replace(ballot, votes={**own, **data.votes()}, by_hand=frozenset(voters))
+        case b.WrittenOpinionReceived(member=member, marks=marks):
+            if not opinion_counts(ballot):
+                return ballot
+            return replace(ballot, written={**ballot.written, member: marks})
 
 
 def _conference(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR0911 - a flat dispatch
@@ -88,23 +106,9 @@ def _ballot(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR091
             if name not in cycle.ballots:
                 return cycle
             return _with(cycle, replace(cycle.ballots[name], state="voided", closed_at=event.rx))
-        case b.VoteCast(ballot=name, marks=marks) | b.VoteCorrected(ballot=name, marks=marks):
-            ballot, unit = cycle.ballots[name], event.unit or ""
-            votes = {**ballot.votes, unit: marks}
-            return _with(cycle, replace(ballot, votes=votes, by_hand=ballot.by_hand - {unit}))
-        case b.HandsRecorded(ballot=name, voters=voters):
-            ballot = cycle.ballots[name]
-            own = {unit: one for unit, one in ballot.votes.items() if unit not in ballot.by_hand}
-            votes = {**own, **data.votes()}
-            return _with(cycle, replace(ballot, votes=votes, by_hand=frozenset(voters)))
         case s.SecretVoteCast(ballot=name):
             ballot = cycle.ballots[name]
             return _with(cycle, replace(ballot, votes={**ballot.votes, event.unit or "": {}}))
-        case b.WrittenOpinionReceived(ballot=name, member=member, marks=marks):
-            ballot = cycle.ballots[name]
-            if not opinion_counts(ballot):
-                return cycle
-            return _with(cycle, replace(ballot, written={**ballot.written, member: marks}))
         case b.SlipsIssued(ballot=name, issued_to=issued_to):
             return _with(cycle, replace(cycle.ballots[name], issued=frozenset(issued_to)))
         case b.BoxSealed(ballot=name):

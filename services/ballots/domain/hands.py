@@ -6,7 +6,7 @@ from collections import Counter
 
 from services.ballots.domain.event_context import Matter
 from services.ballots.domain.state import Ballot, Cycle
-from services.ballots.domain.voting import closed_fault, marks_fault, presided
+from services.ballots.domain.voting import marks_fault, presided, roll_call_fault
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
@@ -24,10 +24,8 @@ def judge_hands_recorded(data: b.HandsRecorded, matter: Matter, cycle: Cycle) ->
     ballot = presided(data.ballot, matter, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if ballot.mode != "roll-call":
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
-    if ballot.closes is not None and matter.event.rx >= ballot.closes:
-        return closed_fault(ballot, ballot.closes)
+    if fault := roll_call_fault(ballot, matter):
+        return fault
     if ballot.conference is None:
         return state_fault(Fact.NO_HANDS_IN_WRITING, b.VoteCast.word())
     if ballot.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:

@@ -19,11 +19,10 @@ from services.ballots.domain.counting import judge_board_event
 from services.ballots.domain.determination import determine
 from services.ballots.domain.drafting import judge_election_drafted
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter
+from services.ballots.domain.event_context import Matter, Seat, matter_of, seat_of
 from services.ballots.domain.evolve import BELIEVED, evolve
 from services.ballots.domain.hands import judge_hands_recorded
 from services.ballots.domain.offers import offers
-from services.ballots.domain.officers import Seat, seat_of
 from services.ballots.domain.opening import judge_ballot_opened
 from services.ballots.domain.outcome import conclude
 from services.ballots.domain.secret_count import close, lapsed, lapses
@@ -34,7 +33,6 @@ from services.ballots.domain.secret_voting import (
     open_election,
 )
 from services.ballots.domain.state import Ballot, Cycle, start
-from services.ballots.domain.succession import led_on
 from services.ballots.domain.ties import judge_tie_decided
 from services.ballots.domain.trustees import judge_trustee_event
 from services.ballots.domain.voting import (
@@ -61,7 +59,7 @@ from thidua.deciding import (
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.registry import Registry, acting_chair, heirs, local_day, roles_held
+from thidua.deciding.registry import Registry, heirs, local_day, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -85,35 +83,18 @@ _OWN_DOSSIER: Final = b.DossierSubmitted | b.DossierCompleted
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """The judgement on an event; every event in every state gets one."""
-    cycle, version, day = view.cycle(event.subject), view.version, local_day(rx)
-    frame = cycle.frame
+    frame = view.cycle(event.subject).frame
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
     if frame.closed and not isinstance(event.data, _AFTER_CLOSE):
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
-    registry = view.registry(event.subject)
-    before = view.cycle(frame.before).frame
-    acting = acting_chair(registry, frame, before, day, version)
-    if version > 1:
-        cycle = led_on(day, cycle, registry, acting)
+    matter, version = matter_of(event, view, rx), view.version
+    cycle, registry, before, day = matter.cycle, matter.registry, matter.before, matter.day
     held = _roles(event, cycle, roles_held(event.source, registry, frame, before, day, version))
     if version > 1 and _answers_for_it(event, registry, day):
         held |= {Role.MEMBER}
-    matter = Matter(
-        event=event,
-        day=day,
-        registry=registry,
-        frame=frame,
-        roles=held,
-        considered=cycle.considered,
-        decisions=cycle.decisions,
-        proposals=cycle.proposed,
-        approved=cycle.approved,
-        board=cycle.boards,
-        acting=acting,
-        version=version,
-    )
+    matter = replace(matter, roles=held)
     judgement = _publisher_fault(matter) or _dispatch(event, matter, cycle, view)
     presiding = _presiding(event, cycle)
     return naming_officers(judgement, registry, frame, before, day, version, presiding)

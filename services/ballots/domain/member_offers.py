@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from services.ballots.domain.conference_offers import led_by
 from services.ballots.domain.dossier import completion_limit
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.officers import seat_of
+from services.ballots.domain.event_context import seat_of
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts.base import Deadline
@@ -70,7 +70,7 @@ def _nominations(
             able = (
                 one
                 for one in sorted(units, key=elsewhere.__contains__)
-                if one not in matter.board and one not in seat.barred | {*seat.held}
+                if one not in matter.cycle.boards and one not in seat.barred | {*seat.held}
             )
             free = next((one for one in able if (office, one, frame.year) not in named), None)
             if free is not None:

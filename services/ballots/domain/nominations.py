@@ -50,7 +50,7 @@ def _office_fault(data: b.NominationSubmitted, matter: Matter) -> Refused | None
         return Refused(
             Code.DATE_INVALID, {"given": given, "expected": Fact.YEAR_OR_NEXT(year, year + 1)}
         )
-    if data.nominee in matter.board:
+    if data.nominee in matter.cycle.boards:
         facts = {"needed": Fact.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
         return Refused(Code.BOARD_INVALID, facts)
     return None

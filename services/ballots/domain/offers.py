@@ -12,15 +12,13 @@ from services.ballots.domain.conference_offers import (
     led_by,
 )
 from services.ballots.domain.counting_offers import counting_offers
-from services.ballots.domain.event_context import Matter
+from services.ballots.domain.event_context import matter_of
 from services.ballots.domain.member_offers import member_offers
 from services.ballots.domain.opening_offers import consent_offers, opening_offers
 from services.ballots.domain.secret_offers import secret_offers
-from services.ballots.domain.succession import led_on
 from services.ballots.domain.voting_offers import voting_offers
 from thidua.contracts.base import next_year
 from thidua.deciding.offers import NOTHING, may_too, said
-from thidua.deciding.registry import acting_chair, local_day
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -35,7 +33,8 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterab
     """Candidates of *source* under *subject*."""
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
-    matter, cycle = _surroundings(view, subject, source, rx)
+    matter = matter_of(said(source, subject, rx, NOTHING), view, rx)
+    cycle = matter.cycle
     years = (matter.frame, view.cycle(next_year(subject, matter.frame.year + 1)).frame)
     unit = matter.event.unit
     if unit is None:
@@ -56,29 +55,3 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterab
         counting_offers(cycle, unit),
         leading if conference is not None or unit == matter.acting else may_too(leading),
     )
-
-
-def _surroundings(
-    view: View[Cycle], subject: str, source: str, rx: datetime
-) -> tuple[Matter, Cycle]:
-    """What the judge would look at, but for roles: those are for the judge to say."""
-    cycle, registry, day = view.cycle(subject), view.registry(subject), local_day(rx)
-    before = view.cycle(cycle.frame.before).frame
-    acting = acting_chair(registry, cycle.frame, before, day, view.version)
-    if view.version > 1:
-        cycle = led_on(day, cycle, registry, acting)
-    matter = Matter(
-        event=said(source, subject, rx, NOTHING),
-        day=day,
-        registry=registry,
-        frame=cycle.frame,
-        roles=frozenset(),
-        considered=cycle.considered,
-        decisions=cycle.decisions,
-        proposals=cycle.proposed,
-        approved=cycle.approved,
-        board=cycle.boards,
-        acting=acting,
-        version=view.version,
-    )
-    return matter, cycle

@@ -2,50 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from datetime import date
-
-from services.ballots.domain.event_context import Matter, day_fault, member_fault
+from services.ballots.domain.event_context import Matter, day_fault, member_fault, seat_of
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.registry import Frame, Officer, Registry, more_deputies
+from thidua.deciding.registry import Officer, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
-
-
-@dataclass(frozen=True)
-class Seat:
-    """A year's office at one moment: the units that hold it, how many may, and those that hold the other office."""
-
-    held: tuple[str, ...] = ()
-    barred: frozenset[str] = frozenset()
-    seats: int = 1
-
-    @property
-    def free(self) -> int:
-        """How many units may still come into it."""
-        return self.seats - len(self.held)
-
-    def taken(self, places: int = 1) -> str | None:
-        """Who holds it already, when it has no room for *places* more."""
-        return self.held[0] if self.held and self.free < places else None
-
-
-def seat_of(about: str, year: Frame, registry: Registry, day: date) -> Seat:
-    """
-    The office *about* of *year*.
-
-    Nobody holds it whose recognition was refused or whose unit has left the cluster.
-    """
-    chair, deputy = (
-        (officer.unit,) if officer is not None and officer.status != "refused" else ()
-        for officer in (year.chair, year.deputy)
-    )
-    deputies = (*deputy, *more_deputies(registry, year, day))
-    own, other = (chair, deputies) if about == "chair" else (deputies, chair)
-    members = registry.members(year.cluster, day)
-    seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
-    return Seat(tuple(unit for unit in own if unit in members), frozenset(other), seats)
 
 
 def judge_officer_carried_over(data: b.OfficerCarriedOver, matter: Matter) -> Judgement:

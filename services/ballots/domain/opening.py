@@ -5,9 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, member_fault, title_of
+from services.ballots.domain.event_context import Matter, Seat, member_fault, title_of
 from services.ballots.domain.nominations import eligibility_fault
-from services.ballots.domain.officers import Seat
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b

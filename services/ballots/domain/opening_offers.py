@@ -7,7 +7,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.officers import seat_of
+from services.ballots.domain.event_context import seat_of
 from services.ballots.domain.opening import still_standing
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer, free_name
@@ -119,7 +119,7 @@ def _nominees(title: str, matter: Matter, cycle: Cycle) -> tuple[str, ...]:
 def _candidates(office: str, year: int, barred: frozenset[str], matter: Matter) -> tuple[str, ...]:
     """Who was nominated for *office*; else every member that may stand for it."""
     members = matter.registry.members(matter.frame.cluster, matter.day)
-    able = [unit for unit in members if unit not in barred and unit not in matter.board]
+    able = [unit for unit in members if unit not in barred and unit not in matter.cycle.boards]
     named = [unit for unit in able if (office, unit, year) in matter.decisions.nominations]
     return tuple(named or able)
 

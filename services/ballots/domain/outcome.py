@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.officers import Seat
+from services.ballots.domain.event_context import Seat
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Literal
 
 from services.ballots.domain.elections import Election
-from services.ballots.domain.officers import Seat
+from services.ballots.domain.event_context import Seat
 from services.ballots.domain.outcome import decided, participants
 from services.ballots.domain.records import election_in, trustees_in
 from services.ballots.domain.state import Ballot, Cycle

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, member_fault
+from services.ballots.domain.event_context import Matter, Seat, member_fault
 from services.ballots.domain.nominations import eligibility_fault
-from services.ballots.domain.officers import Seat
 from services.ballots.domain.outcome import chosen
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role

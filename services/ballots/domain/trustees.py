@@ -7,8 +7,7 @@ from datetime import datetime, timedelta
 
 from services.ballots.domain.drafting import fixing
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import Matter
-from services.ballots.domain.officers import Seat
+from services.ballots.domain.event_context import Matter, Seat
 from services.ballots.domain.records import GROUP, ballot_fault, election_in, trustees_in
 from services.ballots.domain.secret_count import enough, published_result
 from services.ballots.domain.state import Cycle

@@ -5,9 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from services.ballots.domain.drafting import presiding_fault
-from services.ballots.domain.event_context import Matter
+from services.ballots.domain.event_context import Matter, Seat
 from services.ballots.domain.evolve import opinion_counts
-from services.ballots.domain.officers import Seat
 from services.ballots.domain.outcome import conclude, participants
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
@@ -88,10 +87,8 @@ def judge_vote_cast(
     ballot = _open(data.ballot, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if ballot.mode != "roll-call":
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
-    if ballot.closes is not None and matter.event.rx >= ballot.closes:
-        return closed_fault(ballot, ballot.closes)
+    if fault := roll_call_fault(ballot, matter):
+        return fault
     unit = matter.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
@@ -137,6 +134,15 @@ def judge_written_opinion(
         after = replace(ballot, written={**ballot.written, data.member: data.marks})
         return Recorded(_when_all_voted(after, cycle, seat, matter.version))
     return Recorded()
+
+
+def roll_call_fault(ballot: Ballot, matter: Matter) -> Refused | None:
+    """Why an open ballot takes no open votes: it has another mode, or its time is over."""
+    if ballot.mode != "roll-call":
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
+    if ballot.closes is not None and matter.event.rx >= ballot.closes:
+        return closed_fault(ballot, ballot.closes)
+    return None
 
 
 def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:

@@ -22,8 +22,8 @@ from thidua.deciding.log_index import (
     open_jws,
     recorded_event,
 )
-from thidua.deciding.registries import Registries
 from thidua.deciding.registry import Key, Registry
+from thidua.deciding.state import Registries
 from thidua.errors import RejectError, StopError
 from thidua.log.entry import Entry, read_entry
 from thidua.signing import VerifyingKey, parse_jws, parse_payload

@@ -12,7 +12,7 @@ from thidua.contracts.units import ClockCorrected
 from thidua.deciding.evolve import BELIEVED, evolve_registry
 from thidua.deciding.judge import Judge
 from thidua.deciding.judge_versions import version_in_force
-from thidua.deciding.registry import Registry
+from thidua.deciding.registry import Key, Registry
 
 S = TypeVar("S")
 
@@ -228,3 +228,26 @@ class NotedView(Generic[S]):
         """The state of the cycle *subject*."""
         self.noted.add(subject)
         return self._fold.cycle(subject)
+
+
+class Registries(dict[str, Registry]):
+    """Each registry by its authority's code, for who keeps no other state: the door and the verifier."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._keys_in: dict[str, str] = {}
+
+    def take(self, event: Event) -> bool:
+        """Take in what a recorded event changes in them; whether it stands under one."""
+        registries = [subject for subject in touched(event) if "/" not in subject]
+        for subject in registries:
+            before = self.get(subject, Registry(registry_of(subject)))
+            self[subject] = evolve_registry(before, event)
+            for kid in self[subject].keys.keys() - before.keys.keys():
+                self._keys_in[kid] = subject
+        return bool(registries)
+
+    def key(self, kid: str) -> Key | None:
+        """The key registered under a name, with whichever authority."""
+        registry = self.get(self._keys_in.get(kid, ""))
+        return None if registry is None else registry.keys.get(kid)
