@@ -134,11 +134,9 @@ def position(
     return bound(_column(name, _WHOLE, "position", vi, en, key=key))
 
 
-def event_hash(
-    name: str = "hash", vi: str = "", en: str = "", *, index: bool = False
-) -> Column[Any]:
+def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
     """An event's hash; a service's own event has another one wherever its chain ran otherwise."""
-    return bound(_column(name, Text, "hash", vi, en, index=index))
+    return bound(_column(name, Text, "hash", vi, en))
 
 
 def bound(column: Column[Any]) -> Column[Any]:

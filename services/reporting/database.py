@@ -28,6 +28,7 @@ from sqlalchemy import (
     update,
 )
 from sqlalchemy.pool import StaticPool
+from sqlalchemy.schema import CreateIndex, conv
 
 from services.reporting.columns import METADATA, Document, number
 from services.reporting.database_faults import sort_by_state
@@ -185,7 +186,11 @@ def table_of(number: int, table: Table) -> Table:
     name = f"g{number}_{table.name}"
     if name in known.tables:
         return known.tables[name]
-    return table.to_metadata(known, name=name)
+    copy = table.to_metadata(known, name=name)
+    for index in copy.indexes:
+        # The index of an expression is copied with the name it was given.
+        index.name = conv(str(index.name).replace(f"ix_{table.name}_", f"ix_{name}_"))
+    return copy
 
 
 _COPIES: Final[dict[int, MetaData]] = {}
@@ -209,7 +214,12 @@ def make_indexes(connection: Connection, generation: Generation) -> None:
     """Make the indexes that came later than this generation; they change neither rows nor versions."""
     for table in METADATA.sorted_tables:
         for index in table_of(generation.number, table).indexes:
-            index.create(connection, checkfirst=True)
+            if connection.dialect.name == "sqlite":
+                # SQLAlchemy does not see SQLite's indexes of expressions.
+                connection.execute(CreateIndex(index, if_not_exists=True))
+            else:
+                # IF NOT EXISTS would wait for the table while another replica writes it.
+                index.create(connection, checkfirst=True)
 
 
 def drop_generation(connection: Connection, generation: Generation) -> None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
-from sqlalchemy import inspect, text
+from sqlalchemy import event, text
 
 from services.reporting.database import FencedError, open_engine, writing
 from services.reporting.fingerprint import Figures, ShownFigures, fingerprints
@@ -20,6 +20,7 @@ from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.timeline import (
     TIMELINE,
     entries_by_outcome,
+    happening,
     happenings,
     types_told,
 )
@@ -56,17 +57,28 @@ def test_the_same_batch_delivered_twice_counts_once(told: Engine, year: Entries)
     assert fingerprints(told) == before
 
 
-def test_an_index_that_came_later_is_made_at_the_start_without_a_rebuild(told: Engine) -> None:
+def test_an_index_that_came_later_is_made_without_a_rebuild_and_used(told: Engine) -> None:
     live = Projector(told)
     live.start()
     number = live.generation.number
-    name, table = f"ix_g{number}_timeline_hash", f"g{number}_timeline"
+    name = f"ix_g{number}_timeline_hash_begins"
     with writing(told) as connection:
         connection.exec_driver_sql(f"DROP INDEX {name}")
     again = Projector(told)
     again.start()
     assert again.generation.number == number
-    assert name in {one["name"] for one in inspect(told).get_indexes(table)}
+    asked = []
+    with reading(told) as read:
+        connection, wanted = read.connection, happening(read, position=9)
+        assert wanted is not None
+        event.listen(connection, "before_cursor_execute", lambda *call: asked.append(call[2:4]))
+        assert happening(read, event=wanted.hash) == wanted
+        assert happening(read, event=wanted.hash[:-1]) is None
+        explain, (statement, values) = "EXPLAIN QUERY PLAN", asked[0]
+        if told.dialect.name == "postgresql":
+            explain = "EXPLAIN"
+            connection.exec_driver_sql("SET LOCAL enable_seqscan TO off")
+        assert name in str(connection.exec_driver_sql(f"{explain} {statement}", values).all())
 
 
 def test_a_second_projector_on_the_same_database_is_fenced_and_counts_nothing_twice(

@@ -7,7 +7,18 @@ from datetime import date, datetime
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from sqlalchemy import Text, column, exists, func, select, values
+from sqlalchemy import (
+    ColumnElement,
+    Index,
+    Table,
+    Text,
+    column,
+    exists,
+    func,
+    literal_column,
+    select,
+    values,
+)
 
 from services.reporting.columns import (
     bound,
@@ -62,9 +73,19 @@ timeline = read_model(
     bound(text("id")),
     code("code"),
     document("facts"),
-    event_hash(index=True),
+    event_hash(),
     appended=True,
 )
+_INDEXED: Final = 4
+"""Letters of a hash in its index. Hashes come in no order, so each batch rewrites pages all over it; this keeps them few."""
+
+
+def _hash_begins(table: Table) -> ColumnElement[str]:
+    # As literals: a database finds the index by the text of its expression.
+    return func.substr(table.c.hash, literal_column("1"), literal_column(str(_INDEXED)))
+
+
+Index("ix_timeline_hash_begins", _hash_begins(timeline))
 
 TIMELINE = Projection("timeline", "Dòng sự kiện", "Timeline", 1, timeline)
 
@@ -156,7 +177,13 @@ def happening(
     read: Reading, *, position: int | None = None, event: str | None = None
 ) -> Happening | None:
     """One entry in words, by its position or its event's hash."""
-    row = read.one(timeline, position=position) if event is None else read.one(timeline, hash=event)
+    if event is not None:
+        here = read.table(timeline)
+        # The whole hash is compared here: with it in the query, SQLite leaves the index aside.
+        alike = select(here.c.position, here.c.hash).where(_hash_begins(here) == event[:_INDEXED])
+        found = read.connection.execute(alike)
+        position = min((at for at, whole in found if whole == event), default=0)
+    row = read.one(timeline, position=position)
     return None if row is None else _in_words(read, [row])[0]
 
 
