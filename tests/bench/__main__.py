@@ -28,6 +28,7 @@ from tests.bench.measures import (
     recorded,
     visible_after,
 )
+from tests.bench.open_votes import open_votes_judged
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
 from tests.bench.starting import started
@@ -115,9 +116,10 @@ def _everything(
             _latency(report, on, seconds)
             _memory(report, on, many)
             _reading(report, on, folder, runs)
-            audited(report, on.cluster, folder, [raw for _, raw in entries_of(on)])
+            audited(report, on.cluster, folder, [raw for _, raw in entries_of(on)[:many]], runs)
             _sealing(report, on, folder, runs)
     if "votes" in parts:
+        open_votes_judged(report, folder / "open")
         _said("secret votes answered", answered(report, folder / "answered"))
         voted(report, folder / "ballots", *(SHORT_VOTE if short else FULL_VOTE))
     if "desk" in parts:
@@ -139,7 +141,7 @@ def _writing(report: Report, on: Bench, runs: int, events: int) -> None:
         seconds, of_cpu = _said("units", recorded(on, "units", load))
         rates.append(events / seconds)
         cpu.append(of_cpu / events * 1e6)
-    report.add("inbox to recorded, batches of 100", "events/s", rates, at_least=20_000)
+    report.add("inbox to recorded", "events/s", rates, at_least=20_000)
     report.add("… CPU of the units process", "µs/event", cpu, at_most=45)
     report.add("bare XADD of the same bytes, fsync always", "events/s", bare)
 

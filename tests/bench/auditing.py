@@ -33,20 +33,24 @@ FSCK: Final = Path(sys.prefix) / "foreign" / "fsck"
 """Built by ``make test-audit``."""
 
 
-def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes]) -> None:
+def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes], runs: int) -> None:
     """Add every figure of the auditor's to *report*."""
     count = len(entries)
     archive, seconds = sealed(of, folder, entries)
     subprocess.run([sys.executable, "-c", _COMPILED], env=_environment(), check=True)
     report.add("sealing, 1,000 a checkpoint", "entries/s", [count / seconds], at_least=25_000)
     for signatures, least in ((True, 12_000), (False, 20_000)):
-        took = verified(archive, signatures=signatures)
+        took = [verified(archive, signatures=signatures) for _ in range(runs)]
         of_all = f"verify {count:,}, {'with' if signatures else 'without'} signatures"
-        report.add(of_all, "entries/s", [count / took.seconds], at_least=least)
+        report.add(of_all, "entries/s", [count / one.seconds for one in took], at_least=least)
         report.add(
-            "… CPU of its processes, their start included", "µs/entry", [took.cpu / count * 1e6]
+            "… CPU of its processes, their start included",
+            "µs/entry",
+            [one.cpu / count * 1e6 for one in took],
         )
-        report.add("… memory of the largest of them", "MB", [took.resident], at_most=300)
+        report.add(
+            "… memory of the largest of them", "MB", [one.resident for one in took], at_most=300
+        )
     others = {
         "second verifier (Node.js), nothing judged": verified_by_node(archive),
         "Tessera's fsck, tree alone": verified_by_fsck(archive),

@@ -132,7 +132,7 @@ def projected(url: str, entries: Sequence[tuple[int, bytes]]) -> float:
 
 
 def bare_append(redis_url: str, events: Sequence[Signed]) -> float:
-    """Seconds to add the same bytes to a plain stream, a hundred in one round trip, fsync always."""
+    """Seconds to add the same bytes to a plain stream, a judge's batch in one round trip, fsync always."""
     with redis.Redis.from_url(redis_url) as client:
         began = time.perf_counter()
         for first in range(0, len(events), BATCH):

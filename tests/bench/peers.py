@@ -61,12 +61,14 @@ class Took(NamedTuple):
 def peers_compared(report: Report, folder: Path, runs: int, events: int) -> None:
     """Add to *report* how fast each takes the same *events*, and what we reach of the best of them."""
     found: dict[str, list[Took]] = {}
+    checks: list[float] = []
     with bench(folder / "peers", runs * events, year_of(UNITS)) as on:
         on.system.environment |= dict.fromkeys(
             ("THIDUA_RATE_EVENTS", "THIDUA_RATE_BYTES", "THIDUA_MAX_WAITING"), "0"
         )
         for run in range(runs):
             load = list(on.cluster.reports(events, only="units"))
+            checks.append(signatures_alone(on, load))
             with own_postgres(**TUNED) as server:
                 url = make_url(server.url).set(drivername="postgresql")
                 plain = url.render_as_string(hide_password=False)
@@ -105,6 +107,18 @@ def peers_compared(report: Report, folder: Path, runs: int, events: int) -> None
         "thidua's events a second to the best peer's", "×", [rate / best.rate], at_least=TIMES
     )
     report.add("the best peer's CPU to thidua's", "×", [best.cpu / cpu], at_least=TIMES)
+    report.add("the signature alone, which everybody checks", "µs/event", checks)
+    report.add("the best peer's CPU to that", "×", [best.cpu / median(checks)])
+
+
+def signatures_alone(on: Bench, load: Sequence[Signed]) -> float:
+    """CPU microseconds for the signature of one event, nothing read or stored: no store can cost less."""
+    keys = {one.kid: one.key.verifying_key for one in on.cluster.publishers.values()}
+    read = [parse_jws(signed.jws) for signed in load]
+    began = time.process_time()
+    for jws in read:
+        jws.verify(keys[jws.kid])
+    return (time.process_time() - began) / len(load) * 1e6
 
 
 def by_us(on: Bench, load: Sequence[Signed]) -> Took:

@@ -86,6 +86,8 @@ def load_held(report: Report, folder: Path, seconds: float) -> None:
     report.add("… accepted to visible, p99", "ms", [cuts[98]])
     report.add("… not visible when the load ends", "events", [waiting], at_most=rate * LATE_SECONDS)
     events = (first + second) * seconds / 2
+    ours = sum(spent[name] for name in ALL) / events * 1e6
+    report.add("… CPU of door, judges and reporting", "µs/event", [ours], at_most=650)
     for name, took in spent.items():
         report.add(f"… CPU of {name}", "µs/event", [took / events * 1e6])
     for name, size in whole.items():

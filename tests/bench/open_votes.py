@@ -1,0 +1,43 @@
+"""What it costs to judge an open vote, in the smallest and in the largest cluster."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING, Any, Final
+
+from services.ballots.domain import JUDGE
+from services.scenarios.player import Player
+from services.scenarios.sandbox import founded
+from tests.audit.played import PureDoor
+from tests.scenarios.many_units import year_of
+from thidua.contracts.ballots import VoteCast
+from thidua.deciding.batch import Drafting, InboxItem, Signer, read_item
+from thidua.deciding.log_index import Knowledge, recorded_event
+from thidua.log import read_entry
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from tests.bench.figures import Report
+
+UNITS: Final = (7, 64)
+
+
+def open_votes_judged(report: Report, folder: Path) -> None:
+    """Play a year, and judge each of its votes once more on what stood before it."""
+    for units in UNITS:
+        year = year_of(units)
+        founding = founded(year, folder / str(units))
+        door: Any = PureDoor(founding)
+        Player(year, door, founding.root, founding.root_kid).play()
+        signer = Signer(JUDGE.service, founding.origin, founding.services[JUDGE.service])
+        drafting, took = Drafting(Knowledge(JUDGE), signer), []
+        for position, raw in enumerate(door.raw, 1):
+            entry = read_entry(position, raw)
+            if entry.is_recorded and isinstance(recorded_event(entry).data, VoteCast):
+                began = time.process_time()
+                draft = drafting.draft([read_item(InboxItem("1-0", entry.rx_ms, entry.jws))])
+                took.append((time.process_time() - began) * 1e6)
+                assert draft.entries[0].new.raw == raw
+            drafting.knowledge.take(entry)
+        report.add(f"an open vote read and judged, {units} units", "µs", took)
