@@ -1,0 +1,35 @@
+"""Whatever people type, every database stores it as it is, and a document as its one JSON text."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy import MetaData, Table
+
+from services.reporting.columns import as_json, document, flag, number, text
+from services.reporting.database import writing
+from services.reporting.writer import Writer
+
+if TYPE_CHECKING:
+    from sqlalchemy import Engine
+
+ODD = 'Sở "A" \\u0000 %s {x}, \'\t\n\x01\u2028😀'
+DOCUMENTS = (None, ODD, [], {"b": [2**70, None], ODD: True, "a": {}})
+
+
+def test_texts_and_documents_come_back_as_they_were_written(engine: Engine) -> None:
+    table = Table(
+        "odd", MetaData(), number("at", key=True), text("on"), flag("is"), document("said")
+    )
+    rows = [
+        {"at": 2**53 + n, "on": on, "is": bool(n), "said": said}
+        for n, (on, said) in enumerate(zip((ODD, "null", "", None), DOCUMENTS, strict=True))
+    ]
+    with writing(engine) as connection:
+        table.create(connection)
+        writer = Writer(table, connection.dialect)
+        writer.write(connection, [rows[0] | {"said": ["replaced"]}])
+        writer.write(connection, rows)
+        assert connection.execute(table.select().order_by("at")).mappings().all() == rows
+        stored = connection.exec_driver_sql("SELECT said FROM odd ORDER BY at").scalars().all()
+    assert stored == [None, *map(as_json, DOCUMENTS[1:])]
