@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import islice
@@ -30,7 +31,7 @@ from thidua.service.loop import InboxItem, Judging, inbox_item
 from thidua.service.recall import NotRecalledError
 from thidua.service.stream_reader import new_client
 from thidua.service.whole_log import WholeLog
-from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.signing import Algorithm, SigningKey, payload_of, possession_proof
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.tiles import WIDTH
 
@@ -128,10 +129,12 @@ class Teller:
                 yield self.say(first, u.UnitMerged.TYPE, first, merged, moment)
                 yield self.say(first, u.CycleClosed.TYPE, FIRST, {}, moment)
 
-    def say(self, code: str, kind: str, subject: str, data: dict[str, Any], rx: int) -> Admission:
+    def say(
+        self, code: str, kind: str, subject: str, data: dict[str, Any], rx: int, event_id: str = ""
+    ) -> Admission:
         """The next event of a publisher."""
         publisher, service = self.publishers[code], service_of(kind) or ""
-        jws = publisher.sign(kind, subject, data)
+        jws = publisher.sign(kind, subject, data, event_id=event_id)
         publisher.entered(kind, jws)
         said = Admission(service, subject, "jws", jws.encode(), rx)
         self.told.append(said)
@@ -144,8 +147,12 @@ class Teller:
                 publisher.heads[service] = judging.knowledge.chain(publisher.kid).head
 
     def _noise(self, rx: int) -> Admission:
-        """An event from before again, as it was or as a dry run; or one of any time of either story."""
+        """An event from before again: signed anew under its id, as it was, or as a dry run; or one of any time of either story."""
         old = self.chance.choice(self.told)
+        if self.chance.random() < 0.3:
+            said = json.loads(payload_of(old.content))
+            code = said["source"].rpartition("/")[2]
+            return self.say(code, said["type"], old.subject, said["data"], rx, said["id"])
         if self.chance.random() < 0.7:
             return replace(old, kind=self.chance.choice(("jws", "dry")), rx_ms=rx)
         line = self.chance.choice(self._lines)
@@ -237,8 +244,11 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
     teller.settle()
     story = teller.tell()
     while batch := list(islice(story, chance.choice(BATCHES))):
+        before = len(kept.entries)
         await whole.take(batch)
         await part.take(batch)
+        # At once: what is trimmed is read from the other side's entries.
+        assert [entry.raw for entry in await read.read(before, 1000)] == kept.entries[before:]
         teller.settle()
         if chance.random() < 0.1:
             await forget_notes(client, read.names)

@@ -84,6 +84,7 @@ class Draft(Generic[S]):
     answers: list[DraftAnswer] = field(default_factory=list)
     links: dict[str, list[str]] = field(default_factory=dict)
     ids: set[str] = field(default_factory=set)
+    unused_ids: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -208,6 +209,8 @@ class Drafting(Generic[S]):
                 fault = FormError(envelope, judgement.code, dict(judgement.facts))
                 self._said(draft, item, fault, event.kid, event.hash, None)
             else:
+                # The ids in memory are only the latest; with a used one the refusal would be another.
+                draft.unused_ids.append(used_id)
                 self._refuse(draft, item, event, jws, judgement)
             return
         receipt = Receipt(_code(event.source), event.hash, "recorded")

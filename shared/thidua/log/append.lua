@@ -7,7 +7,8 @@
 --      n, n x (number of the entry, erasable bytes),
 --      n, n x (publisher, event hash, answer),
 --      n, n x (number of the entry, traceparent): kept in a ring of 4096 beside the log,
---      n, n x (service, ms): from when on its arrivals are stamped, after a clock that was wrong
+--      n, n x (service, ms): from when on its arrivals are stamped, after a clock that was wrong,
+--      further id keys that must be unused, each ended by a line feed
 local prefix, service, at = ARGV[1], ARGV[2], 6
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
 if redis.call('GET', KEYS[2]) ~= run then return {'gate'} end
@@ -39,7 +40,7 @@ for i = 1, n do
 end
 n = tonumber(ARGV[at])
 local entries, lines = ARGV[at + 1], ARGV[at + 2]
-for id in string.gmatch(lines, '(%S+)[^\n]*\n') do
+for id in string.gmatch(lines .. ARGV[#ARGV], '(%S+)[^\n]*\n') do
   if id ~= '-' and redis.call('HEXISTS', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4)) == 1 then
     return {'id', id}
   end

@@ -58,7 +58,7 @@ class AppendRequest:
     ``followed`` is the position that the writer has read up to, ``heads`` the last entry of each subject that it
     read, ``chains`` the value of each chain before and after. ``traces`` holds, by entry number, the ``traceparent``
     for those who follow the log. ``clock`` holds, by service, the time from which arrivals continue after a wrong
-    clock.
+    clock. ``unused_ids`` must be unused and stay so: the id keys of events that a rule refuses.
     """
 
     service: str
@@ -71,6 +71,7 @@ class AppendRequest:
     answers: Sequence[UnloggedAnswer] = ()
     traces: Mapping[int, str] = field(default_factory=dict)
     clock: Mapping[str, int] = field(default_factory=dict)
+    unused_ids: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)

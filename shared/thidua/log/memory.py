@@ -206,8 +206,8 @@ class MemoryLog:
         for chain, (before, _) in request.chains.items():
             if (stands := self._chains.get(chain, "")) != before:
                 return ChainMoved(chain, stands)
-        used = (entry.id_key for entry in request.entries if entry.id_key in self._ids)
-        found = next(used, None)
+        asked = (*(entry.id_key for entry in request.entries), *request.unused_ids)
+        found = next((one for one in asked if one in self._ids), None)
         return None if found is None else IdUsed(found)
 
     def _write(self, request: AppendRequest) -> Appended:

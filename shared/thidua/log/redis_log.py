@@ -357,6 +357,7 @@ def _append_arguments(prefix: str, request: AppendRequest) -> list[bytes | str |
     out.append(len(request.clock))
     for service, ms in request.clock.items():
         out += (service, ms)
+    out.append("".join(f"{one}\n" for one in request.unused_ids))
     return out
 
 

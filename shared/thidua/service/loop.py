@@ -310,6 +310,7 @@ class Judging(Generic[S]):
             ],
             traces={} if spans is None else spans.drafted(draft),
             clock=self._corrected(draft),
+            unused_ids=draft.unused_ids,
         )
 
     def _corrected(self, draft: Draft[S]) -> dict[str, int]:

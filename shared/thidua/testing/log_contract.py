@@ -152,6 +152,16 @@ class LogContract:
         assert await log.append(reused) == IdUsed(f"{7:019x}")
         assert await dump() == before
 
+    async def test_an_id_that_a_refusal_rests_on_must_be_unused_and_stays_so(
+        self, log: EventLog
+    ) -> None:
+        await self.founded(log)
+        used, free = f"f{1:018x}", f"{7:019x}"
+        assert await log.append(request(unused_ids=[free, used])) == IdUsed(used)
+        assert isinstance(await log.append(request(unused_ids=[free])), Appended)
+        later = request(entries=[entry(7)], expected_offset="1-0", new_offset="2-0")
+        assert await log.append(later) == Appended(3, 3)
+
     async def test_a_log_shorter_than_what_its_writer_followed_is_not_written_to(
         self, log: EventLog, dump: Dump
     ) -> None:
