@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
@@ -18,6 +19,7 @@ from tests.ballots.voting import test_ties as ties
 from tests.pledges import telling as pledges
 from tests.pledges import test_examples as examples
 from tests.pledges import test_over_years as over_years
+from tests.shared import test_loop as loop
 from tests.units import telling as scores
 from tests.units import test_classes as classes
 from tests.units import test_keys as keys
@@ -332,6 +334,17 @@ def show_of_hands(version: int) -> str:
     return says(hands.calling(), version, hands.AT, CHAIR, hands.hands())
 
 
+def plain_under_a_used_id(version: int) -> str:
+    async def answer() -> str:
+        desk = await loop.a_desk(judges=version)
+        desk.signs("LCA", event_id="phieu")
+        jws = desk.signs("LCA", event_id="phieu", data={"signer_role": loop.PLAIN})
+        await desk.judging.consume(desk.inbox)
+        return f"{desk.said[-1][0]}, {'stored' if jws.encode() in desk.log.entries[-1] else 'gone'}"
+
+    return asyncio.run(answer())
+
+
 SHOWN: Final[dict[str, tuple[Callable[[int], str], str, str]]] = {
     "A calendar also names": (worked_weekends, "TYPE_UNKNOWN", "recorded"),
     "When a later report is withdrawn": (withdrawn_twice, "REFERENCE_UNKNOWN", "recorded"),
@@ -364,6 +377,7 @@ SHOWN: Final[dict[str, tuple[Callable[[int], str], str, str]]] = {
     "A rulebook has further steps": (tie_by_bonus, "TYPE_UNKNOWN", "recorded"),
     "A pledge may be signed": (pledge_over_years, "TYPE_UNKNOWN", "recorded"),
     "A show of hands": (show_of_hands, "TYPE_UNKNOWN", "recorded"),
+    "A plain vote": (plain_under_a_used_id, "DUPLICATE_ID, stored", "VOTE_IN_PLAIN, gone"),
     "Good examples": (good_example, "TYPE_UNKNOWN", "recorded"),
     "Units are put into classes": (classes_of_units, "TYPE_UNKNOWN", "recorded"),
     "Units propose sudden": (commendation, "TYPE_UNKNOWN", "recorded"),

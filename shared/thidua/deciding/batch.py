@@ -198,26 +198,30 @@ class Drafting(Generic[S]):
             draft.answers.append(told)
             return
         used_id = id_key(event.source, event.id)
-        if used_id in self.knowledge.ids or used_id in draft.ids:
-            self._refuse(draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id}))
-            return
-        self._due(draft, view, event.subject, event.rx)
+        is_used = used_id in self.knowledge.ids or used_id in draft.ids
+        if not is_used:
+            self._due(draft, view, event.subject, event.rx)
         judgement = self.judge.judge(event, view, event.rx)
-        if isinstance(judgement, Refused):
-            if CATALOGUE[judgement.code].stage is Stage.FORM:
-                # Its values must never be stored, such as a plain vote in a secret ballot.
-                fault = FormError(envelope, judgement.code, dict(judgement.facts))
-                self._said(draft, item, fault, event.kid, event.hash, None)
-            else:
-                # The ids in memory are only the latest; with a used one the refusal would be another.
-                draft.unused_ids.append(used_id)
-                self._refuse(draft, item, event, jws, judgement)
-            return
-        receipt = Receipt(_code(event.source), event.hash, "recorded")
-        raw = write_recorded(item.rx_ms, self._by(draft), jws)
-        self._record(draft, raw, event, used_id, receipt)
-        if judgement.follows:
-            self._own(draft, judgement.follows, event.rx, event.hash)
+        # Values such as a plain vote in a secret ballot must never be stored; version 1 does so under a used id.
+        if (
+            isinstance(judgement, Refused)
+            and CATALOGUE[judgement.code].stage is Stage.FORM
+            and not (is_used and view.version == 1)
+        ):
+            fault = FormError(envelope, judgement.code, dict(judgement.facts))
+            self._said(draft, item, fault, event.kid, event.hash, None)
+        elif is_used:
+            self._refuse(draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id}))
+        elif isinstance(judgement, Refused):
+            # The ids in memory are only the latest; with a used one the refusal would be another.
+            draft.unused_ids.append(used_id)
+            self._refuse(draft, item, event, jws, judgement)
+        else:
+            receipt = Receipt(_code(event.source), event.hash, "recorded")
+            raw = write_recorded(item.rx_ms, self._by(draft), jws)
+            self._record(draft, raw, event, used_id, receipt)
+            if judgement.follows:
+                self._own(draft, judgement.follows, event.rx, event.hash)
 
     def _unread(self, draft: Draft[S], read: ReadItem, parsed: ParsedJws, jws: bytes) -> None:
         """Handles an event that cannot be read: an invalid envelope is answered, invalid data is refused in the log without its values."""

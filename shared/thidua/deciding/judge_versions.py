@@ -183,6 +183,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Hội nghị biểu quyết giơ tay, do thư ký ghi, về những nội dung mà quy chế cho phép.",
             "A show of hands is recorded at a conference, on the questions for which the rulebook allows it.",
         ),
+        Change(
+            "Phiếu gửi công khai cho cuộc bỏ phiếu kín không được lưu vào sổ, kể cả khi trùng mã sự kiện.",
+            "A plain vote in a secret ballot stays out of the log, also when its id was used before.",
+        ),
     ),
 }
 """Every version with its changes. A released version is never changed; a new one is added."""
