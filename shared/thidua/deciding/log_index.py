@@ -223,10 +223,9 @@ class Knowledge(Generic[S]):
         for subject in subjects:
             self.heads[subject] = position
         self.ids.add(used_id)
-        if "/" not in event.subject:
-            if isinstance(event.data, ClockCorrected):
-                self.arrivals.correct(to_ms(event.time), to_ms(event.rx))
-            self._note_keys(event)
+        if isinstance(event.data, ClockCorrected):
+            self.arrivals.correct(to_ms(event.time), to_ms(event.rx))
+        self._note_keys(event)
 
     def _note_keys(self, event: Event) -> None:
         if "/" not in event.subject:
