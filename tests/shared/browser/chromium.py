@@ -141,11 +141,20 @@ class Browser:
         assert "exceptionDetails" not in told, told["exceptionDetails"]
         return told["result"].get("value")
 
+    def _holds(self, condition: str) -> bool:
+        """Whether *condition* holds; nothing does in a page that is left while it is asked."""
+        try:
+            return bool(self.run(f"Boolean({condition})"))
+        except AssertionError as error:
+            if "Inspected target navigated" in str(error):
+                return False
+            raise
+
     def until(self, condition: str) -> float:
         """Return when *condition* holds in the page: the seconds that took."""
         began = time.monotonic()
         wait_until(
-            lambda: self.run(f"Boolean({condition})"),
+            lambda: self._holds(condition),
             lambda: (
                 f"{condition}: {self.text() or self.run('document.body?.innerText')} {self.faults}"
             ),
@@ -177,7 +186,7 @@ class Browser:
                     "Input.dispatchMouseEvent",
                     type=kind, x=place[0], y=place[1], button="left", clickCount=1,
                 )  # fmt: skip
-            if not self.run("window.missed"):
+            if not self._holds("window.missed"):
                 return
         raise AssertionError((id_, "the page keeps moving", self.text()))
 
