@@ -116,18 +116,17 @@ def _council(matter: Matter) -> Iterator[Offer]:
     regulation, decisions = matter.regulation, matter.decisions
     if regulation is None:
         return
+    proposed = matter.cycle.proposed
     present = regulation.council.quorum.needed(regulation.council.members)
     qualified = [unit for unit, one in decisions.dossiers.items() if one.result == "qualified"]
     for title in matter.titles:
-        units = [unit for unit in qualified if (unit, title) in matter.cycle.proposed] or qualified
+        units = [unit for unit in qualified if (unit, title) in proposed] or qualified
         if not units:
             continue
         voted = b.CouncilVoted(
             title=title, held_on=matter.day, present=present, votes=dict.fromkeys(units, 0)
         )
-        waiting = {
-            (unit, title) for unit in units
-        } & matter.cycle.proposed - decisions.council.keys()
+        waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
         asked = frozenset({"held_on", "present", "votes", "chair_agrees"})
         yield Offer(voted, matter.frame.subject, asked, owed=bool(waiting))
 
