@@ -267,7 +267,7 @@ class EventData(Value):
     def from_former(cls, data: EventData) -> EventData:
         """What an event of a former version of this type says, in this one."""
         # Most events are published in a former version, and every process reads them. Built as pydantic copies a
-        # model, which takes a tenth of the time of ``model_construct``.
+        # model, which is several times quicker than ``model_construct``.
         new = object.__new__(cls)
         _set(new, "__dict__", data.__dict__ | _added(cls, type(data)))
         _set(new, "__pydantic_fields_set__", data.__pydantic_fields_set__)

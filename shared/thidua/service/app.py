@@ -54,7 +54,7 @@ BELL_SECONDS = 0.02
 CROWD_SECONDS = 0.1
 """The same pause after a signal that announced several entries at once."""
 GATHER_SECONDS = 0.025
-"""Pause after several events of the inbox: an append costs as much as judging twenty, and fewer appends collide less often."""
+"""Pause after several events of the inbox: fewer and larger appends cost less, and collide less often."""
 
 
 class ServiceSettings(Settings):
