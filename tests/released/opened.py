@@ -7,6 +7,7 @@ from pathlib import Path
 
 RELEASES = Path(__file__).parent
 FIRST = "0.1.0"
+RELEASED = (FIRST, "0.2.0")
 
 
 def unpacked(name: str, folder: Path, release: str = FIRST) -> Path:

@@ -253,6 +253,7 @@ def surface(released: Json | None = None) -> Json:
 
 
 if __name__ == "__main__":
+    Path(sys.argv[1]).mkdir(parents=True, exist_ok=True)
     for part, found in surface().items():
         text = json.dumps(found, ensure_ascii=False, indent=1, sort_keys=True)
         (Path(sys.argv[1]) / f"{part}.json").write_text(f"{text}\n", encoding="utf-8")

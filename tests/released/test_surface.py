@@ -1,4 +1,4 @@
-"""Programs written against the first release find all they used, and need to give no more than they did."""
+"""Everything that a release offered to programs still exists and requires no new arguments."""
 
 from __future__ import annotations
 
@@ -8,15 +8,16 @@ import pytest
 
 from tests.released.breaks import breaks
 from tests.released.library import library
-from tests.released.opened import FIRST, RELEASES
+from tests.released.opened import RELEASED, RELEASES
 from tests.released.surface import surface
 
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
 
 
-def test_whatever_the_first_release_offered_is_offered_and_needs_no_more() -> None:
+@pytest.mark.parametrize("release", RELEASED)
+def test_the_api_of_a_release_is_still_supported(release: str) -> None:
     released = {
-        part: json.loads((RELEASES / FIRST / f"{part}.json").read_text(encoding="utf-8"))
+        part: json.loads((RELEASES / release / f"{part}.json").read_text(encoding="utf-8"))
         for part in PARTS
     }
 
