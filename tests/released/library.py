@@ -115,6 +115,9 @@ def _member(kind: type, name: str) -> str:
 
 def _signature(value: Any) -> str:
     """The names of the parameters as a caller needs them: ``(data, *, time, patience=)``."""
+    if inspect.isclass(value) and issubclass(value, BaseModel):
+        # A model with ``defer_build`` has the signature ``(**data)`` until it is first used.
+        value.model_rebuild(raise_errors=False)
     try:
         parameters = list(inspect.signature(value).parameters.values())
     except (TypeError, ValueError):
