@@ -133,8 +133,8 @@ def provision(
     ] = "",
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Make the keys and passwords that are missing, and the access list."""
-    from services.operations.provision import Provision, check_name  # noqa: PLC0415 - a process that runs needs none of it
-    from services.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - nor of this
+    from services.tools.operations.provision import Provision, check_name  # noqa: PLC0415 - a process that runs needs none of it
+    from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - nor of this
 
     try:
         if origin:

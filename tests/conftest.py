@@ -18,7 +18,7 @@ from thidua.testing.story import Story
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
 
 pytest_plugins = ["thidua.testing.fixtures"]
 
@@ -61,10 +61,10 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 ROOT = Path(__file__).parent.parent
-SEED = ROOT / "services" / "scenarios" / "border-2020.jsonl"
+SEED = ROOT / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 PHRASE = re.compile(r"(?!\S+ [A-Z0-9-]+$).*([a-z] | [a-z]|\{)")
 """Words beside each other, or a gap that nothing filled; a code, a day, or a title and its unit are names."""
-THREE = ROOT / "tests" / "scenarios" / "three-2023.jsonl"
+THREE = ROOT / "tests" / "tools" / "scenarios" / "three-2023.jsonl"
 
 
 @pytest.fixture(scope="session")
@@ -103,8 +103,8 @@ def three_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
 
 
 def _played(scenario: Path, folder: Path) -> Iterator[Sandbox]:
-    from services.scenarios.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
-    from services.scenarios.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
+    from services.tools.scenarios.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
+    from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
 
     with sandbox(read_scenario(scenario), folder) as box:
         box.play()

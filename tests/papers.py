@@ -13,7 +13,7 @@ from services.reporting.documents.footing import Footing
 from services.reporting.following import Projector
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.reading import reading
-from services.scenarios.demo import SEED
+from services.tools.scenarios.demo import SEED
 from tests.audit.played import played
 from tests.reporting.secret_ballot import counted, entries
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from services.operations.init import plan
+from services.tools.operations.init import plan
 from tests.audit.copies import Copy
 from tests.audit.played import PureDoor, sealed
 from thidua.client.door_client import Publisher

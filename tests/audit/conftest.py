@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.operations.init import CHECKPOINT_KEY, kept_key
 from services.reporting.archive import PUBLIC
-from services.scenarios.format import read_scenario
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
 from tests.audit.played import played, sealed
 from tests.conftest import SEED
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
 
 
 @pytest.fixture(scope="session")

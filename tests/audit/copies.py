@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.checking import rebuilding
 from services.reporting.fingerprint import versions
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.sandbox import JUDGES
 from thidua.audit.verifying import Task, verify
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import read_checkpoint, unsigned

@@ -5,13 +5,13 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
-from services.operations.init import CHECKPOINT_KEY, kept_key
 from services.reporting.archive import Archive
 from services.reporting.checking import fingerprints_at
 from services.reporting.publishing import publish
-from services.scenarios.format import read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import JUDGES, founded
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import JUDGES, founded
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.operations.init import plan
+from services.tools.operations.init import plan
 from thidua.client.door_client import Publisher
 from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import first_entries

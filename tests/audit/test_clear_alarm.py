@@ -10,9 +10,9 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.operations.init import RECORD
-from services.operations.log_commands import app
 from services.reporting.archive import ALARMS, Archive, SealedLog
+from services.tools.operations.init import RECORD
+from services.tools.operations.log_commands import app
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.clock_ahead import ORIGIN, START, WRONG, ClockAhead, put_right
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import Rejudging

@@ -9,7 +9,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.auditing import commands
+from services.tools.auditing import commands
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:

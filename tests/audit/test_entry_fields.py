@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from tests.conftest import SEED
 from thidua.audit.authentic import NotAuthenticError

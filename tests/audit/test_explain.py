@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.auditing.explaining import RESULTS, NoSuchResultError, explain
-from services.auditing.facts import facts_of
+from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
+from services.tools.auditing.facts import facts_of
 from tests.audit.copies import Copy
 from tests.audit.played import played, sealed
 from tests.conftest import THREE
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.auditing.chain import Chain
+    from services.tools.auditing.chain import Chain
     from thidua.audit.verified_archive import HeldFolder
 
 CYCLE = "BVHTTDL/BGPB/2020"

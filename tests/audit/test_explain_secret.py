@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from services.auditing.balloting import explain_ballot
-from services.auditing.chain import Chain
-from services.auditing.facts import facts_of
+from services.tools.auditing.balloting import explain_ballot
+from services.tools.auditing.chain import Chain
+from services.tools.auditing.facts import facts_of
 from tests.ballots.decisions.year_2020 import UNITS
 from tests.ballots.secret.phieu_kin import NAME, Held, draft, is_open
 from tests.reporting.entries import CYCLE

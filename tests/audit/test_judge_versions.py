@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from typer.testing import CliRunner
 
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor, sealed
 from tests.system.test_judge_activation import SCENARIO, activated_at
 from thidua.cli.app import app

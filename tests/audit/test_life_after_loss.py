@@ -11,12 +11,12 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.operations.init import RECORD
-from services.operations.log_commands import app
 from services.reporting.archive import PUBLIC
-from services.scenarios.processes import System
-from services.scenarios.results import paper_policy
-from services.scenarios.sandbox import JUDGES, Sandbox
+from services.tools.operations.init import RECORD
+from services.tools.operations.log_commands import app
+from services.tools.scenarios.processes import System
+from services.tools.scenarios.results import paper_policy
+from services.tools.scenarios.sandbox import JUDGES, Sandbox
 from tests.audit.test_restore import kept
 from tests.audit.test_restore import restored as written
 from tests.system.test_seed_year import ends_as_the_worked_example_says

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.auditing.minutes import PaperNotWrittenError, write_paper
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
+from services.tools.auditing.minutes import PaperNotWrittenError, write_paper
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
 from tests.ballots.secret.phieu_kin import NAME

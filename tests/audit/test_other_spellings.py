@@ -9,7 +9,7 @@ import pytest
 
 from services.door.recent_events import Receipts
 from services.reporting.checking import rebuilding
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played, sealed
 from tests.door.house import THREE
 from tests.reporting.secret_ballot import counted, entries

@@ -15,16 +15,16 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.auditing import commands
-from services.auditing.exporting import DICTIONARY, EVENTS, SUMS
-from services.auditing.facts import facts_of
-from services.auditing.minutes import minutes_of, say_minutes
-from services.operations.init import found, plan
 from services.reporting.columns import METADATA
 from services.reporting.fingerprint import versions
 from services.reporting.projections import ALL
 from services.reporting.reading import Reading
 from services.reporting.spreadsheets import csv_cell
+from services.tools.auditing import commands
+from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
+from services.tools.auditing.facts import facts_of
+from services.tools.auditing.minutes import minutes_of, say_minutes
+from services.tools.operations.init import found, plan
 from tests.audit.copies import Copy
 from thidua.audit.verified_archive import hold
 from thidua.clock import from_ms

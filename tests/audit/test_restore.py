@@ -12,10 +12,10 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.operations.init import RECORD
-from services.operations.log_commands import app
-from services.operations.restore_log import NotRestoredError, look, restore, verified
-from services.scenarios.sandbox import JUDGES
+from services.tools.operations.init import RECORD
+from services.tools.operations.log_commands import app
+from services.tools.operations.restore_log import NotRestoredError, look, restore, verified
+from services.tools.scenarios.sandbox import JUDGES
 from thidua.audit.rejudging import Rejudging
 from thidua.log import Names, read_entry
 from thidua.log.redis_log import RedisLog

@@ -17,15 +17,15 @@ from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
 
 from services.door.door import Door
-from services.operations.init import RECORD
-from services.operations.log_commands import app
-from services.operations.redis_connection import log_from_start
 from services.reporting.archive import Archive, SealedLog
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
 from services.reporting.history import other_history, take_trimmed
 from services.reporting.self_trim import REST_SECONDS, SelfTrim
 from services.reporting.trimming import FOLLOWERS, NotTrimmedError
+from services.tools.operations.init import RECORD
+from services.tools.operations.log_commands import app
+from services.tools.operations.redis_connection import log_from_start
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity

@@ -9,9 +9,9 @@ from datetime import datetime, timedelta
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import sandbox
-from services.scenarios.voters import Custody, Voters
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import sandbox
+from services.tools.scenarios.voters import Custody, Voters
 from tests.ballots.decisions.year_2020 import UNITS
 from tests.ballots.secret.phieu_kin import draft
 from tests.bench.voting import ANSWERED_MS
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from services.scenarios.player import Player
+    from services.tools.scenarios.player import Player
     from tests.bench.figures import Report
     from thidua.contracts import EventData
 

@@ -140,7 +140,9 @@ def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
     return time.perf_counter() - began
 
 
-_COMPILED: Final = "import thidua.cli.app, services.scenarios.sandbox, services.reporting.checking"
+_COMPILED: Final = (
+    "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.checking"
+)
 """Leaves the verifier's modules compiled, as they are from the second time on that an auditor runs it."""
 _MEASURED: Final = """
 import resource, subprocess, sys, time

@@ -23,11 +23,11 @@ import httpx
 import psutil
 
 from services.reporting.desk.visit import ROOT
-from services.scenarios.player import KEY_REGISTERED
-from services.scenarios.processes import APART
+from services.tools.scenarios.player import KEY_REGISTERED
+from services.tools.scenarios.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, cpu_seconds
-from tests.scenarios.many_units import year_of
+from tests.tools.scenarios.many_units import year_of
 from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.client.evidence import RequestStatement, say
 from thidua.clock import to_ms

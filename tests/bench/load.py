@@ -18,9 +18,9 @@ from pathlib import Path
 from typing import Any, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
-from services.operations.init import found, plan
 from services.pledges.domain import JUDGE as PLEDGES
-from services.scenarios.format import Scenario, read_scenario
+from services.tools.operations.init import found, plan
+from services.tools.scenarios.format import Scenario, read_scenario
 from services.units.domain import JUDGE as UNITS
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
@@ -35,7 +35,7 @@ from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 ORIGIN: Final = "sandbox/bench"
-SEED: Final = Path(__file__).parents[2] / "services" / "scenarios" / "border-2020.jsonl"
+SEED: Final = Path(__file__).parents[2] / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
 UNTIL: Final = "2020-10-26"
 """The seed year's day from which its units report; the load takes its place."""

@@ -19,7 +19,7 @@ import redis
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
 from services.reporting.rebuild import MOST
-from services.scenarios.processes import ALL, System
+from services.tools.scenarios.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
 from thidua.log import Names
@@ -31,7 +31,7 @@ from thidua.service.stream_reader import new_client
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.scenarios.format import Scenario
+    from services.tools.scenarios.format import Scenario
 
 DEADLINE: Final = 120.0
 LATENCY_RATE: Final = 200

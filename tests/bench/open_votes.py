@@ -6,10 +6,10 @@ import time
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.domain import JUDGE
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor
-from tests.scenarios.many_units import year_of
+from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.ballots import VoteCast
 from thidua.deciding.batch import Drafting, InboxItem, Signer, read_item
 from thidua.deciding.log_index import Knowledge, recorded_event

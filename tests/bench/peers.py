@@ -23,7 +23,7 @@ from sqlalchemy import make_url
 from tests.bench.door import by_publisher, post, requests
 from tests.bench.measures import bench, cpu_seconds
 from tests.bench.peer_stores import Eventsourcing, Intake, MessageDb, SentInPostgres, SentInSQLite
-from tests.scenarios.many_units import year_of
+from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.envelope import read_envelope
 from thidua.service.garbage_collection import collect_seldom
 from thidua.signing import parse_jws

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Final
 
 import psutil
 
-from services.scenarios.format import read_scenario
-from services.scenarios.processes import ALL
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.processes import ALL
+from services.tools.scenarios.sandbox import sandbox
 from tests.bench.measures import cpu_seconds
 from tests.conftest import SEED
 from thidua.cli.app import OWN

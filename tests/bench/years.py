@@ -21,11 +21,11 @@ from urllib.parse import urlsplit
 import psutil
 import redis
 
-from services.operations.init import CHECKPOINT_KEY
 from services.reporting.archive import Archive, SealedLog
 from services.reporting.publishing import is_published
 from services.reporting.shrinking import AGE_SECONDS, Shrinking
-from services.scenarios.processes import ALL
+from services.tools.operations.init import CHECKPOINT_KEY
+from services.tools.scenarios.processes import ALL
 from tests.bench.archives import blocks
 from tests.bench.auditing import PROCESSES, timed
 from tests.bench.door import MOST_YEARS, post, requests
@@ -41,7 +41,7 @@ from thidua.tlog.policy import Policy, write_policy
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.processes import System
+    from services.tools.scenarios.processes import System
     from tests.bench.figures import Report
     from tests.bench.measures import Bench
 

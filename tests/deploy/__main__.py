@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.deploy.first_event import prove_first_event
 from tests.deploy.manual import BACKUP, LOST, TLS, TRIMMING, run_manual
 from tests.deploy.named_faults import prove_named_faults
@@ -35,11 +35,11 @@ from thidua.errors import ThiduaError
 from thidua.testing.servers import engine_answers
 
 if TYPE_CHECKING:
-    from services.scenarios.format import Scenario
+    from services.tools.scenarios.format import Scenario
     from thidua.log import Entry
     from thidua.signing import SigningKey
 
-SEED: Final = DEPLOY.parent / "services" / "scenarios" / "border-2020.jsonl"
+SEED: Final = DEPLOY.parent / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 KILLED_SHORT: Final = ("units", "archive", "redis")
 KILLED: Final = (*OURS, *STORES, "units", "ballots")
 NO_ENGINE: Final = (

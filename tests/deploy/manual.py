@@ -46,7 +46,7 @@ NOT_RUN: Final = {
     "docker image prune": "of the whole machine",
     "df -h": "of the whole machine",
     "timedatectl": "of the whole machine",
-    "sudo cp -a KEYS/. deploy/secrets/": "on another machine; tests/operators restores into another system",
+    "sudo cp -a KEYS/. deploy/secrets/": "on another machine; tests/tools/backup restores into another system",
     "SSL_CERT_FILE=certificate.pem thidua event send": "the year is sent through TLS with that variable",
 }
 """Spans of the manual that look like commands and are left out, and why."""

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 
 from services.reporting.checking import fingerprints_of_log
-from services.scenarios.player import UNIT_REGISTERED, Player
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.player import UNIT_REGISTERED, Player
+from services.tools.scenarios.sandbox import JUDGES
 from tests.deploy.expected import differences
 from tests.deploy.stack import OURS, STORES, StackError, run
 from thidua.audit.rejudging import Rejudging
@@ -24,7 +24,7 @@ from thidua.signing import parse_jws
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.scenarios.format import Scenario
+    from services.tools.scenarios.format import Scenario
     from tests.deploy.stack import Stack
     from tests.deploy.steps import Steps
     from thidua.log import Entry

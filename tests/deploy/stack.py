@@ -18,7 +18,7 @@ from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
-    from services.scenarios.format import Setup
+    from services.tools.scenarios.format import Setup
 
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 BACK_SECONDS: Final = 240.0

@@ -17,8 +17,8 @@ from typer.testing import CliRunner
 
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
-from services.operations.init import found, plan
-from services.operations.provision import (
+from services.tools.operations.init import found, plan
+from services.tools.operations.provision import (
     ACCESS_LIST,
     PUBLISHER,
     Provision,
@@ -26,8 +26,8 @@ from services.operations.provision import (
     publisher_rule,
     publishers_in,
 )
-from services.operations.redis_access import NotGrantedError, NotKeptError, app
-from services.operations.redis_connection import NoUrlError, RedisAwayError
+from services.tools.operations.redis_access import NotGrantedError, NotKeptError, app
+from services.tools.operations.redis_connection import NoUrlError, RedisAwayError
 from tests.deploy.rights import known_rights
 from tests.door.direct import appointed, let_in, recorded
 from tests.door.house import APPS, AUTHORITY, REAL, House, alive

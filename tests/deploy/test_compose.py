@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import yaml
 
-from services.operations.health import DECIDING, PROCESSES
-from services.operations.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
+from services.tools.operations.health import DECIDING, PROCESSES
+from services.tools.operations.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from tests.deploy.stack import DEPLOY, variables
 
 COMPOSE: dict[str, Any] = yaml.safe_load((DEPLOY / "compose.yaml").read_text(encoding="utf-8"))

@@ -11,14 +11,14 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.operations.doctor import (
+from services.tools.operations.doctor import (
     BundleThereError,
     bundle,
     doctor,
     without_secrets,
     write_bundle,
 )
-from services.operations.health import PROCESSES
+from services.tools.operations.health import PROCESSES
 from tests.deploy.test_health import WELL
 from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey

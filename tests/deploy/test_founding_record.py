@@ -7,10 +7,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.operations.founding_record import FoundingRecord, RecordUnreadableError, is_example
-from services.operations.init import CHECKPOINT_KEY, RECORD, kept_key
-from services.operations.log_commands import known_policy
-from services.operations.provision import ExampleNameError, OtherNameError, check_name
+from services.tools.operations.founding_record import (
+    FoundingRecord,
+    RecordUnreadableError,
+    is_example,
+)
+from services.tools.operations.init import CHECKPOINT_KEY, RECORD, kept_key
+from services.tools.operations.log_commands import known_policy
+from services.tools.operations.provision import ExampleNameError, OtherNameError, check_name
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 

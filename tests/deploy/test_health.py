@@ -12,8 +12,8 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.operations.health import DECIDING, FOLLOWERS, PROCESSES, Look, WayIn, condition
-from services.operations.status import Watch, addresses, read_figures, status
+from services.tools.operations.health import DECIDING, FOLLOWERS, PROCESSES, Look, WayIn, condition
+from services.tools.operations.status import Watch, addresses, read_figures, status
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ import redis
 import typer
 from typer.testing import CliRunner
 
-from services.operations.init import RECORD, init
+from services.tools.operations.init import RECORD, init
 
 if TYPE_CHECKING:
     from pathlib import Path

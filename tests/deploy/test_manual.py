@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.operations.health import PROCESSES
+from services.tools.operations.health import PROCESSES
 from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, TLS, commands
 
 ALL = list(commands())

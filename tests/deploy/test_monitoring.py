@@ -12,9 +12,9 @@ import yaml
 
 from services.__main__ import APART, PORTS, PROCESSES
 from services.door.metrics import DoorMetrics
-from services.operations.health import PROCESSES as ASKED
-from services.operations.status import PORTS as ASKED_ON
 from services.reporting.metrics import ReportingMetrics, WebMetrics
+from services.tools.operations.health import PROCESSES as ASKED
+from services.tools.operations.status import PORTS as ASKED_ON
 from tests.deploy.stack import DEPLOY
 from thidua.service.metrics import DecidingMetrics, Metrics
 

@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from services.routing import PROXY, ROUTES, for_proxy, process_of
-from services.scenarios.forwarder import PortTakenError, one_site
+from services.tools.scenarios.forwarder import PortTakenError, one_site
 from tests.deploy.proxies import PORTS, House, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK
 

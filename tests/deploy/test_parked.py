@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.operations.status import ReportingAwayError, parked
+from services.tools.operations.status import ReportingAwayError, parked
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 

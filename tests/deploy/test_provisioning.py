@@ -14,7 +14,7 @@ import redis
 import redis.asyncio
 
 from services.door.drafts import Drafts, HandedOver
-from services.operations.provision import (
+from services.tools.operations.provision import (
     ACCESS_LIST,
     ROLES,
     Provision,

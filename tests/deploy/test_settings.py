@@ -13,9 +13,9 @@ import yaml
 
 from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
-from services.operations.init import init
-from services.operations.redis_access import grant
 from services.reporting.app import ReportingSettings
+from services.tools.operations.init import init
+from services.tools.operations.redis_access import grant
 from tests.deploy.stack import DEPLOY, variables
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings

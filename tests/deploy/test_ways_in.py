@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 from cryptography import x509
 
-from services.operations.ways_in import PROXY, SITE, tried, ways_in
+from services.tools.operations.ways_in import PROXY, SITE, tried, ways_in
 from tests.certificates import PRIVATE, issued
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port

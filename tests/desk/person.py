@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from services.reporting.desk.duties import Task
     from services.reporting.desk.shapes import Shape
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 PASSPHRASE: Final = "mot cum tu du dai"

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pathlib import Path
     from types import TracebackType
 
-    from services.scenarios.format import Line, Scenario
+    from services.tools.scenarios.format import Line, Scenario
     from tests.shared.browser.chromium import Browser
     from thidua.client.door_client import Publisher
     from thidua.contracts import EventData

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.scenarios.format import read_scenario
-from services.scenarios.voters import Custody
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.voters import Custody
 from tests.conftest import THREE
 from tests.desk.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE

@@ -7,19 +7,19 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.desk.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.scenarios.format import Line, Scenario
+    from services.tools.scenarios.format import Line, Scenario
     from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
-YEAR: Final = Path(__file__).parents[1] / "scenarios" / "tie-for-one-place.jsonl"
+YEAR: Final = Path(__file__).parents[1] / "tools" / "scenarios" / "tie-for-one-place.jsonl"
 MORNING: Final = datetime(2025, 12, 25, 8, tzinfo=LOCAL)
 DEPUTY: Final = b.OfficerCarriedOver(
     office="deputy", unit="LCI", elected_on=MORNING.date(), basis="Công văn của Bộ"

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
 from tests.desk.person import PASSPHRASE
 from thidua.client.door_client import DoorClient
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.scenarios.player import Player
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.sandbox import Sandbox
     from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.desk

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from tests.desk.played_desk import WHOLE, PlayedDesk, Seated, with_rules
 from tests.reporting.desk.test_screens import Visitor, says

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.desk.visit import ROOT
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from tests.desk.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.contracts import ballots as b
@@ -13,7 +13,7 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.desk.visit import ROOT
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.conftest import THREE
 from tests.desk.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
@@ -16,7 +16,7 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE

@@ -18,12 +18,12 @@ from services.reporting.archive import SealedLog
 from services.reporting.desk.duties import tasks
 from services.reporting.desk.filling import asked_shapes
 from services.reporting.desk.ledger import LiveLedger
-from services.scenarios.format import read_scenario
-from services.scenarios.player import UNIT_REGISTERED
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import UNIT_REGISTERED
+from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
 from tests.desk.person import Person
-from tests.scenarios.going_by import NAMES, is_it
+from tests.tools.scenarios.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
 from thidua.deciding.log_index import recorded_event
@@ -36,9 +36,9 @@ if TYPE_CHECKING:
 
     from services.reporting.desk.duties import Task
     from services.reporting.desk.shapes import Shape
-    from services.scenarios.format import Line
-    from services.scenarios.player import Player
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.format import Line
+    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.sandbox import Sandbox
     from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.desk

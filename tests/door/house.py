@@ -17,9 +17,9 @@ from services.ballots.app import BallotsSettings
 from services.ballots.app import create_app as ballots_app
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
-from services.operations.init import found, plan
 from services.pledges.app import create_app as pledges_app
-from services.scenarios.format import read_scenario
+from services.tools.operations.init import found, plan
+from services.tools.scenarios.format import read_scenario
 from services.units.app import create_app as units_app
 from thidua.client.door_client import Publisher
 from thidua.clock import format_instant, to_ms
@@ -36,11 +36,11 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from datetime import datetime
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from thidua.deciding.genesis import Founding
     from thidua.service.embedded_redis import RedisServer
 
-THREE: Final = Path(__file__).parents[1] / "scenarios" / "three-2023.jsonl"
+THREE: Final = Path(__file__).parents[1] / "tools" / "scenarios" / "three-2023.jsonl"
 UNTIL: Final = "thidua.units.cross-check-planned.v1"
 AUTHORITY: Final = "BNV"
 CYCLE: Final = "BNV/KHOI-3/2023"

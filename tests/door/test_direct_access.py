@@ -12,7 +12,7 @@ import redis
 from redis.exceptions import ResponseError
 
 from services.door.redis_streams import MOST, MOST_BYTES, MOST_PENDING
-from services.operations.redis_access import LAST_ID, Access, NotGrantedError, NotKeptError
+from services.tools.operations.redis_access import LAST_ID, Access, NotGrantedError, NotKeptError
 from tests.door.direct import (
     APPOINTED,
     GRANTED,

@@ -24,7 +24,7 @@ from services.door.admission import (
 )
 from services.door.requests import check_same, read_tokens, read_wait
 from services.door.responses import problem_of
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.door.house import THREE
 from thidua.client.receipts import RECEIPT_TYP, parse_receipt
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError

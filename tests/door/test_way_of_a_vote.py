@@ -13,7 +13,7 @@ import pytest_asyncio
 
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.door.house import APPS, THREE, House, a_house, said_by
 from thidua.contracts.ballots import VoteCast
 

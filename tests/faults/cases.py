@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import redis
 
-from services.scenarios.processes import ALL
+from services.tools.scenarios.processes import ALL
 from tests.faults.running import (
     Result,
     Run,
@@ -35,8 +35,8 @@ from thidua.service.http_server import STOP_SECONDS
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.processes import System
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.processes import System
+    from services.tools.scenarios.sandbox import Sandbox
     from tests.faults.tape import Tape
 
 LATE_SECONDS: Final = 1.0

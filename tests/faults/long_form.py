@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.scenarios.player import NotQuietError, Player
-from services.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.player import NotQuietError, Player
+from services.tools.scenarios.sandbox import JUDGES, founded
 from tests.deploy.stack import OURS, STORES, Stack, StackError
 from tests.faults.comparing import Year, difference, not_served, read_models
 from tests.faults.containers import ENGINE_RESTART, PAUSE, Containers

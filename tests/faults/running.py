@@ -15,7 +15,7 @@ import redis
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
-from services.scenarios.player import Player
+from services.tools.scenarios.player import Player
 from tests.faults.comparing import Difference, Year, difference, read_models
 from tests.faults.tape import PATIENCE, outcome, play, system
 from thidua.audit.authentic import NotAuthenticError
@@ -30,8 +30,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
-    from services.scenarios.processes import System
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.processes import System
+    from services.tools.scenarios.sandbox import Sandbox
     from tests.faults.tape import Tape
 
 ALARMS: Final = ("error", "critical")

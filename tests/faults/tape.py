@@ -10,10 +10,10 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from services.operations.init import found
-from services.scenarios.player import UNIT_REGISTERED, Player
-from services.scenarios.processes import ALL, System
-from services.scenarios.sandbox import Sandbox, founded
+from services.tools.operations.init import found
+from services.tools.scenarios.player import UNIT_REGISTERED, Player
+from services.tools.scenarios.processes import ALL, System
+from services.tools.scenarios.sandbox import Sandbox, founded
 from tests.faults.comparing import Year, read_models
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.contracts import SERVICES
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
-    from services.scenarios.format import Scenario
+    from services.tools.scenarios.format import Scenario
     from thidua.log import Entry
 
 PATIENCE: Final = 180.0

@@ -6,7 +6,7 @@ import pytest
 import redis
 from cryptography.hazmat.primitives import serialization
 
-from services.operations.provision import PUBLISHER, digest_of, publisher_rule
+from services.tools.operations.provision import PUBLISHER, digest_of, publisher_rule
 from tests.publishers.samples import SAMPLES, Running
 from tests.system.one_unit import ORIGIN, one_unit
 from thidua.signing import Algorithm, SigningKey

@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.operations.init import found, plan
-from services.scenarios.processes import System
+from services.tools.operations.init import found, plan
+from services.tools.scenarios.processes import System
 from tests.faults.running import becomes_ready
 from thidua.clock import to_ms
 from thidua.service.embedded_redis import RedisServer

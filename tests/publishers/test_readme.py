@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.scenarios.sandbox import _entries
+from services.tools.scenarios.sandbox import _entries
 from tests.publishers.running import running_log
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
@@ -22,7 +22,7 @@ from thidua.service.embedded_redis import free_port
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.processes import System
+    from services.tools.scenarios.processes import System
 
 PAGE: Final = Path(__file__).parents[2] / "docs" / "publishing.md"
 ORIGIN: Final = "so.example.vn/p0"

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from services.operations.init import CHECKPOINT_KEY
 from services.reporting.archive import Archive
 from services.reporting.shrinking import AGE_SECONDS, Shrinking
+from services.tools.operations.init import CHECKPOINT_KEY
 from tests.released.opened import unpacked
 from thidua.audit.authentic import Authenticity
 from thidua.cli.app import app

@@ -17,10 +17,10 @@ from thidua.sending import PublisherClient
 from thidua.uploading import EvidenceClient
 from typer.testing import CliRunner
 
-from services.operations.log_commands import app
-from services.scenarios.processes import System
-from tests.operators.houses import restored
+from services.tools.operations.log_commands import app
+from services.tools.scenarios.processes import System
 from tests.released.opened import unpacked
+from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.voter import VoterDesk

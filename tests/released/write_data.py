@@ -23,15 +23,15 @@ from thidua.publishing import DoorClient, Publisher
 from thidua.sending import PublisherClient
 from thidua.uploading import EvidenceClient
 
-from services.scenarios.demo import paper_policy
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.demo import paper_policy
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import Sandbox, sandbox
 from tests.conftest import SEED
 from tests.door.evidence.files import pdf
-from tests.operators.houses import at_rest, house_of
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
+from tests.tools.backup.houses import at_rest, house_of
 from thidua.custody.recount import recount
 from thidua.signing import Algorithm, SigningKey, possession_proof
 

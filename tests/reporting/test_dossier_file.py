@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.auditing import dossiers
-from services.auditing.dossiers import DossierIncompleteError, EvidenceFolder
 from services.reporting.desk.files import STATIC
 from services.reporting.documents.boxes import Boxes
 from services.reporting.documents.dossier import Dossier, dossier_of
 from services.reporting.documents.footing import Footing
 from services.reporting.reading import reading
+from services.tools.auditing import dossiers
+from services.tools.auditing.dossiers import DossierIncompleteError, EvidenceFolder
 from tests.reporting.entries import CYCLE, MINISTRY, unit
 from tests.reporting.web.conftest import followed, site_on
 from tests.reporting.web.html import Page

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.operations.init import CHECKPOINT_KEY, kept_key, plan
 from services.reporting.archive import Archive, SealedLog
 from services.reporting.check_results import lamps, read_checks
 from services.reporting.checking import fingerprints_at
 from services.reporting.publishing import publish
 from services.reporting.self_check import SelfCheckError, verify_own
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
 from thidua.audit.authentic import Authenticity
 from thidua.clock import parse_instant, to_ms
 from thidua.deciding.genesis import first_entries

@@ -11,10 +11,10 @@ import httpx
 import pytest
 from starlette.exceptions import HTTPException
 
-from services.backup.atomic_folder import Draft
-from services.backup.create import ARCHIVE, copy_members, members_of
 from services.reporting.shrinking import AGE_SECONDS, Shrinking
 from services.reporting.web.site import ArchiveFiles
+from services.tools.backup.atomic_folder import Draft
+from services.tools.backup.create import ARCHIVE, copy_members, members_of
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.log.entry import write_recorded
 from thidua.tlog.addresses import read_address

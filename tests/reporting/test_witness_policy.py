@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 from pydantic import SecretStr
 
-from services.operations.provision import WITNESSES
 from services.reporting.settings import ReportingSettings
+from services.tools.operations.provision import WITNESSES
 from thidua.errors import SettingsError
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner

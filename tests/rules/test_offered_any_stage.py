@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from tests.rules.disturbed_year import Cluster
 from tests.rules.whole_year import STAGES
-from tests.scenarios.going_by import is_it
+from tests.tools.scenarios.going_by import is_it
 from tests.units import year_2020 as year
 from thidua.contracts import Scope, service_of, upcast
 from thidua.deciding.offers import Offer, offers, said

@@ -7,8 +7,8 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
-from services.operations.init import found, plan
-from services.scenarios.processes import System
+from services.tools.operations.init import found, plan
+from services.tools.scenarios.processes import System
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import WallClock
 from thidua.service.embedded_redis import RedisServer

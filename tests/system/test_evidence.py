@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.sandbox import Sandbox, sandbox
 from tests.system.test_independence import until
 from thidua.cli.app import app
 from thidua.client.door_client import DoorClient, Publisher

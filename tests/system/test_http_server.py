@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 import pytest
 import redis
 
-from services.scenarios.format import read_scenario
-from services.scenarios.processes import ALL
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.processes import ALL
 from tests.conftest import THREE
 from tests.faults.running import OK, readiness
 from tests.faults.tape import founded_at, system
@@ -27,7 +27,7 @@ from thidua.testing.waiting import PATIENCE, wait_until
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
     from thidua.client.door_client import Reply
 
 pytestmark = pytest.mark.system

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.scenarios.format import Scenario, read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.format import Scenario, read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import THREE
 from thidua.client.door_client import DoorClient, Reply
 from thidua.clock import parse_rfc3339
@@ -17,7 +17,7 @@ from thidua.testing.waiting import judged
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
 
 pytestmark = pytest.mark.system
 

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.scenarios.format import Line, Scenario, read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.format import Line, Scenario, read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import JUDGES, founded
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from thidua.audit.rejudging import Rejudging

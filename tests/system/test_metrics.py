@@ -13,10 +13,10 @@ import pytest
 import pytest_asyncio
 from pydantic import SecretStr
 
-from services.operations.health import condition
-from services.operations.status import Watch, addresses, lines_of, read_figures
 from services.reporting.app import ReportingSettings
 from services.reporting.app import create_app as reporting_app
+from services.tools.operations.health import condition
+from services.tools.operations.status import Watch, addresses, lines_of, read_figures
 from services.units.app import create_app as units_app
 from tests.door.house import AUTHORITY, REAL, UNIT_REGISTERED, House, a_house, alive
 from thidua.client.door_client import Publisher
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from pathlib import Path
 
-    from services.operations.health import Figures, Look
+    from services.tools.operations.health import Figures, Look
 
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -11,10 +11,10 @@ from typing import Final
 
 import pytest
 
-from services.scenarios.demo import SEED
-from services.scenarios.format import before, read_scenario
-from services.scenarios.results import places
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.demo import SEED
+from services.tools.scenarios.format import before, read_scenario
+from services.tools.scenarios.results import places
+from services.tools.scenarios.sandbox import sandbox
 from tests.publishers.test_readme import PAGE
 
 pytestmark = pytest.mark.system

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.operations.init import found, plan
-from services.scenarios.processes import System
+from services.tools.operations.init import found, plan
+from services.tools.scenarios.processes import System
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
 from thidua.service.embedded_redis import RedisServer

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.operations.init import found
 from services.reporting.checking import fingerprints_of_log
-from services.scenarios.format import read_scenario
-from services.scenarios.processes import APART, System
-from services.scenarios.sandbox import Sandbox, founded
+from services.tools.operations.init import found
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.processes import APART, System
+from services.tools.scenarios.sandbox import Sandbox, founded
 from tests.conftest import THREE
 from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until

@@ -13,9 +13,9 @@ import httpx
 import pytest
 import redis
 
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import Sandbox, sandbox
-from services.scenarios.secret_ballots import Desk, in_secret, questions_of
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.secret_ballots import Desk, in_secret, questions_of
 from tests.conftest import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
 from thidua.audit.secret_ballots import archives_in, hold_archives

@@ -9,9 +9,9 @@ import pytest
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
 from services.reporting.outcome import outcome as outcome_of
-from services.scenarios.format import read_scenario
-from services.scenarios.results import say_outcome
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.results import say_outcome
+from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from tests.conftest import SEED
 from thidua.audit.authentic import NotAuthenticError
@@ -20,7 +20,7 @@ from thidua.log import Entry, read_entry
 from thidua.signing import Algorithm, SigningKey
 
 if TYPE_CHECKING:
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
     from thidua.deciding.genesis import Founding
 
 Log = tuple["Founding", list[tuple[int, bytes]]]

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.door.traces import VOTES
-from services.operations.init import found
-from services.scenarios.format import read_scenario
-from services.scenarios.processes import APART, System
-from services.scenarios.sandbox import Sandbox, founded
+from services.tools.operations.init import found
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.processes import APART, System
+from services.tools.scenarios.sandbox import Sandbox, founded
 from tests.conftest import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient

@@ -15,11 +15,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
-from services.operations.init import CHECKPOINT_KEY, kept_key
 from services.reporting.archive import Archive
-from services.scenarios.format import read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor
 from tests.conftest import THREE
 from tests.loopback import listening

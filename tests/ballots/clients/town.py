@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from services.scenarios.player import Player
+    from services.tools.scenarios.player import Player
 
 BALLOT = "b-bk"
 UNITS = ("SOA", "SOB", "SOC")

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
     from datetime import datetime
 
-    from services.scenarios.processes import System
+    from services.tools.scenarios.processes import System
 
 ASKED = ("content-type", "prefer", "accept")
 """What of a request's head is passed on."""

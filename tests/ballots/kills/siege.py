@@ -13,10 +13,10 @@ from datetime import UTC, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.operations.init import CHECKPOINT_KEY, kept_key
 from services.reporting.archive import SealedLog
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import sandbox
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import sandbox
 from tests.ballots.clients.house import UNTIL
 from tests.ballots.clients.people import Person, Told
 from tests.ballots.clients.town import CYCLE, Town, done, move_in, said
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
     from datetime import datetime
 
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.sandbox import Sandbox
 
 """Seconds for everything to be as it should again after a blow."""
 PAUSE: Final = threading.Event()

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import pytest
 
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import Sandbox, sandbox
-from services.scenarios.voters import Custody, Voters
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.voters import Custody, Voters
 from tests.ballots.secret.phieu_kin import draft
 from tests.conftest import SEED
 from tests.shared.browser.chromium import Browser
@@ -31,7 +31,7 @@ from thidua.voting.tally import tally_in
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.player import Player
+    from services.tools.scenarios.player import Player
     from thidua.contracts import EventData
 
 pytestmark = pytest.mark.page

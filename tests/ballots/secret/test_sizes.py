@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
-from services.scenarios.voters import GROUP, Custody, Voters
+from services.tools.scenarios.voters import GROUP, Custody, Voters
 from tests.ballots.secret.phieu_kin import draft
 from thidua.client.outbox import MOST_DATA
 from thidua.contracts import secret_ballots as s

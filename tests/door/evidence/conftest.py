@@ -8,7 +8,7 @@ import pytest
 import pytest_asyncio
 from pydantic import SecretStr
 
-from services.operations.init import kept_key
+from services.tools.operations.init import kept_key
 from tests.door.evidence.sender import Sender
 from tests.door.house import House, a_house, settle_a_year
 from thidua.signing import Algorithm

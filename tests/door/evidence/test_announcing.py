@@ -13,7 +13,7 @@ from pydantic import SecretStr
 
 from services.door.app import DoorSettings, create_app
 from services.door.evidence.store import FolderStore, Use
-from services.scenarios.sandbox import JUDGES
+from services.tools.scenarios.sandbox import JUDGES
 from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender

@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import FastAPI
 
 from services.door.responses import judged
-from services.operations.init import CHECKPOINT_KEY, kept_key, plan
 from services.reporting.archive import Archive, SealedLog
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
 from services.reporting.web.site import add_site
-from services.scenarios.format import read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.reporting.desk.sitting import open_key
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.scenarios.format import Line, Scenario
+    from services.tools.scenarios.format import Line, Scenario
     from tests.shared.browser.chromium import Browser
     from thidua.contracts import EventData
     from thidua.deciding.genesis import Founding

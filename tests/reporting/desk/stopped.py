@@ -14,9 +14,9 @@ from services.reporting.archive import SealedLog
 from services.reporting.database import open_engine
 from services.reporting.desk.ledger import Ledger, LiveLedger
 from services.reporting.following import Projector
-from services.scenarios.format import read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.reporting.archives import archive_in
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from fastapi import FastAPI
     from sqlalchemy import Engine
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 
 @dataclass(frozen=True)

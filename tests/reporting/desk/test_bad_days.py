@@ -18,7 +18,7 @@ from thidua.log.entry import read_entry
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.page

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import sandbox
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
 from tests.door.evidence.signed_files import SIGNER, signed
 from tests.reporting.desk.sitting import open_key
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.scenarios.player import Player
-    from services.scenarios.sandbox import Sandbox
+    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.sandbox import Sandbox
 
 pytestmark = pytest.mark.page
 

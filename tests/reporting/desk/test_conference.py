@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     import httpx
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
     Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
 

@@ -14,7 +14,7 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.page

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import pytest
 
-from services.auditing.balloting import explain_ballot
-from services.auditing.chain import Chain
-from services.auditing.facts import facts_of
-from services.scenarios.format import read_scenario
+from services.tools.auditing.balloting import explain_ballot
+from services.tools.auditing.chain import Chain
+from services.tools.auditing.facts import facts_of
+from services.tools.scenarios.format import read_scenario
 from tests.desk.played_desk import PlayedDesk, with_rules
 from tests.desk.test_conference import YEAR
 from thidua.clock import LOCAL
@@ -21,7 +21,7 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 AT: Final = datetime(2025, 12, 25, 8, 31, tzinfo=LOCAL)
 ALL: Final = ("LCI", "PTO", "TNN")

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     import pytest
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 
 def cbg_registers(line: Line) -> bool:

@@ -11,9 +11,9 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
-from services.scenarios.format import read_scenario
-from services.scenarios.player import Player
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.reporting.archives import archive_in
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 JULY: Final = datetime.fromisoformat("2020-07-15T08:00:00+07:00")
 REGULATION: Final = "thidua.units.regulation-issued.v1"

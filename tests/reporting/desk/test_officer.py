@@ -12,7 +12,7 @@ from tests.reporting.web.conftest import site_on
 if TYPE_CHECKING:
     import pytest
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 NAMES = ("Sở VHTTDL Lào Cai", "Sở VHTTDL Lai Châu", "Sở VHTTDL Lạng Sơn", "Sở VHTTDL Sơn La")
 

@@ -9,7 +9,7 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
-from services.scenarios.demo import shipped
+from services.tools.scenarios.demo import shipped
 from tests.audit.played import played
 from tests.reporting.archives import archive_in
 from tests.reporting.web.conftest import site_on

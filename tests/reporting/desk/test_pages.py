@@ -16,7 +16,7 @@ from tests.reporting.web.html import Page
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 DESK = "/ban-lam-viec/SLA"
 

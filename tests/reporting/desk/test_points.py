@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     import pytest
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 
 async def desk_of(

@@ -15,7 +15,7 @@ from tests.reporting.web.conftest import site_on
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
     Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
 

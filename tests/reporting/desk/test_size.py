@@ -15,13 +15,13 @@ from services.reporting.desk.shapes import shapes_of
 from services.reporting.desk.typed import as_typed
 from tests.reporting.desk.open_desk import AUTHORITY, OpenDesk
 from tests.reporting.desk.test_screens import CYCLE, DESK, says
-from tests.scenarios.many_units import year_of
+from tests.tools.scenarios.many_units import year_of
 from thidua.contracts import CONTRACTS
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 pytestmark = pytest.mark.system
 

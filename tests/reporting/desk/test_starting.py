@@ -14,8 +14,8 @@ from services.reporting.desk.duties import tasks
 from services.reporting.desk.filling import fill
 from services.reporting.desk.ledger import Ledger, empty_ledger, installed_judges
 from services.reporting.desk.starting import Start, started, templates_for
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import founded
 from tests.conftest import SEED
 from thidua.contracts import CONTRACTS, Event, EventData, upcast
 from thidua.contracts import ballots as b

@@ -4,7 +4,7 @@ import json
 
 from services.reporting.desk.ledger import empty_ledger, installed_judges
 from services.reporting.desk.trial import try_event
-from services.scenarios.format import read_scenario
+from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from thidua.contracts import CONTRACTS
 

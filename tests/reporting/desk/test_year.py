@@ -12,8 +12,8 @@ from services.reporting.desk.filling import asked_shapes, fill
 from services.reporting.desk.ledger import empty_ledger, installed_judges
 from services.reporting.desk.trial import try_event
 from services.reporting.desk.typed import as_typed
-from services.scenarios.format import read_scenario
-from services.scenarios.sandbox import founded
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import founded
 from tests.conftest import SEED
 from thidua.clock import from_ms
 from thidua.contracts import CONTRACTS, Event
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from services.reporting.desk.duties import Task
     from services.reporting.desk.ledger import Ledger
-    from services.scenarios.format import Line
+    from services.tools.scenarios.format import Line
 
 AT: Final = from_ms(0)
 FREE: Final = frozenset({"protest", "adjustment", "conference", "ballot", "example", "inspection"})

@@ -10,7 +10,7 @@ from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
 from services.reporting.following import Projector
 from services.reporting.rebuild import rebuild
-from services.vault.store import Vault
+from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
 from tests.reporting.web.conftest import site_on
 

@@ -1,0 +1,58 @@
+"""What ``thidua log trim`` holds a copy of the archive to, before the log in Redis is trimmed by it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.reporting.trimming import Bound, NotTrimmedError, bounds, newest_final
+from services.tools.operations.restore_log import archive_folder, check_tree
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
+from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from thidua.log.redis_log import RedisLog
+    from thidua.tlog.policy import Policy
+
+
+def backed_up(copy: Path, files: TileFolder, policy: Policy) -> int:
+    """
+    How many entries a copy of the archive holds whole.
+
+    Raises :class:`NotTrimmedError` when the copy is no whole beginning of this archive.
+    """
+    try:
+        copy = archive_folder(copy)
+        checkpoint = read_checkpoint(read_inside(copy, CHECKPOINT, MOST_NOTE_BYTES))
+        policy.check(checkpoint)
+        check_tree(copy, checkpoint)
+        size = min(checkpoint.size, files.size)
+        same = TileFolder(copy, checkpoint.size).root(size) == files.root(size)
+    except (ArchiveFaultError, ArchiveUnreadableError) as error:
+        raise NotTrimmedError(
+            f"bản sao không dùng được: {error}", f"the copy cannot be relied on: {error}"
+        ) from None
+    if not same:
+        raise NotTrimmedError("bản sao của lịch sử khác", "the copy is of another history")
+    return size
+
+
+async def verified_bounds(
+    log: RedisLog, folder: Path, policy: Policy, *, copy: Path | None, backup_position: int | None
+) -> tuple[TileFolder, list[Bound]]:
+    """The verified archive, and everything that bounds how far its log may be trimmed."""
+    folder = archive_folder(folder)
+    final = newest_final(folder, policy)
+    files = check_tree(folder, final)
+    if copy is not None:
+        backup = Bound(backed_up(copy, files, policy), "có trong bản sao", "in the backup")
+    elif backup_position is not None:
+        backup = Bound(backup_position, "đã sao lưu theo lời khai", "backed up, as stated")
+    else:
+        raise NotTrimmedError(
+            "cần --backup hoặc --backup-position",
+            "--backup or --backup-position must say what is backed up",
+        )
+    return files, await bounds(log, final, backup)

@@ -1,0 +1,125 @@
+"""``thidua demo``: the whole system on this machine, playing a scenario through the real way in."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import signal
+import sys
+import tempfile
+import threading
+from contextlib import suppress
+from pathlib import Path
+from typing import Annotated, Any, Final
+
+import typer
+
+from services.tools.scenarios.progress import Progress
+from thidua.errors import ThiduaError
+
+SEED: Final = Path(__file__).with_name("border-2020.jsonl")
+
+
+def demo(
+    scenario: Annotated[
+        Path,
+        typer.Option(
+            help="Tệp kịch bản, hoặc tên kịch bản có sẵn như khoi-xa / a scenario file (JSON Lines), or the name of a shipped one."
+        ),
+    ] = SEED,
+    once: Annotated[bool, typer.Option("--once", help="Stop when the outcome is printed.")] = False,
+    as_json: Annotated[
+        bool,
+        typer.Option(
+            "--json", help="Print one JSON object; what is being done goes to standard error."
+        ),
+    ] = False,
+    port: Annotated[int, typer.Option(help="Port of the pages.")] = 8080,
+    secret: Annotated[
+        bool, typer.Option("--secret", help="Bỏ phiếu kín / hold every ballot in secret.")
+    ] = False,
+    until: Annotated[
+        str | None,
+        typer.Option(
+            metavar="DAY|LINE",
+            help="Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp / stop before this day or line and go on by hand.",
+        ),
+    ] = None,
+) -> None:
+    """
+    Chạy thử một năm thi đua trên máy này. / Play a year on this machine, every service a process.
+
+    Everything stays on http://127.0.0.1:PORT until Ctrl-C, unless --once is given.
+    """
+    progress = Progress(sys.stderr)
+    progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
+    # Who ends the demo otherwise than by Ctrl-C ends its processes, too.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
+    try:
+        outcome = _run(
+            shipped(scenario),
+            folder,
+            progress,
+            secret=secret,
+            until=until,
+            as_json=as_json,
+            port=None if once else port,
+        )
+    except ThiduaError as error:
+        progress.say(f"{error}\n{error.diagnostics()}")
+        if any(folder.glob("*.log")):
+            progress.say(f"Nhật ký các tiến trình / process logs: {folder}")
+        else:
+            shutil.rmtree(folder, ignore_errors=True)
+        raise typer.Exit(1) from None
+    except KeyboardInterrupt:
+        progress.say("Đã dừng theo yêu cầu / stopped as asked")
+        shutil.rmtree(folder, ignore_errors=True)
+        raise typer.Exit(130) from None
+    shutil.rmtree(folder, ignore_errors=True)
+    if not (outcome["fingerprints_equal"] and outcome["verified"]):
+        raise typer.Exit(4)
+
+
+def shipped(scenario: Path) -> Path:
+    """The file of a scenario that came with the system, by its name alone; any other path as it is."""
+    own = SEED.with_name(f"{scenario.name}.jsonl")
+    return own if scenario.name == str(scenario) and own.exists() else scenario
+
+
+def _run(
+    path: Path,
+    folder: Path,
+    progress: Progress,
+    *,
+    secret: bool,
+    until: str | None,
+    as_json: bool,
+    port: int | None,
+) -> dict[str, Any]:
+    # The first word comes before the seconds that these take.
+    from services.tools.scenarios.format import before, read_scenario  # noqa: PLC0415 - see above
+    from services.tools.scenarios.results import places, say_outcome, what_comes  # noqa: PLC0415 - see above
+    from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
+    from services.tools.scenarios.secret_ballots import in_secret  # noqa: PLC0415 - see above
+
+    whole = read_scenario(path)
+    if secret:
+        whole = in_secret(whole)
+    year, left = (whole, ()) if until is None else before(whole, until)
+    with sandbox(year, folder, port=port, say=progress.say) as box:
+        box.play(progress.play)
+        progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")
+        outcome = box.outcome(whole.cycle)
+        if as_json:
+            typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
+        elif until is None:
+            say_outcome(outcome, year)
+        if left:
+            progress.say(what_comes(left))
+        if port is not None:
+            typer.echo(places(box, folder), err=True)
+            with suppress(KeyboardInterrupt):
+                threading.Event().wait()
+    return outcome

@@ -1,0 +1,165 @@
+"""A whole system on one machine: an embedded Valkey and every process of ours as an OS process of its own."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import sys
+import time
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, Self
+
+from thidua.service.embedded_redis import (
+    LOOPBACK,
+    START_SECONDS,
+    NotStartedError,
+    RedisServer,
+    free_port,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from types import TracebackType
+
+DECIDING: Final = ("units", "ballots", "pledges")
+ALL: Final = ("door", *DECIDING, "reporting")
+APART: Final = ("door", *DECIDING, "projector", "archive", "web")
+"""The same with reporting in its three parts."""
+_KEYS: Final = {"archive": "reporting"}
+SLOW_SECONDS: Final = 10.0
+"""So often it is said who is still waited for."""
+
+
+@dataclass(slots=True)
+class System:
+    """
+    Valkey and our five processes over one folder; leaving it stops all of them.
+
+    ``environment`` is what every process gets beside this machine's own; ``ports`` where each listens.
+    ``units@2`` is a second replica of ``units``.
+    """
+
+    folder: Path
+    environment: dict[str, str]
+    valkey: RedisServer
+    ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in ALL})
+    running: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
+    say: Callable[[str], None] = lambda _text: None
+
+    def url(self, name: str) -> str:
+        """Where a process answers."""
+        return f"http://{LOOPBACK}:{self.ports[name]}"
+
+    @property
+    def redis_url(self) -> str:
+        """Where the log is."""
+        return self.valkey.url
+
+    def start(self, *names: str) -> None:
+        """Start the named processes, all when none is named, and return when each is ready."""
+        chosen = names or ALL
+        self.say(f"Khởi động các tiến trình / starting the processes: {', '.join(chosen)}")
+        for name in chosen:
+            self.launch(name)
+        self.wait_ready(*chosen)
+
+    def launch(self, name: str) -> None:
+        """Start one process without waiting for it."""
+        log = (self.folder / f"{name}.log").open("ab")
+        kept = {
+            "THIDUA_ARCHIVE_DIR": str(self.folder / "archive"),
+            "THIDUA_VOTING_PAGE": "/",
+        }
+        environment = {**os.environ, **kept, **self.environment}
+        role, port = name.partition("@")[0], self.ports.setdefault(name, free_port())
+        key = self.folder / "keys" / f"{_KEYS.get(role, role)}.pem"
+        if key.exists():
+            environment["THIDUA_SIGNING_KEY_FILE"] = str(key)
+        command = [sys.executable, "-m", "services", "run", role, "--port", str(port)]
+        self.running[name] = subprocess.Popen(  # noqa: S603 - our own module
+            command,
+            env=environment,
+            stdout=log,
+            stderr=subprocess.STDOUT,
+            cwd=Path(__file__).parents[3],
+        )
+        log.close()
+
+    def wait_ready(self, *names: str) -> None:
+        """
+        Return when every named process says that it is ready.
+
+        Raises ``NotStartedError`` when one ends, or is not ready in time.
+        """
+        begun = time.monotonic()
+        slow_after = SLOW_SECONDS
+        while waiting := [name for name in names if not self._is_ready(name)]:
+            waited = time.monotonic() - begun
+            ended = [name for name in waiting if self.running[name].poll() is not None]
+            if ended or waited > START_SECONDS:
+                name = (ended or waiting)[0]
+                raise NotStartedError(name, self.folder / f"{name}.log", self.running[name].poll())
+            if waited > slow_after:
+                slow_after += SLOW_SECONDS
+                self.say(
+                    f"Máy đang chậm, còn chờ / the machine is slow, still waiting for: {', '.join(waiting)}"
+                )
+            time.sleep(0.1)
+
+    def _is_ready(self, name: str) -> bool:
+        # A plain connection: while processes start, the processor is theirs.
+        asking = HTTPConnection(LOOPBACK, self.ports[name], timeout=2)
+        try:
+            asking.request("GET", "/health/ready")
+            return asking.getresponse().status == HTTPStatus.OK
+        except (OSError, HTTPException):
+            return False
+        finally:
+            asking.close()
+
+    def kill(self, name: str) -> None:
+        """End one process with SIGKILL."""
+        self.running[name].send_signal(signal.SIGKILL)
+        self.running[name].wait()
+
+    def stop_services(self) -> None:
+        """Stop our processes; the store goes on."""
+        for process in self.running.values():
+            if process.poll() is None:
+                process.terminate()
+        for process in self.running.values():
+            _end(process)
+
+    def stop(self) -> None:
+        """Stop every process, the store last."""
+        self.stop_services()
+        self.valkey.stop()
+
+    def __enter__(self) -> Self:
+        """Hand over the system as it is."""
+        return self
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        where: TracebackType | None,
+    ) -> None:
+        """Stop everything."""
+        self.stop()
+
+
+def _end(process: subprocess.Popen[bytes] | None) -> None:
+    if process is None:
+        return
+    if process.poll() is None:
+        process.terminate()
+    try:
+        process.wait(timeout=12)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait()

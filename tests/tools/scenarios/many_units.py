@@ -1,0 +1,71 @@
+"""The seed year with as many units as wanted: each new one does, on the same days, what one of the seven did."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any, Final
+
+from services.tools.scenarios.format import Scenario, read_scenario
+from tests.conftest import SEED
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from services.tools.scenarios.format import Line
+
+MODEL: Final = "DBN"
+PLACE: Final = "Điện Biên"
+OF_EACH: Final = frozenset(
+    {
+        "unit-registered", "membership-started", "participation-registered", "pledge-signed",
+        "report-submitted", "score-sheet-submitted", "cross-check-recorded", "points-adjusted", "vote-cast",
+        "dossier-submitted", "dossier-received", "dossier-appraised", "award-decided",
+    }
+)  # fmt: skip
+"""What every unit says, or is told, by itself."""
+OF_ALL: Final = frozenset({"mid-year-review-held", "slips-issued", "count-recorded"})
+"""What counts the members: every number from six up grows with them."""
+NEARLY_ALL: Final = 6
+
+
+def year_of(count: int) -> Scenario:
+    """The seed year with *count* units."""
+    seed = read_scenario(SEED)
+    known = seed.setup.publishers
+    codes = [f"DV{number:02}" for number in range(len(known) + 1, count + 1)]
+    publishers = {**known, **dict.fromkeys(codes, "ES256")}
+    lines = tuple(one for line in seed.lines for one in _said(line, codes))
+    setup = seed.setup.model_copy(update={"publishers": publishers})
+    return Scenario(setup, lines, tuple(range(2, len(lines) + 2)))
+
+
+def _said(line: Line, codes: Sequence[str]) -> Iterator[Line]:
+    """A line of the seed year, and the same of every new unit."""
+    word = line.type.split(".")[2]
+    if word not in OF_EACH:
+        counted = len(codes) if word in OF_ALL else 0
+        yield line.model_copy(update={"data": _grown(line.data, codes, counted)})
+        return
+    yield line
+    if line.expect is None and MODEL in (line.publisher, line.data.get("unit")):
+        for code in codes:
+            text = json.dumps(line.data, ensure_ascii=False).replace(f'"{MODEL}"', f'"{code}"')
+            data = json.loads(text.replace(PLACE, f"số {code[2:]}"))
+            publisher = code if line.publisher == MODEL else line.publisher
+            yield line.model_copy(update={"publisher": publisher, "data": data})
+
+
+def _grown(value: Any, codes: Sequence[str], counted: int) -> Any:
+    """A value in which new units stand wherever the one stands that they follow."""
+    match value:
+        case dict():
+            grown = {name: _grown(one, codes, counted) for name, one in value.items()}
+            return {**grown, **dict.fromkeys(codes, grown[MODEL])} if MODEL in grown else grown
+        case list():
+            return [_grown(one, codes, counted) for one in value] + (
+                list(codes) if MODEL in value else []
+            )
+        case int() if not isinstance(value, bool) and value >= NEARLY_ALL:
+            return value + counted
+        case _:
+            return value

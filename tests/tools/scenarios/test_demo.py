@@ -1,0 +1,83 @@
+"""The demo says what it is doing, wherever its words go, and a year can be stopped in its middle."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from io import StringIO
+from itertools import count
+from typing import TYPE_CHECKING
+
+import pytest
+
+from services.tools.scenarios import processes
+from services.tools.scenarios.format import UntilError, before, read_scenario
+from services.tools.scenarios.processes import System
+from services.tools.scenarios.progress import Progress
+from tests.conftest import SEED
+from thidua.service.embedded_redis import NotStartedError, RedisServer
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+YEAR = read_scenario(SEED)
+HEAVY = ("fastapi", "faststream", "pydantic_settings", "redis", "sqlalchemy", "thidua.contracts")
+
+
+class Terminal(StringIO):
+    def isatty(self) -> bool:
+        return True
+
+
+def test_a_file_is_told_now_and_then_how_far_the_year_is_and_a_terminal_always() -> None:
+    for to, lines in ((StringIO(), [3, 6, 8]), (Terminal(), range(1, 9))):
+        seconds = count()
+        progress = Progress(to, lambda seconds=seconds: float(next(seconds)))
+        for done in range(1, 9):
+            progress.play(done, 8)
+        progress.say("xong / done")
+        told = to.getvalue()
+        assert [n for n in range(1, 9) if f"{n}/8" in told] == list(lines)
+        assert told.endswith("s] xong / done\n")
+
+
+def test_the_first_word_comes_before_what_takes_seconds_to_import() -> None:
+    look = f"import sys, services.tools.scenarios.demo; print(set(sys.modules) & set({HEAVY}))"
+    told = subprocess.run([sys.executable, "-c", look], capture_output=True, text=True, check=True)
+    assert told.stdout == "set()\n"
+
+
+def test_who_is_slow_is_named_and_the_machine_is_blamed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(processes, "SLOW_SECONDS", 0.0)
+    monkeypatch.setattr(processes, "START_SECONDS", 0.15)
+    told: list[str] = []
+    system = System(tmp_path, {}, RedisServer(tmp_path), say=told.append)
+    with subprocess.Popen([sys.executable, "-c", "input()"], stdin=subprocess.PIPE) as asleep:
+        system.running["door"] = asleep
+        with pytest.raises(NotStartedError):
+            system.wait_ready("door")
+        asleep.kill()
+    assert "the machine is slow, still waiting for: door" in told[0]
+
+
+def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None:
+    year, left = before(YEAR, "2020-03-10")
+    *told, last = year.lines
+    assert (*told, *left) == YEAR.lines
+    assert told[-1].arrival < last.arrival <= left[0].arrival
+    assert last.data == {"to": "2020-03-10T00:00:00+07:00"}
+
+
+def test_a_year_is_stopped_before_a_line_of_its_file() -> None:
+    number = YEAR.numbers[len(YEAR.numbers) // 4]
+    year, left = before(YEAR, str(number))
+    assert (*year.lines, *left) == YEAR.lines
+    assert year.numbers[-1] < number == YEAR.numbers[len(year.lines)]
+
+
+@pytest.mark.parametrize("until", ["2019-12-31", "2031-01-01", "1", "9999", "10/3", "²", ""])
+def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str) -> None:
+    with pytest.raises(UntilError, match="2020-01-02"):
+        before(YEAR, until)
