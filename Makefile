@@ -116,10 +116,10 @@ test-ballots: $(STAMP)
 test-page: $(STAMP)
 	@for need in node chromium; do command -v $$need >/dev/null || { \
 	  echo "Cần $$need / $$need is needed: apt-get install nodejs chromium" >&2; exit 1; }; done
-	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q -m page tests/shared/browser tests/ballots/page tests/reporting/desk $(ARGS)
+	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q -m page tests/shared/browser tests/ballots/page tests/portal/desk $(ARGS)
 
 test-desk: $(STAMP)
-	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q -s -m "desk$(if $(filter short,$(THIDUA_DESK)), and not whole)" tests/desk $(ARGS)
+	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q -s -m "desk$(if $(filter short,$(THIDUA_DESK)), and not whole)" tests/portal/journeys $(ARGS)
 
 test-faults: $(STAMP)
 	@$(BIN)/python -m tests.faults $(ARGS)

@@ -30,14 +30,14 @@ PROCESSES: Final = {
     "units": "services.units.app:create_app",
     "ballots": "services.ballots.app:create_app",
     "pledges": "services.pledges.app:create_app",
-    "reporting": "services.reporting.app:create_app",
+    "reporting": "services.combined:create_app",
 }
 """Every process by name, and what makes its app."""
 
 APART: Final = {
     "projector": "services.reporting.app:create_projector",
-    "archive": "services.reporting.app:create_archive",
-    "web": "services.reporting.app:create_web",
+    "archive": "services.archive.app:create_archive",
+    "web": "services.portal.app:create_web",
 }
 """Reporting's parts as processes of their own, instead of ``reporting``."""
 

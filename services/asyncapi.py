@@ -16,13 +16,13 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from faststream.specification import AsyncAPI
 from pydantic import SecretStr
 
+from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.ballots.app import create_app as ballots_app
+from services.combined import create_app as reporting_app
 from services.door.app import create_app as door_app
 from services.door.settings import DoorSettings
 from services.pledges.app import create_app as pledges_app
-from services.reporting.app import ReportingSettings
-from services.reporting.app import create_app as reporting_app
 from services.units.app import create_app as units_app
 from thidua.clock import format_ms
 from thidua.contracts import CONTRACTS, SERVICES

@@ -6,10 +6,10 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from services.portal.documents.boxes import Boxes
+from services.portal.documents.files import files_of
+from services.portal.documents.footing import Footing
 from services.reporting.database import open_engine
-from services.reporting.documents.boxes import Boxes
-from services.reporting.documents.files import files_of
-from services.reporting.documents.footing import Footing
 from services.reporting.following import Projector
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.reading import reading

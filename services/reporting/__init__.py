@@ -1,1 +1,1 @@
-"""Reporting: follows the log into SQL read models, and guards the log by its archive."""
+"""The reporting service: projects the log into SQL read models and provides queries on them."""

@@ -1,4 +1,4 @@
-"""What reporting counts and shows besides, part by part: read models, archive, database."""
+"""Prometheus metrics of the read models and the projector."""
 
 from __future__ import annotations
 
@@ -43,20 +43,3 @@ class ProjectorMetrics(ReadModelMetrics, Metrics):
     def __init__(self) -> None:
         super().__init__()
         self.project = self.seconds("project", "projecting one batch, its transaction included")
-
-
-class ArchiveMetrics(Metrics):
-    """The archive's figures."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.seal = self.seconds("seal", "sealing one batch: tiles and signed checkpoint on disk")
-        self.sealed = self.gauge("sealed_position", "last position under a signed checkpoint")
-
-
-class ReportingMetrics(ProjectorMetrics, ArchiveMetrics):
-    """Both, for the process that is both."""
-
-
-class WebMetrics(ReadModelMetrics):
-    """The figures of the pages, which see neither Redis nor the log."""

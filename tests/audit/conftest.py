@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.archive import PUBLIC
+from services.archive.store import PUBLIC
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key
 from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy

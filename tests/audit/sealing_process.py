@@ -7,9 +7,9 @@ import sys
 from itertools import count
 from pathlib import Path
 
-from services.reporting.archive import Archive
-from services.reporting.sealing import Sealing
-from services.reporting.shrinking import AGE_SECONDS, Shrinking
+from services.archive.sealing import Sealing
+from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog

@@ -10,7 +10,7 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.reporting.archive import ALARMS, Archive, SealedLog
+from services.archive.store import ALARMS, Archive, SealedLog
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log

@@ -11,7 +11,7 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.reporting.archive import PUBLIC
+from services.archive.store import PUBLIC
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from services.tools.scenarios.processes import System

@@ -16,10 +16,10 @@ from services.tools.auditing.minutes import PaperNotWrittenError, write_paper
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
 from tests.ballots.secret.phieu_kin import NAME
+from tests.portal.documents.word_files import read_word
+from tests.portal.pages.conftest import site_on
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
-from tests.reporting.web.conftest import site_on
-from tests.reporting.word_files import read_word
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:

@@ -12,13 +12,13 @@ import httpx
 import openpyxl
 import pytest
 
+from services.portal.documents.papers import KINDS
 from services.reporting.database import open_engine
-from services.reporting.documents.papers import KINDS
 from services.reporting.following import Projector
 from tests.audit.test_replay import run
-from tests.reporting.web.conftest import site_on
-from tests.reporting.web.html import Page
-from tests.reporting.word_files import read_word
+from tests.portal.documents.word_files import read_word
+from tests.portal.pages.conftest import site_on
+from tests.portal.pages.html import Page
 
 if TYPE_CHECKING:
     from pathlib import Path

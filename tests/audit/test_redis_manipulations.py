@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.reporting.archive import PUBLIC, Archive
-from services.reporting.gatekeeper import PATROL, Gatekeeper
+from services.archive.gatekeeper import PATROL, Gatekeeper
+from services.archive.store import PUBLIC, Archive
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
 from thidua.log import Names

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 import pytest
 import redis
 
-from services.reporting.archive import PUBLIC, Archive, SealedLog
+from services.archive.store import PUBLIC, Archive, SealedLog
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names

@@ -16,13 +16,14 @@ from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
 
+from services.archive.history import other_history
+from services.archive.self_trim import REST_SECONDS, SelfTrim
+from services.archive.store import Archive, SealedLog
+from services.archive.trimming import FOLLOWERS, NotTrimmedError
 from services.door.door import Door
-from services.reporting.archive import Archive, SealedLog
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
-from services.reporting.history import other_history, take_trimmed
-from services.reporting.self_trim import REST_SECONDS, SelfTrim
-from services.reporting.trimming import FOLLOWERS, NotTrimmedError
+from services.reporting.history import take_trimmed
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from services.tools.operations.redis_connection import log_from_start
@@ -305,7 +306,7 @@ def test_what_could_not_be_trimmed_goes_after_an_hour(place: Place) -> None:
 def test_a_new_backup_lets_the_log_be_trimmed_at_once_in_as_many_steps_as_it_takes(
     place: Place, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.reporting.self_trim.AT_ONCE", (ALL - 100) // 2)
+    monkeypatch.setattr("services.archive.self_trim.AT_ONCE", (ALL - 100) // 2)
 
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
@@ -451,7 +452,7 @@ def test_read_models_are_built_from_the_archive_where_the_log_is_trimmed(place: 
 
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
-        await take_trimmed(log, SealedLog(place.archive), projector)
+        await take_trimmed(log, place.archive, projector)
         assert projector.position == SEALED
         assert await other_history(engine, log, SealedLog(place.archive)) is None
         page = await log.read(SEALED, 500)

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Final
 import psutil
 import pytest
 
-from services.reporting.archive import Archive
-from services.reporting.shrinking import AGE_SECONDS, Shrinking
+from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.store import Archive
 from tests.bench.growing import Growth, Taken
 from tests.bench.load import ORIGIN
 from tests.bench.measures import bench

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.archive import Archive
+from services.archive.store import Archive
 from tests.bench.load import ORIGIN
 from thidua.audit.authentic import Authenticity
 from thidua.log import read_entry

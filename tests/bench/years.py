@@ -21,9 +21,9 @@ from urllib.parse import urlsplit
 import psutil
 import redis
 
-from services.reporting.archive import Archive, SealedLog
-from services.reporting.publishing import is_published
-from services.reporting.shrinking import AGE_SECONDS, Shrinking
+from services.archive.publishing import is_published
+from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.store import Archive, SealedLog
 from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.processes import ALL
 from tests.bench.archives import blocks

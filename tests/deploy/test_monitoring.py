@@ -11,8 +11,9 @@ import pytest
 import yaml
 
 from services.__main__ import APART, PORTS, PROCESSES
+from services.combined import ReportingMetrics
 from services.door.metrics import DoorMetrics
-from services.reporting.metrics import ReportingMetrics, WebMetrics
+from services.portal.metrics import WebMetrics
 from services.tools.operations.health import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
 from tests.deploy.stack import DEPLOY

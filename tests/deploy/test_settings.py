@@ -11,9 +11,9 @@ from typing import Any, get_args, get_type_hints
 import pytest
 import yaml
 
+from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
-from services.reporting.app import ReportingSettings
 from services.tools.operations.init import init
 from services.tools.operations.redis_access import grant
 from tests.deploy.stack import DEPLOY, variables

@@ -16,8 +16,8 @@ import pytest
 import typer
 from typer.main import get_command
 
+from services.archive.settings import ReportingSettings
 from services.door.app import DoorSettings
-from services.reporting.app import ReportingSettings
 from thidua.audit.checks import CHECKS
 from thidua.cli.app import app
 from thidua.client.identity import NAMES

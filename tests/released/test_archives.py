@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from services.reporting.archive import Archive
-from services.reporting.shrinking import AGE_SECONDS, Shrinking
+from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY
 from tests.released.opened import unpacked
 from thidua.audit.authentic import Authenticity

@@ -9,10 +9,10 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
+from tests.portal.pages.conftest import site_on
+from tests.portal.pages.test_pages import EVERY, crawled
 from tests.released.opened import unpacked
 from tests.released.test_data import covers
-from tests.reporting.web.conftest import site_on
-from tests.reporting.web.test_pages import EVERY, crawled
 
 if TYPE_CHECKING:
     from pathlib import Path

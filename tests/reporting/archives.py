@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
-from services.reporting.archive import Archive
+from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import update
 
+from services.archive.publishing import prints_at
 from services.reporting.checking import fingerprints_at, rebuilding
 from services.reporting.database import generations, writing
 from services.reporting.fingerprint import fingerprints
 from services.reporting.following import Projector
 from services.reporting.projection import Plan
 from services.reporting.projections.parked import parked
-from services.reporting.publishing import prints_at
 from services.reporting.reading import reading
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding

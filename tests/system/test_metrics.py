@@ -13,8 +13,8 @@ import pytest
 import pytest_asyncio
 from pydantic import SecretStr
 
-from services.reporting.app import ReportingSettings
-from services.reporting.app import create_app as reporting_app
+from services.archive.settings import ReportingSettings
+from services.combined import create_app as reporting_app
 from services.tools.operations.health import condition
 from services.tools.operations.status import Watch, addresses, lines_of, read_figures
 from services.units.app import create_app as units_app

@@ -6,9 +6,9 @@ from functools import cached_property
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.documents.boxes import Boxes
-from services.reporting.documents.dossier import MOST_BYTES, common_drafts, dossier_of
-from services.reporting.documents.footing import footing
+from services.portal.documents.boxes import Boxes
+from services.portal.documents.dossier import MOST_BYTES, common_drafts, dossier_of
+from services.portal.documents.footing import footing
 from services.reporting.projections.awards import awards_of
 from services.tools.auditing.minutes import write_paper
 from services.tools.auditing.replaying import replayed
@@ -18,7 +18,7 @@ from thidua.errors import RejectError
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.reporting.documents.dossier import Attached
+    from services.portal.documents.dossier import Attached
     from thidua.audit.verified_archive import HeldFolder
 
 

@@ -6,11 +6,11 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.documents.boxes import Boxes
-from services.reporting.documents.counting_minutes import CountingMinutes, counting_minutes
-from services.reporting.documents.footing import footing
-from services.reporting.documents.papers import KINDS, paper_of
-from services.reporting.documents.word import to_word
+from services.portal.documents.boxes import Boxes
+from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
+from services.portal.documents.footing import footing
+from services.portal.documents.papers import KINDS, paper_of
+from services.portal.documents.word import to_word
 from services.reporting.projections.cycles import cycle_of
 from services.tools.auditing.replaying import replayed
 from thidua.errors import RejectError

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.documents.boxes import Boxes
-from services.reporting.documents.files import files_of
-from services.reporting.documents.footing import footing
-from services.reporting.documents.papers import KINDS
+from services.portal.documents.boxes import Boxes
+from services.portal.documents.files import files_of
+from services.portal.documents.footing import footing
+from services.portal.documents.papers import KINDS
 from services.reporting.projections.cycles import cycle_of
 from services.tools.auditing.minutes import write_paper
 from services.tools.auditing.replaying import replayed

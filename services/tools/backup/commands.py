@@ -16,7 +16,7 @@ from services.reporting.database import open_engine
 from services.tools.backup.atomic_folder import TargetThereError
 from services.tools.backup.checking import Checked, check
 from services.tools.backup.create import Sources, apart, make, make_keys
-from services.tools.operations.backup_marker import mark_made, mark_proven
+from services.tools.backup.marker import mark_made, mark_proven
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import (
     HOME,

@@ -18,12 +18,12 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.archive.trimming import NotTrimmedError, newest_final
 from services.reporting.database import all_generations, looking
 from services.reporting.fingerprint import are_of_this_release, fingerprints_of
 from services.reporting.projection import Plan
 from services.reporting.projections import ALL
 from services.reporting.reading import Reading
-from services.reporting.trimming import NotTrimmedError, newest_final
 from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.manifest import HeldFigures, HeldLog, KeysManifest, Manifest
 from services.tools.backup.redis_state import FILE as REDIS

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 from sqlalchemy import MetaData
 
-from services.reporting.archive import SealedLog
+from services.archive.store import SealedLog
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import RECORD

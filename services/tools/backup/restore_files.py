@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import inspect
 
-from services.reporting.archive import PUBLIC
+from services.archive.store import PUBLIC
 from services.reporting.checking import fingerprints_at
 from services.reporting.database import all_generations, looking
 from services.reporting.database import generations as generations_table

@@ -20,7 +20,7 @@ from services.tools.backup.commands import (
     EvidenceDir,
     made,
 )
-from services.tools.operations.backup_marker import mark_made, mark_proven
+from services.tools.backup.marker import mark_made, mark_proven
 from services.tools.operations.log_commands import (
     HOME,
     Home,

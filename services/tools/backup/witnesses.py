@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import httpx
 
-from services.reporting.archive import SealedLog
-from services.reporting.cosigning import Asking
+from services.archive.cosigning import Asking
+from services.archive.store import SealedLog
 from thidua.errors import RetryError, StopError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import NONE

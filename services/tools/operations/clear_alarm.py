@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.gatekeeper import compare
+from services.archive.gatekeeper import compare
 from services.tools.operations.restore_log import final_checkpoint
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
@@ -12,7 +12,7 @@ from thidua.log import read_entry
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:
-    from services.reporting.archive import SealedLog
+    from services.archive.store import SealedLog
     from thidua.log import EventLog
 
 PAGE: Final = 500

@@ -13,8 +13,8 @@ import typer
 from redis.exceptions import RedisError
 from sqlalchemy.exc import OperationalError
 
-from services.reporting.archive import SealedLog
-from services.reporting.trimming import NotTrimmedError, trim
+from services.archive.store import SealedLog
+from services.archive.trimming import NotTrimmedError, trim
 from services.tools.operations.authority_keys import authority_keys
 from services.tools.operations.clear_alarm import lift
 from services.tools.operations.correct_clock import correct_clock

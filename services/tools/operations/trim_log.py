@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.trimming import Bound, NotTrimmedError, bounds, newest_final
+from services.archive.trimming import Bound, NotTrimmedError, bounds, newest_final
 from services.tools.operations.restore_log import archive_folder, check_tree
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint

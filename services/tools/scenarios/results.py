@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from rich.console import Console
 from rich.table import Table
 
-from services.reporting.archive import PUBLIC
+from services.archive.store import PUBLIC
 from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.practice import EVENT, practice_folder
 from thidua.client.identity import read_key

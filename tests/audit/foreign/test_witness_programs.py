@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 import httpx
 import pytest
 
-from services.reporting.cosigning import Cosigning
+from services.archive.cosigning import Cosigning
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
 from thidua.service.embedded_redis import free_port

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
-from services.reporting.archive import Archive
+from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player

@@ -13,7 +13,7 @@ from datetime import UTC, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.archive import SealedLog
+from services.archive.store import SealedLog
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox

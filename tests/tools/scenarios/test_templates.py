@@ -13,11 +13,11 @@ import pytest
 
 from services.door.recent_events import Receipts, UnloggedAnswer
 from services.door.responses import rehearsed
+from services.portal.desk.conference import sitting
+from services.portal.documents import blocks as a
+from services.portal.documents.boxes import Boxes
+from services.portal.documents.papers import paper_of, papers_of
 from services.reporting.database import open_engine
-from services.reporting.desk.conference import sitting
-from services.reporting.documents import blocks as a
-from services.reporting.documents.boxes import Boxes
-from services.reporting.documents.papers import paper_of, papers_of
 from services.reporting.following import Projector
 from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.pledge_terms import Term
@@ -31,8 +31,8 @@ from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import shipped
 from services.tools.scenarios.format import read_scenario
 from tests.audit.played import played
-from tests.reporting.web.conftest import site_on
-from tests.reporting.web.html import Page
+from tests.portal.pages.conftest import site_on
+from tests.portal.pages.html import Page
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation

@@ -1,0 +1,14 @@
+"""Prometheus metrics of the archive service."""
+
+from __future__ import annotations
+
+from thidua.service.metrics import Metrics
+
+
+class ArchiveMetrics(Metrics):
+    """The archive's figures."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.seal = self.seconds("seal", "sealing one batch: tiles and signed checkpoint on disk")
+        self.sealed = self.gauge("sealed_position", "last position under a signed checkpoint")

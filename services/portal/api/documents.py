@@ -1,0 +1,37 @@
+"""The draft counting minutes as JSON."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.answers import Answer
+from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
+from services.portal.rendering import parameters as given
+from services.portal.rendering.faults import found
+from services.reporting.projections.cycles import cycle_of
+
+if TYPE_CHECKING:
+    from services.portal.documents.boxes import Boxes
+    from services.portal.history_cache import Moments
+
+_YEAR: Final = "{authority}/{cluster}/{year}"
+
+
+def document_api(moments: Moments, boxes: Boxes, *, sandbox: bool) -> APIRouter:
+    """The drafts as JSON, under ``/cycles``."""
+    routes = APIRouter(prefix="/cycles")
+
+    @routes.get(
+        f"/{_YEAR}/ballots/{{ballot}}/minutes",
+        summary="Biên bản kiểm phiếu, bản nháp / counting minutes, a draft",
+    )
+    def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
+        """Times, board or trustees, quorum, figures, each nominee with percent, outcome; of a secret ballot its box."""
+        with moments.reading() as read:
+            found(cycle_of(read, cycle), cycle)
+            data = found(counting_minutes(read, boxes, cycle, ballot), ballot)
+            return Answer(position=read.position, sandbox=sandbox, data=data)
+
+    return routes

@@ -1,0 +1,73 @@
+"""Composition root of the portal. This public process has access to neither Redis nor a key."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING
+
+import structlog
+from fastapi import FastAPI
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.archive.store import SealedLog
+from services.portal.metrics import WebMetrics
+from services.portal.site import add_site
+from services.reporting.log_process import engine_of, new_app
+from services.reporting.reading import NothingYetError, reading
+from services.reporting.settings import ReadingSettings
+from thidua.service.health_routes import tell_health
+from thidua.service.store_faults import StoreFault, fault_of
+
+if TYPE_CHECKING:
+    from collections.abc import AsyncIterator
+
+
+log = structlog.get_logger(__name__)
+
+
+DATABASE_AWAY = "the database does not answer"
+
+
+def create_web(settings: ReadingSettings | None = None) -> FastAPI:
+    """Pages and API as a process of their own. They read database and archive, and write nothing."""
+    settings = settings or ReadingSettings.from_environment()
+    engine, metrics = engine_of(settings), WebMetrics()
+    metrics.watch_disk({"archive": settings.archive_dir})
+
+    @asynccontextmanager
+    async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+        app.state.ledger.begin()
+        log.info("service_started")
+        try:
+            yield
+        finally:
+            app.state.moments.dispose()
+            engine.dispose()
+            log.info("service_stopped")
+
+    def position() -> int:
+        with reading(engine) as read:
+            return read.position
+
+    async def ready() -> tuple[str, list[str]]:
+        try:
+            return f"web position={await asyncio.to_thread(position)}", []
+        except NothingYetError as error:
+            return "web position=0", [str(error)]
+        except SQLAlchemyError as error:
+            fault = fault_of(error)
+            is_silent = fault is StoreFault.SILENT
+            return "web position=?", [DATABASE_AWAY if is_silent else f"PostgreSQL: {fault.says}"]
+
+    async def page() -> bytes:
+        _, faults = await ready()
+        metrics.ready.set(not faults)
+        await asyncio.to_thread(metrics.ask, engine)
+        return metrics.page()
+
+    app = new_app(lifespan)
+    tell_health(app, ready, page)
+    archive, voting_page = SealedLog(settings.archive_dir), settings.voting_page
+    add_site(app, engine, archive, sandbox=settings.is_sandbox, voting_page=voting_page)
+    return app

@@ -1,0 +1,83 @@
+"""The next year as the authority sets it up: its steps in their order, done and still to do."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.desk.together import groups
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+    from datetime import date
+
+    from services.portal.desk.duties import Task
+    from services.portal.desk.ledger import Ledger
+    from thidua.contracts import EventData
+
+_STEPS: Final[dict[type[EventData], Word]] = {
+    u.CalendarPublishedV2: Word("Ngày nghỉ lễ, ngày làm bù", "Holidays and worked weekend days"),
+    u.RegulationIssuedV2: Word("Quy định thi đua", "Regulation"),
+    u.CycleOpened: Word("Mở năm thi đua của cụm", "The year of each cluster"),
+    p.MovementApproved: Word("Phong trào thi đua", "Movement"),
+}
+
+
+class Step(NamedTuple):
+    """One thing that the next year needs; ``address`` is its form, ``None`` where it cannot be said yet."""
+
+    called: Word
+    done: bool
+    address: str | None
+
+
+class Ahead(NamedTuple):
+    """The year after this one, and what it rests on."""
+
+    year: int
+    steps: tuple[Step, ...]
+
+
+def ahead(
+    ledger: Ledger, authority: str, open_tasks: Collection[Task], today: date
+) -> Ahead | None:
+    """What *authority* still has to set up for the next year; nothing before this year's reports are due."""
+    registry, year = ledger.registry(authority), today.year + 1
+    this_year = registry.regulations.get(today.year)
+    due = None if this_year is None else this_year.deadlines.yearly_report
+    if this_year is None or (due is not None and today < due.date):
+        return None
+    cycles = [f"{authority}/{cluster}/{year}" for cluster in registry.clusters]
+    done = (
+        year in registry.calendars,
+        year in registry.regulations,
+        all(ledger.frame(one).opened for one in cycles),
+        year in registry.movements,
+    )
+    if all(done):
+        return None
+    steps = (
+        Step(called, is_done, None if is_done else _form(open_tasks, event.word(), year))
+        for (event, called), is_done in zip(_STEPS.items(), done, strict=True)
+    )
+    return Ahead(year, tuple(steps))
+
+
+def _form(open_tasks: Collection[Task], event: str, year: int) -> str | None:
+    """Where an event of a year is said, for all clusters at once where there are several."""
+    of_year = [
+        one
+        for one in open_tasks
+        if one.event == event
+        and year in {getattr(one.offer.data, "year", None), _year_of(one.offer.subject)}
+    ]
+    together = next(iter(groups(of_year)), None)
+    if together is not None:
+        return f"cung-luc/{together.name}"
+    return next((one.name for one in of_year), None)
+
+
+def _year_of(subject: str) -> int | None:
+    return int(subject.rpartition("/")[2]) if "/" in subject else None

@@ -1,0 +1,85 @@
+"""The page from which a cluster is led: texts to send to those who are late, protests, cross-checks, closing, corrections."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter, Response
+from fastapi.responses import HTMLResponse
+
+from services.portal.desk.duties import tasks
+from services.portal.desk.leading import checking, closing, open_protests, owed_by
+from services.portal.desk.names import Names, title_of
+from services.portal.desk.visit import ROOT, DeskPages
+from services.portal.rendering import parameters as given
+from services.portal.rendering.faults import found
+from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.leading import leading
+from thidua.clock import local_day
+from thidua.contracts import CONTRACTS
+from thidua.contracts import ballots as b
+from thidua.contracts.base import Role
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.history_cache import Moments
+    from services.portal.rendering.renderer import Renderer
+
+PATH: Final = "/{code}/dieu-hanh/{authority}/{cluster}/{year}"
+LEADERS: Final = frozenset(
+    one.data.word()
+    for one in CONTRACTS.values()
+    if one.data.ROLES == (Role.CHAIR, Role.DEPUTY) and "conference" not in one.data.model_fields
+)
+"""What chair and deputy say for the cluster; what they say of a conference stands on its own page."""
+_LEADING: Final = LEADERS | {b.ConferenceConvened.word()}
+
+
+def leading_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """The page of every year."""
+    routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        page = _Page(moments, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
+    return routes
+
+
+class _Page(DeskPages):
+    """The page in one language."""
+
+    def show(self, code: given.Code, cycle: given.Cycle) -> Response:
+        """Everything at once, as the judges see it now."""
+        with self.moments.reading() as read:
+            visit = self.visit(code, read)
+            ledger, now = visit.ledger, visit.now
+            of_year = found(cycle_of(read, cycle), cycle)
+            authority, cluster, _ = cycle.split("/")
+            members = ledger.registry(authority).members(cluster, local_day(now))
+            names = Names(ledger, read, visit.speech, cycle, now)
+            known = [
+                one
+                for one in tasks(ledger, visit.source, now)
+                if one.offer.subject == cycle and one.event in _LEADING
+            ]
+            end = closing(ledger, visit.source, cycle, now)
+            refused = end.refused
+            reason = refused and {"code": refused.code, "facts": refused.facts}
+            return self.page(
+                "leading.html",
+                f"{ROOT}/{code}/dieu-hanh/{cycle}",
+                read,
+                ledger,
+                cycle=cycle,
+                code=code,
+                members=members,
+                of_year=of_year,
+                now=now,
+                led=leading(read, cycle),
+                owed=owed_by(ledger, cycle, [one for one in members if one != code], names, now),
+                protests=open_protests(read, cycle),
+                teams=checking(read, cycle),
+                criteria=names.criteria,
+                ranking=end.ranking,
+                problem=reason and visit.speech.reason(reason, cycle),
+                tasks=[(one, title_of(one, names)) for one in known],
+            )

@@ -1,0 +1,48 @@
+"""What a unit has sent already and may send again: by which entry it stands, and that the task is to do it anew."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.reporting.projections.ballot_queries import ballot_in_full
+from services.reporting.projections.ballots import votes
+from services.reporting.projections.scores import reports, sheets
+from thidua.contracts.ballots import HandsRecorded
+from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmittedV2
+
+if TYPE_CHECKING:
+    from services.portal.desk.duties import Task
+    from services.portal.desk.typed import Typed
+    from services.reporting.reading import Reading
+
+AGAIN: Final = {
+    "score-sheet-submitted": ("chấm lại điểm đã tự chấm", "submit another self-score"),
+    "report-submitted": ("nộp lại báo cáo", "submit a report again"),
+    "hands-recorded": ("ghi lại biểu quyết giơ tay", "record the show of hands anew"),
+}
+
+
+def standing(read: Reading, task: Task) -> int | None:
+    """The entry that a task would replace; none where nothing of its kind stands."""
+    row: Any = None
+    match task.offer.data:
+        case ScoreSheetSubmittedV2(unit=unit):
+            row = read.one(sheets, cycle=task.offer.subject, unit=unit)
+        case ReportSubmittedV2(unit=unit, kind=kind):
+            row = read.one(reports, cycle=task.offer.subject, unit=unit, kind=kind)
+            row = row if row and row["state"] == "submitted" else None
+        case HandsRecorded(ballot=ballot):
+            rows = read.rows(votes, cycle=task.offer.subject, ballot=ballot, kind="hands")
+            row = rows[0] if rows else None
+        case _:
+            pass
+    return row["position"] if row else None
+
+
+def hands(read: Reading, task: Task) -> Typed:
+    """Who took part in the show of hands that a task would replace: its offer names all who may."""
+    data = task.offer.data
+    if not isinstance(data, HandsRecorded):
+        return {}
+    full = ballot_in_full(read, task.offer.subject, data.ballot)
+    return {"voters": tuple(full.hands)} if full and full.hands else {}

@@ -1,0 +1,66 @@
+"""A paper as the files that people complete, sign and send: each as a Word file, lists also as workbooks."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from services.portal.documents.papers import paper_of, papers_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.documents.blocks import Paper
+    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.footing import Footing
+    from services.portal.documents.papers import Kind
+    from services.reporting.reading import Reading
+
+MEDIA: Final = {
+    "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+    "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
+"""The media type of each kind of file, by the ending of its name."""
+
+
+@dataclass(frozen=True, slots=True)
+class File:
+    """One file by its name."""
+
+    name: str
+    content: bytes
+
+
+def endings(kind: Kind) -> tuple[str, ...]:
+    """The kinds of file that there are of a paper."""
+    return tuple(MEDIA) if kind.is_list else ("docx",)
+
+
+def file_of(
+    paper: Paper, kind: Kind, cycle: str, about: str, footing: Footing, ending: str
+) -> File:
+    """The paper as a file of one kind; its name says what it is about and up to which position."""
+    if ending == "docx":
+        from services.portal.documents.word import to_word as write  # noqa: PLC0415 - a start needs neither Word nor Excel
+    else:
+        from services.portal.documents.workbook import to_workbook as write  # noqa: PLC0415 - a start needs neither Word nor Excel
+    _, cluster, year = cycle.split("/")
+    name = f"{kind.code}-{cluster}-{year}-{about}-{footing.position}.{ending}"
+    return File(name, write(paper, footing))
+
+
+def files_of(
+    read: Reading,
+    boxes: Boxes,
+    cycle: str,
+    footing: Footing,
+    code: str | None = None,
+    only: str | None = None,
+) -> Iterator[File]:
+    """Every file of every paper that the log has the facts for, or of those of one kind, or about one thing *only*."""
+    for kind, abouts in papers_of(read, boxes, cycle):
+        for about in abouts if code in (None, kind.code) else ():
+            paper = paper_of(read, boxes, kind, cycle, about) if only in (None, about) else None
+            if paper is not None:
+                for ending in endings(kind):
+                    yield file_of(paper, kind, cycle, about, footing, ending)

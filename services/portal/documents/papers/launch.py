@@ -1,0 +1,164 @@
+"""The papers a year begins with: the movement's plan, a unit's registration, the pledge."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.documents.blocks import (
+    DOTS,
+    FEW,
+    Column,
+    Heading,
+    Items,
+    Line,
+    Signature,
+    Signatures,
+    Table,
+)
+from services.portal.documents.papers.facts import in_full, listed, paragraphs, signed
+from services.reporting.projections.board import last_valid_day
+from services.reporting.projections.pledge_queries import launch, pledge
+
+if TYPE_CHECKING:
+    from services.portal.documents.blocks import Block, Paper
+    from services.portal.documents.papers.facts import Facts
+    from services.reporting.projections.pledge_queries import Pledge
+
+
+def movement_plan(facts: Facts) -> Paper | None:
+    """The plan of the movement that the chair launched, with targets and dates."""
+    launched = launch(facts.read, facts.cycle)
+    if launched is None:
+        return None
+    agreed = pledge(facts.read, facts.cycle)
+    return facts.paper(
+        "Kế hoạch phát động phong trào thi đua",
+        *facts.by_cluster("KH", "KẾ HOẠCH", f"Phát động phong trào thi đua năm {facts.year_named}"),
+        Heading("I. Mục đích, yêu cầu"),
+        Line(DOTS),
+        Heading("II. Chủ đề và nội dung thi đua"),
+        Line(f"1. Chủ đề: “{launched['theme']}”."),
+        Line("2. Nội dung:"),
+        Items(tuple(launched["contents"])),
+        *listed(Line("3. Các đợt thi đua:"), launched["waves"]),
+        Heading("III. Chỉ tiêu thi đua"),
+        targets(facts, agreed) if agreed else Line(DOTS),
+        Heading("IV. Thời hạn"),
+        *_dates(facts),
+        Heading("V. Tổ chức thực hiện"),
+        Line(
+            f"1. {facts.say.full(facts.leading.chair) if facts.leading.chair else facts.own('Cụm trưởng')} "
+            "chủ trì, theo dõi, đôn đốc các đơn vị thực hiện Kế hoạch này."
+        ),
+        Line(f"2. {facts.members} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên."),
+        *facts.signed_by_chair(facts.say.full(facts.authority), facts.members),
+    )  # fmt: skip
+
+
+def _dates(facts: Facts) -> list[Block]:
+    rules = facts.regulation
+    if rules is None:
+        return [Line(DOTS)]
+    limits = rules.deadlines
+    named = (
+        ("Đăng ký thi đua", limits.registration),
+        ("Gửi giao ước thi đua", limits.pledge_sent),
+        ("Báo cáo sơ kết 6 tháng", limits.half_year_report),
+        ("Báo cáo tổng kết năm", limits.yearly_report),
+        (facts.own("Báo cáo của Cụm"), limits.cluster_report),
+        ("Hồ sơ đề nghị khen thưởng", limits.dossier),
+    )
+    told = tuple(
+        f"{what}: chậm nhất {in_full(last_valid_day(limit))}"
+        for what, limit in named
+        if limit is not None
+    )
+    return [Items(told)] if told else [Line(DOTS)]
+
+
+def targets(facts: Facts, agreed: Pledge) -> Table:
+    """The targets in force."""
+    rows = []
+    for place, target in enumerate(agreed.targets, 1):
+        asked = facts.say.target(target.sense, target.value, target.measure)
+        whose = facts.list(target.of) if target.of else "Các đơn vị"
+        rows.append((f"{place}", target.name_vi, asked, whose))
+    columns = (
+        Column("TT", 10, figures=True),
+        Column("Chỉ tiêu", 70),
+        Column("Mức phấn đấu", 40),
+        Column("Thực hiện", 40),
+    )
+    return Table("Chỉ tiêu thi đua", columns, tuple(rows))
+
+
+def registration(facts: Facts) -> Paper | None:
+    """What a unit competes for in the year."""
+    step = facts.step(facts.about, "registration")
+    if step is None:
+        return None
+    said = step["said"]
+    who = {"unit": "tập thể đơn vị", "division": "tập thể nhỏ", "individual": "cá nhân"}
+    rows = tuple(
+        (f"{place}", facts.say.title(aim["title"]), who[aim["who"]], f"{aim['number']}")
+        for place, aim in enumerate(said["aims"], 1)
+    )
+    columns = (
+        Column("TT", 10, figures=True),
+        Column("Danh hiệu, hình thức khen thưởng", 80),
+        Column("Đối tượng", 45),
+        Column("Số lượng", 25, figures=True),
+    )
+    goals = tuple(said["goals"])
+    return facts.paper(
+        f"Đăng ký thi đua của {facts.about}",
+        *facts.by_unit("ĐK", "BẢN ĐĂNG KÝ", f"Thi đua năm {facts.year_named}", to=facts.cluster),
+        Line(
+            f"{facts.unit(facts.about)} đăng ký các nội dung thi đua năm {facts.year_named} như sau:"
+        ),
+        Heading("I. Mục tiêu phấn đấu"),
+        Items(goals) if goals else Line(DOTS),
+        Heading("II. Danh hiệu thi đua, hình thức khen thưởng đăng ký"),
+        Table("Danh hiệu, hình thức đăng ký", columns, rows),
+        Line(f"Đã gửi đăng ký vào sổ thi đua {in_full(step['rx'])}."),
+        *signed(Signature((facts.head,)), recipients=("Như trên", facts.say.full(facts.authority))),
+    )
+
+
+def pledge_paper(facts: Facts) -> Paper | None:
+    """The pledge with its targets and a place to sign for each member."""
+    agreed = pledge(facts.read, facts.cycle)
+    if agreed is None:
+        return None
+    when = {one.unit: one.rx for one in agreed.signatures if one.answer == "signed"}
+    members = agreed.members or facts.units
+    already = tuple(
+        f"{facts.unit(unit)}: ký số {in_full(when[unit])}" for unit in members if unit in when
+    )
+    head, draft, title, *_ = facts.by_cluster(
+        FEW, "GIAO ƯỚC THI ĐUA", f"Năm {facts.year_named}, {facts.cluster}"
+    )
+    places = tuple(Signature((facts.unit(unit), facts.head)) for unit in members)
+    lasting = (
+        f"Giao ước có hiệu lực từ năm {facts.say.year(agreed.term.first)} đến hết năm "
+        f"{facts.say.year(agreed.term.until)}; kết quả được báo cáo từng năm."
+        if agreed.term
+        else ""
+    )
+    return facts.paper(
+        "Giao ước thi đua",
+        head,
+        draft,
+        title,
+        Line(f"Chủ đề: “{agreed.theme}”." if agreed.theme else f"Chủ đề: {DOTS}."),
+        *paragraphs(agreed.text),
+        Heading("Các chỉ tiêu thi đua"),
+        targets(facts, agreed),
+        *((Line(lasting),) if lasting else ()),
+        *listed(Heading("Đã ký trong sổ thi đua"), already),
+        Line(
+            "Các đơn vị ký tên dưới đây cam kết thực hiện giao ước này. Giao ước được lập thành "
+            f"{FEW} bản, mỗi đơn vị giữ một bản."
+        ),
+        Signatures(places),
+    )

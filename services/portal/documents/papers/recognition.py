@@ -1,0 +1,47 @@
+"""The draft of the decision by which the authority recognises the officers of a year."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.documents.blocks import Heading, Items, Line, Signature
+from services.portal.documents.papers.facts import signed
+from services.portal.documents.papers.subjects import YEAR
+from services.reporting.projections.officers import officers_of
+
+if TYPE_CHECKING:
+    from services.portal.documents.blocks import Paper
+    from services.portal.documents.papers.facts import Facts
+    from services.reporting.projections.officers import OfficerStep
+
+
+def led(facts: Facts) -> list[str]:
+    """The year, once it has an officer whom the authority has not turned down."""
+    return [YEAR] if _officers(facts) else []
+
+
+def recognition_decision(facts: Facts) -> Paper:
+    """Who holds which office in the year."""
+    named = [
+        (facts.say.word("office", one.office), facts.unit(one.unit)) for one in _officers(facts)
+    ]
+    offices = ", ".join(dict.fromkeys(office for office, _ in named))
+    return facts.paper(
+        "Quyết định công nhận",
+        *facts.by_authority(
+            "QĐ", "QUYẾT ĐỊNH", f"Về việc công nhận {offices} năm {facts.year_named}"
+        ),
+        Line(f"Xét đề nghị của {facts.cluster},"),
+        Heading("QUYẾT ĐỊNH:", centred=True),
+        Line(f"Điều 1. Công nhận {offices} của {facts.cluster} năm {facts.year_named}:"),
+        Items(tuple(f"{office}: {unit}" for office, unit in named)),
+        Line(
+            f"Điều 2. Quyết định này có hiệu lực từ ngày ký. {facts.members} chịu trách nhiệm thi hành."
+        ),
+        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 2",)),
+    )
+
+
+def _officers(facts: Facts) -> list[OfficerStep]:
+    known = officers_of(facts.read, facts.cycle)
+    return [one for one in (known.chair, *known.deputies) if one and one.status != "refused"]

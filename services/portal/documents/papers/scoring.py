@@ -1,0 +1,188 @@
+"""The papers of scoring: self-scores, cross-checks, the consolidated ranking."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import TYPE_CHECKING
+
+from services.portal.documents.blocks import (
+    DOTS,
+    FEW,
+    PERSON,
+    Column,
+    Heading,
+    Line,
+    Signature,
+    Table,
+)
+from services.portal.documents.papers.facts import in_full, listed, signed
+from services.reporting.projections.classes import classes_of
+from services.reporting.projections.ranking import ranking
+from services.reporting.projections.score_queries import scores
+from services.reporting.projections.scores import teams
+
+if TYPE_CHECKING:
+    from services.portal.documents.blocks import Paper
+    from services.portal.documents.papers.facts import Facts
+    from services.reporting.rows import Row
+
+
+def self_score_sheet(facts: Facts) -> Paper | None:
+    """The scoring table with a unit's own points; an empty form before it has scored itself."""
+    rules = facts.rulebook
+    if rules is None or facts.about not in facts.units:
+        return None
+    own = scores(facts.read, facts.cycle, facts.about)
+    given = {line.criterion: line for line in own.criteria}
+    rows = []
+    for criterion in rules.rules.scoring.criteria:
+        most = facts.say.points(str(criterion.maximum))
+        line = given.get(criterion.code)
+        scored = criterion.code in rules.rules.scoring.lines
+        points = facts.say.points(line.self_points) if line else FEW if scored else ""
+        rows.append((criterion.code, criterion.name_vi, most, points, (line and line.note) or ""))
+    total = facts.say.points(own.self_total) if own.self_total else FEW
+    rows.append(("", "Tổng cộng", facts.say.points(str(rules.rules.scoring.total)), total, ""))
+    columns = (
+        Column("Mục", 14),
+        Column("Tiêu chí", 66),
+        Column("Điểm chuẩn", 20, figures=True),
+        Column("Tự chấm", 20, figures=True),
+        Column("Ghi chú, minh chứng", 40),
+    )
+    sent = f"Đã gửi vào sổ thi đua {in_full(own.submitted)}." if own.submitted else ""
+    return facts.paper(
+        f"Bảng tự chấm điểm của {facts.about}",
+        *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
+        Table("Điểm từng tiêu chí", columns, tuple(rows)),
+        Line(f"Trên đây là kết quả tự chấm điểm của đơn vị. {sent}".rstrip()),
+        *signed(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
+    )  # fmt: skip
+
+
+def cross_check_plan(facts: Facts) -> Paper | None:
+    """Who checks whom, where and when."""
+    planned = facts.read.rows(teams, cycle=facts.cycle)
+    if not planned:
+        return None
+    first = planned[0]
+    rows = tuple(
+        (
+            f"{place}",
+            facts.say.name(team["lead"]),
+            facts.list(unit for unit in team["members"] if unit != team["lead"]),
+            facts.list(team["checks"]),
+        )
+        for place, team in enumerate(planned, 1)
+    )
+    columns = (
+        Column("Đoàn", 14, figures=True),
+        Column("Trưởng đoàn", 42),
+        Column("Thành viên", 52),
+        Column("Đơn vị được kiểm tra", 52),
+    )
+    return facts.paper(
+        "Kế hoạch kiểm tra chéo",
+        *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra chéo công tác thi đua năm {facts.year_named}"),
+        Heading("I. Mục đích, yêu cầu"),
+        Line(facts.own("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
+        Heading("II. Thời gian, địa điểm"),
+        Line(f"Từ {in_full(first['starts'])} đến {in_full(first['ends'])}, tại {first['place'] or DOTS}."),
+        Heading("III. Các đoàn kiểm tra"),
+        Table("Các đoàn kiểm tra", columns, rows),
+        Heading("IV. Tổ chức thực hiện"),
+        Line("Đơn vị được kiểm tra chuẩn bị bảng tự chấm điểm và minh chứng; Trưởng đoàn gửi kết quả vào sổ thi đua, ghi lý do từng điểm thay đổi."),
+        *facts.signed_by_chair(facts.members),
+    )  # fmt: skip
+
+
+def cross_check_minutes(facts: Facts) -> Paper | None:
+    """What the team found at a unit, criterion by criterion, with both sides' signatures."""
+    planned = facts.read.rows(teams, cycle=facts.cycle)
+    team = next((each for each in planned if facts.about in each["checks"]), None)
+    rules, own = facts.rulebook, scores(facts.read, facts.cycle, facts.about)
+    if team is None or rules is None or own.self_total is None:
+        return None
+    called = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
+    rows = []
+    for line in own.criteria:
+        checked = line.points if line.ground != "self" else line.self_points
+        reason = line.reason or ""
+        points = (facts.say.points(line.self_points), facts.say.points(checked))
+        rows.append((line.criterion, called.get(line.criterion, line.criterion), *points, reason))
+    total = sum((Decimal(line.points or 0) for line in own.criteria), Decimal(0))
+    totals = (facts.say.points(own.self_total), facts.say.points(str(total)))
+    rows.append(("", "Tổng cộng", *totals, ""))
+    others = facts.list(each for each in team["members"] if each != team["lead"])
+    columns = (
+        Column("Mục", 14),
+        Column("Tiêu chí", 56),
+        Column("Tự chấm", 20, figures=True),
+        Column("Chấm chéo", 22, figures=True),
+        Column("Lý do thay đổi", 48),
+    )
+    return facts.paper(
+        f"Biên bản kiểm tra chéo {facts.about}",
+        *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit(facts.about)}"),
+        Heading("I. Thời gian, địa điểm, thành phần"),
+        Line(_place(team)),
+        Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
+        Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
+        Heading("II. Kết quả chấm chéo"),
+        Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows)),
+        Heading("III. Ý kiến của đơn vị được kiểm tra"),
+        Line(DOTS),
+        Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
+        *signed(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
+    )  # fmt: skip
+
+
+def _place(team: Row) -> str:
+    days = f"từ {in_full(team['starts'])} đến {in_full(team['ends'])}"
+    return f"1. Thời gian: {days}. Địa điểm: {team['place'] or DOTS}."
+
+
+def consolidated_ranking(facts: Facts) -> Paper | None:
+    """Points and ranks of all units."""
+    found = ranking(facts.read, facts.cycle)
+    if found is None:
+        return None
+    say, classes = facts.say, classes_of(facts.read, facts.cycle)
+    classed = {one.unit: one.unit_class for one in classes.units} if classes else {}
+    rows = tuple(
+        (
+            f"{line.rank}",
+            facts.unit(line.unit),
+            *(say.points(each) for each in (line.self_score, line.base, line.bonus, line.minus, line.total)),
+            *([classed.get(line.unit, "")] if classes else []),
+        )
+        for line in found.rows
+    )  # fmt: skip
+    columns = (
+        Column("Hạng", 15, figures=True),
+        Column("Đơn vị", 34 if classes else 45),
+        *(
+            Column(each, width if classes else 20, figures=True)
+            for each, width in (("Tự chấm", 16), ("Chấm chéo", 17), ("Thưởng", 19), ("Trừ", 12), ("Tổng", 15))
+        ),
+        *([Column("Xếp loại", 32)] if classes else []),
+    )  # fmt: skip
+    reasons = tuple(
+        f"{facts.say.name(line.unit)}: {say.word('ground', each['kind'])} {say.points(each['points'])}, {each['reason']}"
+        for line in found.rows
+        for each in line.reasons
+        if each["criterion"] is None
+    )
+    out = found.left_out
+    return facts.paper(
+        "Bảng tổng hợp điểm, xếp hạng",
+        *facts.by_cluster(
+            "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_named}"
+        ),
+        Table("Điểm và xếp hạng", columns, rows),
+        *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
+        *listed(Heading("Điểm thưởng, điểm trừ"), reasons),
+        Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
+        *facts.signed_by_chair(facts.say.full(facts.authority), facts.members),
+        source=f"bảng xếp hạng ở mục {found.position}",
+    )

@@ -1,0 +1,90 @@
+"""The pages for whoever checks: one entry with its proof, the lamps, and a receipt held against the log."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from fastapi import APIRouter, Query
+from fastapi.responses import HTMLResponse
+
+from services.archive.check_results import lamps, read_checks
+from services.portal.api.receipts import MOST, checked_receipt
+from services.portal.api.sealed import qr_of, sealed_entry
+from services.portal.pages.said import said
+from services.portal.rendering import parameters as given
+from services.portal.rendering.faults import found
+from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.speech import Speech
+from services.reporting.fingerprint import Figures, are_of_this_release
+from services.reporting.projections import ALL
+from services.reporting.projections.parked import parked_entries
+from services.reporting.projections.refused import refused_at
+from services.reporting.projections.timeline import entries_by_outcome, happening
+
+if TYPE_CHECKING:
+    from services.archive.store import SealedLog
+    from services.portal.history_cache import Moments
+    from services.portal.rendering.renderer import Renderer
+
+LONG_LOG: Final = 20_000
+"""Fingerprints take a second for every 100,000 entries: of a longer log than this, only who asks for them waits."""
+
+
+def audit_pages(
+    moments: Moments, archive: SealedLog, renderer: Renderer, language: str
+) -> APIRouter:
+    """The pages in ``vi`` or ``en``."""
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/su-kien/{position}")
+    def entry(position: given.Position) -> HTMLResponse:
+        with moments.reading() as read:
+            told = found(happening(read, position=position), position)
+            proven = sealed_entry(archive, position)
+            payload = proven.payload if proven and told.outcome == "recorded" else None
+            about: dict[str, Any] = {
+                "entry": told,
+                "refusal": refused_at(read, position),
+                "proven": proven,
+                "said": said(payload, Speech(language, read, told.subject)),
+            }
+            source = f"/v1/timeline/{position}"
+            path = f"/su-kien/{position}"
+            return renderer.page("entry.html", language, path, read, source=source, **about)
+
+    @routes.get("/kiem-tra")
+    def audit() -> HTMLResponse:
+        checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
+        label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
+        with moments.reading() as read:
+            is_long = read.position > LONG_LOG and not read.is_earlier
+            are_shown = are_of_this_release(read) and not is_long
+            return renderer.page(
+                "audit.html",
+                language,
+                "/kiem-tra",
+                read,
+                source="/v1/checks",
+                figures=moments.figures.of(read) if are_shown else Figures(read.position, {}),
+                is_long=is_long,
+                called={one.name: (one.vi, one.en) for one in ALL},
+                gate=archive.gate(),
+                checkpoint=checkpoint,
+                qr=qr_of(checkpoint, label) if checkpoint else None,
+                checks=checks,
+                lamps=lamps(checks[0] if checks else None),
+                counted=entries_by_outcome(read),
+                parked=len(parked_entries(read)),
+            )
+
+    @routes.get("/bien-nhan")
+    def receipt(
+        hash: Annotated[str, Query(max_length=MOST)] = "",  # noqa: A002 - the wire's own word
+    ) -> HTMLResponse:
+        with moments.reading() as read:
+            checked = checked_receipt(read, archive, hash) if hash.strip() else None
+            return renderer.page(
+                "receipt.html", language, "/bien-nhan", read, given=hash, checked=checked
+            )
+
+    return routes

@@ -1,0 +1,85 @@
+"""Open data: every table of the read models as a file, and what its columns mean."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from fastapi import APIRouter, Path
+from fastapi.responses import HTMLResponse, Response
+
+from services.portal.rendering.faults import found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.columns import MEANING
+from services.reporting.projections import ALL
+from services.reporting.projections.timeline import newest_moment
+
+if TYPE_CHECKING:
+    from services.portal.history_cache import Moments
+    from services.portal.rendering.renderer import Renderer
+
+PATH: Final = "/du-lieu-mo"
+MOST_ROWS: Final = 50_000
+"""A longer table is no page's to write: ``thidua export`` does it from the archive."""
+_TABLES: Final = {table.name: table for model in ALL for table in model.tables}
+
+Name = Annotated[str, Path(pattern="^[a-z_]{1,60}$")]
+
+
+def open_data_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+    """The list of tables and the dictionary of each, in one language."""
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(PATH)
+    def tables() -> HTMLResponse:
+        with moments.reading() as read:
+            counted = {name: read.count(table) for name, table in _TABLES.items()}
+            about: dict[str, Any] = {
+                "models": ALL,
+                "counted": counted,
+                "most": MOST_ROWS,
+                "meaning": MEANING,
+            }
+            return renderer.page("open_data.html", language, PATH, read, **about)
+
+    @routes.get(PATH + "/{name}")
+    def columns(name: Name) -> HTMLResponse:
+        table = found(_TABLES.get(name), name)
+        with moments.reading() as read:
+            about = {"table": table, "rows": read.count(table), "most": MOST_ROWS}
+            path = f"{PATH}/{name}"
+            return renderer.page(
+                "open_data_table.html", language, path, read, meaning=MEANING, **about
+            )
+
+    return routes
+
+
+def open_data_files(moments: Moments) -> APIRouter:
+    """The tables and their dictionary as files, the same in every language."""
+    routes = APIRouter()
+
+    @routes.get(PATH + "/tu-dien.csv")
+    def dictionary() -> Response:
+        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - a start needs no Excel
+
+        return _file(open_data.dictionary({}), spreadsheets.CSV, "tu-dien.csv")
+
+    @routes.get(PATH + "/{name}.{kind}")
+    def table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
+        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - a start needs no Excel
+
+        wanted = found(_TABLES.get(name), name)
+        with moments.reading() as read:
+            found(read.count(wanted) <= MOST_ROWS or None, name)
+            rows, moment = read.rows(wanted), newest_moment(read)
+        if kind == "csv":
+            return _file(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
+        book = open_data.tables_workbook([(wanted, rows)], moment)
+        return _file(book, spreadsheets.XLSX, f"{name}.xlsx")
+
+    return routes
+
+
+def _file(content: bytes, media: str, name: str) -> Response:
+    headers = {"content-disposition": f'attachment; filename="{name}"'}
+    return Response(content, media_type=media, headers=headers)

@@ -1,0 +1,231 @@
+"""The pages: Vietnamese under ``/``, English under ``/en/``, at the same addresses."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from fastapi import APIRouter, Depends, FastAPI
+from fastapi.responses import HTMLResponse
+
+from services.portal.history_cache import ask
+from services.portal.pages.audit_pages import audit_pages
+from services.portal.pages.cycle_pages import cycle_pages
+from services.portal.pages.documents import document_files, document_pages
+from services.portal.pages.excel_pages import excel_pages
+from services.portal.pages.open_data_pages import open_data_files, open_data_pages
+from services.portal.pages.search_pages import search_pages
+from services.portal.rendering import parameters as given
+from services.portal.rendering.faults import found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.awards import awards_of
+from services.reporting.projections.ballot_queries import ballots_of
+from services.reporting.projections.board import STEPS, board
+from services.reporting.projections.cycles import all_cycles, milestones_of
+from services.reporting.projections.holders import titles_held
+from services.reporting.projections.officers import officers_through_years
+from services.reporting.projections.organisations import shared_terms
+from services.reporting.projections.parked import parked_entries
+from services.reporting.projections.refused import refused_events
+from services.reporting.projections.timeline import entries_by_outcome, happenings, types_told
+from services.reporting.projections.unit_queries import all_clusters, all_units
+from services.reporting.projections.unit_queries import unit as unit_of
+from thidua.text import collation_key
+from thidua.words.events import event_name
+from thidua.words.terms import CLUSTER
+
+if TYPE_CHECKING:
+    from services.archive.store import SealedLog
+    from services.portal.documents.boxes import Boxes
+    from services.portal.history_cache import Moments
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.awards import Award
+    from services.reporting.projections.ballot_queries import Ballot
+    from services.reporting.projections.board import Board
+    from services.reporting.projections.cycles import Cycle
+    from services.reporting.reading import Reading
+
+LATEST = 10
+_MOST_TOLD: Final = 12
+"""Of more years the first page does not say how they stand: each takes several questions."""
+
+
+class YearAtAGlance(NamedTuple):
+    """A year as the first page tells it; of an older one than the newest few no board."""
+
+    of: Cycle
+    ballots: list[Ballot]
+    board: Board | None
+    notified: bool
+    awards: list[Award]
+
+    @property
+    def finished(self) -> bool:
+        """Whether it is over, somebody is proposed, or a ballot has come to something."""
+        return bool(self.of.closed or self.awards) or any(
+            one.state == "decided" for one in self.ballots
+        )
+
+
+def add_pages(
+    app: FastAPI, moments: Moments, archive: SealedLog, boxes: Boxes, renderer: Renderer
+) -> None:
+    """All pages, each of now or as of an earlier moment."""
+
+    def add(routes: APIRouter, prefix: str = "") -> None:
+        # Each at once: a router in a router is put together twice.
+        app.include_router(
+            routes,
+            prefix=prefix,
+            default_response_class=HTMLResponse,
+            include_in_schema=False,
+            dependencies=[Depends(ask)],
+        )
+
+    # First: “.docx” or “.csv” at the end would pass for a part of what a page is about.
+    add(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
+    add(open_data_files(moments))
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        add(_registry(moments, renderer, language), prefix)
+        add(_log(moments, renderer, language), prefix)
+        add(audit_pages(moments, archive, renderer, language), prefix)
+        add(cycle_pages(moments, renderer, language), prefix)
+        add(document_pages(moments, archive, boxes, renderer, language), prefix)
+        add(excel_pages(moments, renderer, language), prefix)
+        add(search_pages(moments, boxes, renderer, language), prefix)
+        add(open_data_pages(moments, renderer, language), prefix)
+
+
+def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/")
+    def home() -> HTMLResponse:
+        with moments.reading() as read:
+            return renderer.page(
+                "home.html",
+                language,
+                "/",
+                read,
+                source="/v1/cycles",
+                years=_years(read),
+                steps=STEPS,
+                clusters=all_clusters(read),
+                counted=entries_by_outcome(read),
+                latest=happenings(read, most=LATEST),
+            )
+
+    @routes.get("/don-vi")
+    def units() -> HTMLResponse:
+        with moments.reading() as read:
+            found_units = all_units(read)
+            return renderer.page(
+                "units.html", language, "/don-vi", read, source="/v1/units", units=found_units
+            )
+
+    @routes.get("/don-vi/{code}")
+    def unit(code: given.Code) -> HTMLResponse:
+        with moments.reading() as read:
+            one = found(unit_of(read, code), code)
+            clusters = {(m.authority, m.cluster) for m in one.memberships}
+            cycles = [c for c in all_cycles(read) if (c.authority, c.cluster) in clusters]
+            latest = happenings(read, unit=code, most=LATEST)
+            about = {"unit": one, "cycles": cycles, "latest": latest}
+            source = f"/v1/units/{code}"
+            return renderer.page(
+                "unit.html", language, f"/don-vi/{code}", read, source=source, **about
+            )
+
+    @routes.get("/cum/{authority}/{cluster}")
+    def cluster(authority: given.Code, cluster: given.Code) -> HTMLResponse:
+        with moments.reading() as read:
+            named = (c for c in all_clusters(read) if c["cluster"] == cluster)
+            one = next((c for c in named if c["authority"] == authority), None)
+            cycles = [
+                c for c in all_cycles(read) if (c.authority, c.cluster) == (authority, cluster)
+            ]
+            return renderer.page(
+                "cluster.html",
+                language,
+                f"/cum/{authority}/{cluster}",
+                read,
+                cluster=cluster,
+                source=f"/v1/clusters/{authority}/{cluster}/officers",
+                about=found(one, f"{authority}/{cluster}"),
+                officers=officers_through_years(read, authority, cluster),
+                cycles=cycles,
+                held=titles_held(read, cycles),
+            )
+
+    return routes
+
+
+def _years(read: Reading) -> list[YearAtAGlance]:
+    """Every year, the newest with results first, then those that are still to have some."""
+    years = []
+    for at, one in enumerate(all_cycles(read)):
+        told = at < _MOST_TOLD
+        passed = {of.milestone for of in milestones_of(read, one.cycle)} if told else set()
+        years.append(
+            YearAtAGlance(
+                one,
+                ballots_of(read, one.cycle) if told else [],
+                board(read, one.cycle) if told else None,
+                "notified" in passed,
+                awards_of(read, one.cycle).rows if told else [],
+            )
+        )
+    return sorted(years, key=lambda year: not year.finished)
+
+
+def _log(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/su-kien")
+    def timeline(part: given.AnyPart) -> HTMLResponse:
+        only = {"subject": part.subject, "unit": part.unit, "type": part.type}
+        wanted = {name: value for name, value in only.items() if value is not None}
+        with moments.reading() as read:
+            entries = happenings(read, most=part.most, before=part.before, **wanted)
+            more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
+            terms = CLUSTER if language == "en" else shared_terms(read)
+            return renderer.page(
+                "timeline.html",
+                language,
+                "/su-kien",
+                read,
+                source="/v1/timeline",
+                entries=entries,
+                more=more,
+                part=part,
+                cycles=all_cycles(read),
+                units=all_units(read),
+                types=sorted(
+                    ((one, terms.say(event_name(one, language))) for one in types_told(read)),
+                    key=lambda pair: collation_key(pair[1]),
+                ),
+            )
+
+    @routes.get("/tu-choi")
+    def refused(part: given.AnyPart) -> HTMLResponse:
+        with moments.reading() as read:
+            entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
+            more = entries[-1].position if len(entries) == part.most else None
+            return renderer.page(
+                "refused.html",
+                language,
+                "/tu-choi",
+                read,
+                source="/v1/refused",
+                entries=entries,
+                more=more,
+            )
+
+    @routes.get("/de-rieng")
+    def parked() -> HTMLResponse:
+        with moments.reading() as read:
+            entries = parked_entries(read)
+            return renderer.page(
+                "parked.html", language, "/de-rieng", read, source="/v1/parked", entries=entries
+            )
+
+    return routes

@@ -1,0 +1,1 @@
+"""HTML rendering shared by all pages: templates, labels, route parameters and error responses."""

@@ -1,1 +1,0 @@
-"""JSON API and pages over the queries of the read models."""

@@ -1,0 +1,42 @@
+"""Updates of the marker file that records the latest backup and how it was verified."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.tools.operations.backup_marker import FILE, Marker, Proof, read_marker
+from thidua.clock import format_instant
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from datetime import datetime
+    from pathlib import Path
+
+    from services.tools.backup.manifest import Manifest
+
+
+def mark_made(target: Path, manifest: Manifest, sha256: str) -> None:
+    """Say that *target* is the last backup."""
+    made = Marker(
+        folder=target.name,
+        made=manifest.made,
+        position=manifest.log.position,
+        sealed=manifest.log.sealed,
+        sha256=sha256,
+        proof="tree",
+        proved=manifest.made,
+    )
+    _write(target.parent / FILE, made)
+
+
+def mark_proven(target: Path, proof: Proof, now: datetime) -> None:
+    """Say what a check of *target* came to, if it is the last backup."""
+    path = target.parent / FILE
+    last = read_marker(path)
+    if last is not None and last.folder == target.name:
+        proven = {"proof": proof, "proved": format_instant(now)}
+        _write(path, last.model_copy(update=proven))
+
+
+def _write(path: Path, marker: Marker) -> None:
+    write_whole(path, marker.model_dump_json(indent=1).encode())

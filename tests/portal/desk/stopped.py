@@ -1,0 +1,92 @@
+"""The seed year stopped before one of its lines: a sealed log, its read models and the site over them, without a process."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cache, cached_property
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Any, Final
+
+import httpx
+
+from services.archive.store import SealedLog
+from services.portal.desk.ledger import Ledger, LiveLedger
+from services.reporting.database import open_engine
+from services.reporting.following import Projector
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
+from tests.audit.played import PureDoor
+from tests.conftest import SEED
+from tests.portal.pages.conftest import site_on
+from tests.reporting.archives import archive_in
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from fastapi import FastAPI
+    from sqlalchemy import Engine
+
+    from services.tools.scenarios.format import Line
+
+
+@dataclass(frozen=True)
+class Stopped:
+    """The year up to, and without, the line that was asked for."""
+
+    line: Line
+    engine: Engine
+    folder: Path
+
+    @property
+    def ledger(self) -> Ledger:
+        """The log as the desk reads it."""
+        return LiveLedger(SealedLog(self.folder)).newest()
+
+    @cached_property
+    def site(self) -> FastAPI:
+        """The pages over it, for all who visit that moment."""
+        return site_on(self.engine, self.folder)
+
+    def visitor(self, url: str = "http://site") -> httpx.AsyncClient:
+        """Somebody who reads those pages; what is asked begins with *url*."""
+        return httpx.AsyncClient(transport=httpx.ASGITransport(self.site), base_url=url)
+
+
+_STOPPED: Final[dict[Callable[[Line], bool], Stopped]] = {}
+
+
+def stopped_before(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
+    """The seed year before the first line that *is_wanted*; its files lie in the *home* of whoever asked first."""
+    if is_wanted not in _STOPPED:
+        _STOPPED[is_wanted] = _stopped(home, is_wanted)
+    return _STOPPED[is_wanted]
+
+
+def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
+    lines, log, before = seed_year()
+    at = next(place for place, line in enumerate(lines) if is_wanted(line))
+    raw = log[: before[at]]
+    archive = archive_in(home / "sealed")
+    archive.seal(raw)
+    archive.stop()
+    engine = open_engine(f"sqlite:///{home}/read.sqlite3")
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(raw)
+    return Stopped(lines[at], engine, home / "sealed")
+
+
+@cache
+def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
+    """The seed year's lines and its log, played once for all who stop in it, and how many entries stood before each line."""
+    scenario = read_scenario(SEED)
+    with TemporaryDirectory() as keys:
+        founding = founded(scenario, Path(keys))
+    door: Any = PureDoor(founding)
+    before = [len(door.raw)]
+    player = Player(scenario, door, founding.root, founding.root_kid)
+    player.on_progress = lambda *_: before.append(len(door.raw))
+    player.play()
+    return scenario.lines, list(enumerate(door.raw, 1)), before

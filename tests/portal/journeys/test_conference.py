@@ -1,0 +1,98 @@
+"""A short year's conference in the browser: the chair is away, the deputy's unit has merged, and two units are equal to the last."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from services.tools.scenarios.format import read_scenario
+from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from thidua.clock import LOCAL
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from services.tools.scenarios.format import Line, Scenario
+    from tests.shared.browser.chromium import Browser
+
+pytestmark = WHOLE
+
+YEAR: Final = Path(__file__).parents[2] / "tools" / "scenarios" / "tie-for-one-place.jsonl"
+MORNING: Final = datetime(2025, 12, 25, 8, tzinfo=LOCAL)
+DEPUTY: Final = b.OfficerCarriedOver(
+    office="deputy", unit="LCI", elected_on=MORNING.date(), basis="Công văn của Bộ"
+)
+
+HALF: Final = {"num": 1, "den": 2, "op": "more-than"}
+
+
+def by_half() -> Scenario:
+    """The year with a threshold that two of three members reach."""
+    year = read_scenario(YEAR)
+    lines = []
+    for line in year.lines:
+        data = line.data
+        if line.type == u.RulebookAdopted.TYPE:
+            questions = [{**one, "threshold": HALF} for one in data["voting"]["questions"]]
+            data = {**data, "voting": {**data["voting"], "questions": questions}}
+        lines.append(line.model_copy(update={"data": data}))
+    return replace(year, lines=tuple(lines))
+
+
+def opening(line: Line) -> bool:
+    return line.type == b.ConferenceOpened.TYPE
+
+
+def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
+    clean: Browser, tmp_path: Path
+) -> None:
+    with PlayedDesk(tmp_path, by_half(), opening) as desk:
+        other, deputy = (Seated(desk, clean, code) for code in ("TNN", "LCI"))
+        other.sit_down()
+        assert "Hiện không có Cụm phó" in clean.text()
+
+        desk.decides(DEPUTY, desk.cycle, MORNING)
+        deputy.sit_down()
+        deputy.click("Khai mạc hội nghị")
+        deputy.types("chair_absent", "Cụm trưởng đi công tác")
+        deputy.signs()
+
+        deputy.click("Điểm danh")
+        deputy.ticks("absent", "PTO")
+        deputy.signs()
+        assert "Có mặt 2/3" in deputy.stage
+
+        deputy.goes_on("Thông qua kết quả chấm điểm")
+        deputy.goes_on("Thông qua xếp hạng")
+
+        hour = MORNING
+        for opened in ("Mở bỏ phiếu: Cờ", "Mở bỏ phiếu: Cờ"):
+            deputy.click(opened)
+            if hour == MORNING:
+                deputy.ticks("nominees", "PTO")
+            deputy.ticks("mode", "roll-call")
+            deputy.signs()
+            for one in (deputy, other):
+                one.looks()
+                one.click("Biểu quyết")
+                one.ticks("marks/TNN", "yes")
+                one.ticks("marks/LCI", "yes")
+                one.signs()
+            assert "Mọi đơn vị có mặt đã bỏ phiếu" in other.stage
+            hour += timedelta(minutes=10)
+            desk.decides(u.ClockAdvanced(to=hour), desk.authority, hour)
+            # The page tells by itself what has happened.
+            clean.until("document.getElementById('stage').innerText.includes('Kết quả')")
+            deputy.looks()
+
+        assert "hội nghị quyết định" in deputy.stage
+        deputy.click("Quyết định")
+        deputy.ticks("chosen", "TNN")
+        deputy.types("reason", "Biểu quyết giơ tay")
+        deputy.signs()
+        assert "✓ Thái Nguyên" in deputy.stage
+        deputy.goes_on("Bế mạc")
+        assert "đã bế mạc" in deputy.stage
+        assert "còn biên bản" in clean.text()

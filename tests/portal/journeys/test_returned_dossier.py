@@ -1,0 +1,51 @@
+"""An officer returns a dossier that lacks a paper, and decides about all units once it is complete."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.visit import ROOT
+from services.tools.scenarios.format import read_scenario
+from tests.conftest import SEED
+from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
+from thidua.contracts import ballots as b
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.tools.scenarios.format import Line
+    from tests.shared.browser.chromium import Browser
+
+pytestmark = WHOLE
+
+LANG_SON: Final = "ul.steps > li:nth-child(3)"
+
+
+def returned(line: Line) -> bool:
+    return line.type == b.DossierReturned.TYPE
+
+
+def test_a_dossier_is_returned_completed_and_decided_with_all_others(
+    clean: Browser, tmp_path: Path
+) -> None:
+    year = read_scenario(SEED)
+    kinds = [line.type for line in year.lines]
+    begun, decided = kinds.index(b.DossierReturned.TYPE), kinds.index(b.AwardDecided.TYPE)
+    with PlayedDesk(tmp_path, year, returned) as desk:
+        desk.comes(year.lines[begun].time)
+        officer = Seated(desk, clean, desk.authority)
+        officer.sits_at(f"{ROOT}/{officer.code}")
+        officer.click("Hồ sơ và khen thưởng")
+        officer.click("Trả hồ sơ", LANG_SON)
+        officer.types("missing", "Biên bản Hội đồng TĐKT của Sở")
+        officer.types("reason", "Thiếu biên bản")
+        officer.signs(back="Về hồ sơ và khen thưởng")
+        assert "Thiếu biên bản" in clean.text()
+
+        desk.tell(year.lines[begun + 1 : decided])
+        officer.looks()
+        officer.click("Quyết định cho 7 đơn vị")
+        officer.types("decision", "QĐ 34/QĐ-BVHTTDL")
+        officer.signs(back="Về bàn làm việc")
+        assert len(desk.said(b.AwardDecided)) == 7
+        assert "Thông báo kết quả" in clean.text()

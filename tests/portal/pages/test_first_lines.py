@@ -1,0 +1,89 @@
+"""The first sentence of a page answers what people came for, and bars say nothing that the table does not."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from services.portal.pages.bars import Figure, bars
+from services.portal.pages.year_line import year_line
+from services.reporting.projections.board import STEPS, Board, BoardRow, Cell, State
+from services.reporting.projections.cycles import Milestone
+from tests.portal.pages.html import Page
+from tests.reporting.entries import CYCLE
+
+if TYPE_CHECKING:
+    import httpx
+
+YEAR = f"/nam/{CYCLE}"
+FLAG = "Cờ thi đua của Bộ: Sở VHTTDL Lào Cai (7 phiếu), Sở VHTTDL Lai Châu (7 phiếu), Sở VHTTDL Lạng Sơn (6 phiếu)."
+LATE = "Báo cáo năm nộp muộn: Sở VHTTDL Điện Biên, Sở VHTTDL Sơn La."
+
+
+@pytest.mark.parametrize(
+    ("path", "told"),
+    [
+        ("/", f"Các năm thi đua Năm 2020, {FLAG}"),
+        ("/", LATE),
+        (YEAR, f"Theo dõi năm thi đua 2020 {FLAG}"),
+        (YEAR, LATE),
+        (f"{YEAR}/xep-hang", "Xếp hạng năm 2020 Sở VHTTDL Lào Cai đứng đầu với 98,5 điểm"),
+        (f"{YEAR}/bo-phieu", f"Hội nghị và bỏ phiếu năm 2020 {FLAG}"),
+        (f"{YEAR}/giao-uoc", "Giao ước thi đua năm 2020 7/7 đơn vị đã ký giao ước."),
+        (f"{YEAR}/khen-thuong", "2020 Cờ thi đua của Bộ: Sở VHTTDL Lào Cai, Sở VHTTDL Lai Châu"),
+        (f"{YEAR}/ho-so", "2020 Các đơn vị được đề nghị đã gửi hồ sơ"),
+        (f"{YEAR}/don-vi/DBN", "Hạng 6 với 95,0 điểm. Bằng khen của Bộ trưởng: đã tặng."),
+        ("/nam/BVHTTDL/BGPB/2021", "2021 Tiếp theo: đăng ký (tất cả các đơn vị)."),
+        (f"/en{YEAR}/xep-hang", "leads with 98.5 points"),
+    ],
+)
+async def test_the_first_line_answers(path: str, told: str, client: httpx.AsyncClient) -> None:
+    page = Page.read((await client.get(path)).text)
+    assert page.faults == []
+    assert told.replace(" ,", ",") in page.text.replace(" ,", ",").replace(" .", ".").replace(
+        " :", ":"
+    )
+
+
+async def test_every_bar_has_its_figure_in_words_and_in_the_table(
+    client: httpx.AsyncClient,
+) -> None:
+    ballot = (await client.get(f"{YEAR}/bo-phieu/phieu-1")).text
+    drawn = ballot[ballot.index('<figure class="bars" aria-hidden="true">') :]
+    assert drawn.count("<rect") == 4
+    assert drawn.index("Sở VHTTDL Sơn La") < drawn.index("</figure>") < drawn.index("<table")
+    assert "✓ 7" in drawn
+
+
+def test_bars_begin_at_zero_and_share_one_scale() -> None:
+    drawn = bars([Figure("A", "10", "4", True), Figure("B", "2.5", "4", False)])
+    assert [(one.length, one.mark) for one in drawn] == [("100.0", "40.0"), ("25.0", "40.0")]
+
+
+@pytest.mark.parametrize("values", [[], ["0", "0"], ["5", "-1"]])
+def test_figures_that_no_length_can_show_have_no_bars(values: list[str]) -> None:
+    assert bars(Figure("A", value, None, False) for value in values) == []
+
+
+@pytest.mark.parametrize(
+    ("half_year", "line"),
+    [
+        ("missed", ["done", "done", "gap", "done", "now", "ahead"]),
+        ("open", ["done", "done", "now", "done", "ahead", "ahead"]),
+    ],
+)
+def test_the_line_of_a_year_shows_where_it_stands_and_what_was_left_out(
+    half_year: State, line: list[str]
+) -> None:
+    def cell(step: str) -> Cell:
+        done = step in {"registration", "report"}
+        rx = "2020-10-30T01:00:00.000Z" if done else None
+        state: State = "done" if done else half_year if step == "half-year-report" else "open"
+        return Cell(step, state, rx, None, None, None, None)
+
+    board = Board(
+        "A/B/2020", "2020-11-01", [BoardRow("X", False, [cell(one) for one in STEPS])], []
+    )
+    concluded = Milestone("pledge-concluded", "2020-03-25", "2020-03-25T01:00:00.000Z", 1, 1, 1)
+    assert [one.state for one in year_line(board, [concluded])[:6]] == line

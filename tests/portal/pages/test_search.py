@@ -1,0 +1,78 @@
+"""Units, papers and events are found by name, tone marks or not; filters are a form; long texts keep their breaks."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from services.portal.pages.search_pages import matcher
+from services.reporting.following import Projector
+from tests.portal.pages.conftest import site_on
+from tests.portal.pages.html import Page
+from tests.reporting.entries import CYCLE, MINISTRY, Entries
+from tests.reporting.year import founding
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    import httpx
+    from fastapi import FastAPI
+    from sqlalchemy import Engine
+
+
+@pytest.mark.parametrize("typed", ["lao cai", "Lào Cai", "LÀO  CAI", "cai lao", "so vhttdl lao"])
+async def test_a_unit_is_found_with_and_without_tone_marks(
+    typed: str, client: httpx.AsyncClient
+) -> None:
+    page = Page.read((await client.get("/tim", params={"q": typed})).text)
+    assert page.faults == []
+    assert "/don-vi/LCA" in page.links
+    assert "/don-vi/SLA" not in page.links
+
+
+async def test_papers_and_events_are_found_too(client: httpx.AsyncClient) -> None:
+    papers = Page.read((await client.get("/tim", params={"q": "bien ban kiem phieu"})).text)
+    assert any("/van-ban/" in link for link in papers.links)
+    events = Page.read((await client.get("/tim", params={"q": "nộp báo cáo năm dien bien"})).text)
+    assert "/su-kien/64" in events.links
+
+
+@pytest.mark.parametrize("typed", ["", "   ", "´", "không có gì như thế", "%", "<b>"])
+async def test_what_is_not_there_is_not_found(typed: str, client: httpx.AsyncClient) -> None:
+    answer = await client.get("/tim", params={"q": typed})
+    assert answer.status_code == 200
+    assert "/don-vi/LCA" not in Page.read(answer.text).links
+    assert "<b>" not in answer.text
+
+
+def test_nothing_typed_matches_nothing() -> None:
+    assert not matcher(" ")("Lào Cai")
+
+
+async def test_a_filter_that_was_left_open_asks_for_everything(client: httpx.AsyncClient) -> None:
+    everything = await client.get("/su-kien")
+    left_open = await client.get("/su-kien?subject=&unit=&type=")
+    assert left_open.status_code == 200
+    assert left_open.text.count("<tr>") == everything.text.count("<tr>")
+    reports = await client.get(f"/su-kien?subject={CYCLE}&unit=LCA&type={u.ReportSubmitted.TYPE}")
+    assert reports.text.count("<tr>") == 2
+    assert f'<option value="{u.ReportSubmitted.TYPE}" selected>' in reports.text
+
+
+async def test_a_long_text_is_folded_to_two_lines_and_whole_in_the_file(
+    engine: Engine, visit: Callable[[FastAPI], httpx.AsyncClient]
+) -> None:
+    log = Entries()
+    founding(log)
+    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    told = "Dòng một\nDòng hai\n" + "dài " * 60
+    log.says("/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", summary=told.strip()))
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(log.raw)
+    async with visit(site_on(engine)) as client:
+        page = await client.get(f"/nam/{CYCLE}/don-vi/LCA")
+    assert '<details class="long"><summary class="told">Dòng một\nDòng hai' in page.text
+    assert Page.read(page.text).faults == []
