@@ -5,15 +5,17 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from importlib.metadata import entry_points
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
+from services.ballots import queries as ballots
+from services.pledges import queries as pledges
 from services.portal.desk.earlier_years import EarlierYears
 from services.portal.rendering.faults import StillReadingError
 from services.reporting.projections.subject_index import subject_index
 from services.reporting.reading import NothingYetError, reading
+from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts.envelope import outline
@@ -82,8 +84,8 @@ class Ledger:
 
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """The plan of a year's cross-checks, and by unit the team that has checked it."""
-        scoring = self.folds["units"].cycle(subject)
-        return scoring.plan, {unit: one.team for unit, one in scoring.checks.items()}
+        state = self.folds[units.JUDGE.service]
+        return units.cross_check_plan(state, subject), units.checking_teams(state, subject)
 
     def registry(self, authority: str) -> Registry:
         """The registry of an authority; it is the same for every judge."""
@@ -122,8 +124,8 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
 
 
 def installed_judges() -> tuple[Judge[Any], ...]:
-    """The judges of this release, found as a verifier finds them."""
-    return tuple(point.load() for point in entry_points(group="thidua.judges"))
+    """Return the judges of the three deciding services."""
+    return units.JUDGE, ballots.JUDGE, pledges.JUDGE
 
 
 class LiveLedger:
