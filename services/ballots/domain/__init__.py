@@ -1,4 +1,4 @@
-"""How ballots are decided: pure, the same history and the same event give the same answer everywhere."""
+"""Pure decision logic of the ballots service: the same history and event always give the same result."""
 
 from services.ballots.domain.judge import JUDGE
 from services.ballots.domain.state import Cycle

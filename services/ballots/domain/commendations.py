@@ -1,7 +1,8 @@
 """
-Commendations in time (*khen thưởng đột xuất, theo chuyên đề*): a unit's proposal and the authority's decision, and nothing between.
+Rules for ad hoc and thematic commendations (*khen thưởng đột xuất, theo chuyên đề*).
 
-They take no place in quotas and bar no yearly title: they are no ground for one (Nghị định 152/2025/NĐ-CP Điều 4).
+A unit proposes a commendation and the authority decides it directly. Commendations do not count towards
+quotas, and they neither bar nor support a yearly title (Nghị định 152/2025/NĐ-CP Điều 4).
 """
 
 from __future__ import annotations
@@ -21,80 +22,88 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import Title
 
 
-def judge_commendation_proposed(data: c.CommendationProposed, matter: Matter) -> Judgement:
-    """A member proposes for itself, any award of the year; what is decided is not proposed anew."""
-    if matter.event.unit != data.unit:
-        facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(matter.roles)}
+def judge_commendation_proposed(data: c.CommendationProposed, context: Matter) -> Judgement:
+    """Validate a commendation that a member proposes for itself; a decided one cannot be proposed again."""
+    if context.event.unit != data.unit:
+        facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
-    title = title_of(matter, data.award)
+    title = title_of(context, data.award)
     if isinstance(title, Refused):
         return title
-    known = matter.decisions.commendations.get(data.commendation)
-    if known is not None and known.proposed.unit != data.unit:
+    commendation = context.decisions.commendations.get(data.commendation)
+    if commendation is not None and commendation.proposed.unit != data.unit:
         return Refused(Code.OVERLAP, {"what": Fact.COMMENDATION})
-    if known is not None and known.over:
+    if commendation is not None and commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
-    return member_fault(matter, data.unit) or Recorded()
+    return member_fault(context, data.unit) or Recorded()
 
 
-def judge_commendation_decided(data: c.CommendationDecided, matter: Matter) -> Judgement:
-    """Once, on a day from the proposal on that has come, with the exact sum."""
-    known = _open(data, matter)
-    if isinstance(known, Refused):
-        return known
-    if data.name_vi != known.proposed.name_vi:
+def judge_commendation_decided(data: c.CommendationDecided, context: Matter) -> Judgement:
+    """Validate the granting of a commendation: only once, dated between the proposal and today, with the exact reward."""
+    commendation = _find_undecided(data, context)
+    if isinstance(commendation, Refused):
+        return commendation
+    if data.name_vi != commendation.proposed.name_vi:
         facts = {"what": Fact.COMMENDATION, "given": data.name_vi}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    title = title_of(matter, data.award)
+    title = title_of(context, data.award)
     if isinstance(title, Refused):
         return title
-    if data.decided_on < known.since:
-        expected = Fact.DAY_OR_LATER(known.since)
+    if data.decided_on < commendation.since:
+        expected = Fact.DAY_OR_LATER(commendation.since)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
-        day_fault(matter, data.decided_on)
-        or sum_fault(matter, given_to(title, known), data.decided_on, data.reward)
+        day_fault(context, data.decided_on)
+        or sum_fault(context, given_to(title, commendation), data.decided_on, data.reward)
         or Recorded()
     )
 
 
-def judge_commendation_refused(data: c.CommendationRefused, matter: Matter) -> Judgement:
-    """While the authority has not answered."""
-    known = _open(data, matter)
-    if isinstance(known, Refused):
-        return known
-    if known.answer == "refused":
+def judge_commendation_refused(data: c.CommendationRefused, context: Matter) -> Judgement:
+    """Validate the rejection of a commendation that the authority has not yet answered."""
+    commendation = _find_undecided(data, context)
+    if isinstance(commendation, Refused):
+        return commendation
+    if commendation.answer == "refused":
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationRefused.word()})
     return Recorded()
 
 
-def judge_commendation_revoked(data: c.CommendationRevoked, matter: Matter) -> Judgement:
-    """Once, of one that was decided, on a day from that decision on that has come."""
-    known = matter.decisions.commendations.get(data.commendation)
-    if known is None or known.proposed.unit != data.unit or not known.over:
+def judge_commendation_revoked(data: c.CommendationRevoked, context: Matter) -> Judgement:
+    """Validate the revocation of a granted commendation: only once, dated between the grant and today."""
+    commendation = context.decisions.commendations.get(data.commendation)
+    if (
+        commendation is None
+        or commendation.proposed.unit != data.unit
+        or not commendation.was_granted
+    ):
         facts = {"what": Fact.COMMENDATION, "given": data.commendation}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    if known.answer == "revoked":
+    if commendation.answer == "revoked":
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationRevoked.word()})
-    if data.decided_on < known.since:
-        expected = Fact.DAY_OR_LATER(known.since)
+    if data.decided_on < commendation.since:
+        expected = Fact.DAY_OR_LATER(commendation.since)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
-    return day_fault(matter, data.decided_on) or Recorded()
+    return day_fault(context, data.decided_on) or Recorded()
 
 
-def given_to(title: Title, known: Commendation) -> Title:
-    """*title* as it is rewarded: a person has no part in the factor of collectives."""
-    return title.model_copy(update={"factor": 1}) if known.proposed.who == "individual" else title
+def given_to(title: Title, commendation: Commendation) -> Title:
+    """Return *title* adjusted for the recipient: the reward factor for collectives does not apply to an individual."""
+    return (
+        title.model_copy(update={"factor": 1})
+        if commendation.proposed.who == "individual"
+        else title
+    )
 
 
-def _open(
-    data: c.CommendationDecided | c.CommendationRefused, matter: Matter
+def _find_undecided(
+    data: c.CommendationDecided | c.CommendationRefused, context: Matter
 ) -> Commendation | Refused:
-    """What a unit proposed and the authority has not decided."""
-    known = matter.decisions.commendations.get(data.commendation)
-    if known is None or known.proposed.unit != data.unit:
+    """Return the unit's proposed commendation, or a refusal if it is unknown or already granted."""
+    commendation = context.decisions.commendations.get(data.commendation)
+    if commendation is None or commendation.proposed.unit != data.unit:
         facts = {"what": Fact.COMMENDATION, "given": data.commendation}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    if known.over:
+    if commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
-    return known
+    return commendation

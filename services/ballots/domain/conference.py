@@ -1,4 +1,4 @@
-"""The conference (*hội nghị*): convened, opened, who is there, the counting board, its minutes."""
+"""Rules for a conference (*hội nghị*): convening, opening, attendance, the counting board and the minutes."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ ConferenceEvent = (
 )
 
 
-def judge_conference_event(data: ConferenceEvent, matter: Matter, cycle: Cycle) -> Judgement:  # noqa: PLR0911 - one return per rule
-    """What happens at a conference, in its order; whoever opened it presides."""
+def judge_conference_event(data: ConferenceEvent, context: Matter, cycle: Cycle) -> Judgement:  # noqa: PLR0911 - one return per rule
+    """Validate a conference event against the conference's state and presiding unit."""
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
         if conference is not None:
@@ -34,66 +34,70 @@ def judge_conference_event(data: ConferenceEvent, matter: Matter, cycle: Cycle) 
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
     if isinstance(data, b.ConferenceOpened):
-        return _open(data, matter, conference)
+        return _judge_opening(data, context, conference)
     if isinstance(data, b.ConferenceTakenOver):
-        return _take_over(data, matter, conference)
-    if matter.event.unit != conference.presiding:
+        return _judge_takeover(data, context, conference)
+    if context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)}
+            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
     if isinstance(data, b.MinutesIssued):
-        return _minutes(data, cycle, conference)
+        return _judge_minutes(data, cycle, conference)
     if conference.state != "open":
-        return _state(conference, "open")
+        return _wrong_state_refusal(conference, "open")
     match data:
         case b.ConferenceAdjourned():
-            return _no_open_ballot(cycle, conference) or Recorded()
+            return _check_no_running_ballot(cycle, conference) or Recorded()
         case b.AttendanceRecorded():
-            return _attendance(data, matter)
+            return _judge_attendance(data, context)
         case b.CountingBoardElected():
-            return _board(data, matter, cycle, conference)
+            return _judge_board_election(data, context, cycle, conference)
         case b.ScoresAccepted():
             return ranking_fault(data.ranking, cycle) or Recorded()
         case b.ConferenceClosed():
-            return _no_open_ballot(cycle, conference) or Recorded()
+            return _check_no_running_ballot(cycle, conference) or Recorded()
 
 
-def judge_ranking_approved(data: b.RankingApproved, matter: Matter, cycle: Cycle) -> Judgement:
-    """The ranking in force is approved, at a conference by whoever presides, later by the chair."""
+def judge_ranking_approved(data: b.RankingApproved, context: Matter, cycle: Cycle) -> Judgement:
+    """
+    Validate the approval of the current ranking.
+
+    At a conference the presiding unit approves it; otherwise the chair or a deputy does.
+    """
     if data.conference is not None:
         conference = cycle.conferences.get(data.conference)
         if conference is None:
             return Refused(
                 Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference}
             )
-        if matter.event.unit != conference.presiding:
+        if context.event.unit != conference.presiding:
             return Refused(
-                Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)}
+                Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
             )
-    elif not {Role.CHAIR, Role.DEPUTY} & matter.roles:
+    elif not {Role.CHAIR, Role.DEPUTY} & context.roles:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(matter.roles)},
+            {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)},
         )
     if cycle.approved == data.ranking:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RANKING_VERSION(data.ranking)})
     return ranking_fault(data.ranking, cycle) or Recorded()
 
 
-def ranking_fault(given: int, cycle: Cycle) -> Refused | None:
-    """The refusal of a ranking that is not the one in force."""
+def ranking_fault(version: int, cycle: Cycle) -> Refused | None:
+    """Refuse a ranking version that is not the current one."""
     ranking = cycle.considered.ranking
     current = ranking.version if ranking is not None else 0
-    if given == current:
+    if version == current:
         return None
-    return Refused(Code.RANKING_OUTDATED, {"given": given, "expected": current})
+    return Refused(Code.RANKING_OUTDATED, {"given": version, "expected": current})
 
 
 def divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     """
-    Every (title, proposed, passed over) where a nominee with a better rank was not proposed for it.
+    Return (title, proposed unit, passed-over unit) for each proposal that skips a better-ranked nominee.
 
-    While a tie is open, nobody has passed over its units.
+    Units in an unresolved tie do not count as passed over.
     """
     ranking = cycle.considered.ranking
     ranks = ranking.ranks if ranking is not None else {}
@@ -112,61 +116,67 @@ def divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     )
 
 
-def _open(data: b.ConferenceOpened, matter: Matter, conference: Conference) -> Judgement:
-    """The chair opens it; the deputy only when the chair is absent, which it says."""
+def _judge_opening(data: b.ConferenceOpened, context: Matter, conference: Conference) -> Judgement:
+    """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
     if conference.state in ("open", "closed"):
-        return _state(conference, Fact.CONVENED)
-    if Role.CHAIR not in matter.roles and data.chair_absent is None:
+        return _wrong_state_refusal(conference, Fact.CONVENED)
+    if Role.CHAIR not in context.roles and data.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
     return Recorded()
 
 
-def _take_over(data: b.ConferenceTakenOver, matter: Matter, conference: Conference) -> Judgement:
-    """The deputy on its own word that the chair is absent; the chair whenever it is back."""
+def _judge_takeover(
+    data: b.ConferenceTakenOver, context: Matter, conference: Conference
+) -> Judgement:
+    """
+    Validate a change of the presiding unit.
+
+    The chair may take over at any time. A deputy must declare that the chair is absent.
+    """
     if conference.state not in ("open", "closed"):
-        return _state(conference, "open")
-    if matter.event.unit == conference.presiding:
+        return _wrong_state_refusal(conference, "open")
+    if context.event.unit == conference.presiding:
         return Refused(Code.ALREADY_DONE, {"what": Fact.PRESIDING_UNIT(conference.presiding)})
-    if Role.CHAIR not in matter.roles and data.chair_absent is None:
+    if Role.CHAIR not in context.roles and data.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
     return Recorded()
 
 
-def _attendance(data: b.AttendanceRecorded, matter: Matter) -> Judgement:
-    """Every member stands in exactly one list, and nobody else in any."""
+def _judge_attendance(data: b.AttendanceRecorded, context: Matter) -> Judgement:
+    """Check that every member, and no other unit, is listed exactly once as present, remote or absent."""
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
         return Refused(Code.OVERLAP, {"what": Fact.ATTENDANCE})
-    members = matter.registry.members(matter.frame.cluster, matter.day)
+    members = context.registry.members(context.frame.cluster, context.day)
     for unit in listed:
-        if fault := member_fault(matter, unit):
-            return fault
+        if refusal := member_fault(context, unit):
+            return refusal
     missing = sorted(set(members) - set(listed))
     if missing:
         return Refused(Code.SCHEMA_INVALID, {"path": "/data/absent", "expected": missing})
     return Recorded()
 
 
-def _board(
-    data: b.CountingBoardElected, matter: Matter, cycle: Cycle, conference: Conference
+def _judge_board_election(
+    data: b.CountingBoardElected, context: Matter, cycle: Cycle, conference: Conference
 ) -> Judgement:
     rulebook = cycle.frame.rulebook
     size = rulebook.voting.board_size if rulebook is not None else 3
     members = data.members
     if len(members) != size or not size % 2:
-        return _board_fault(Fact.ODD_NUMBER(size), str(len(members)))
+        return _invalid_board_refusal(Fact.ODD_NUMBER(size), str(len(members)))
     if sum(member.head for member in members) != 1:
-        return _board_fault(Fact.ONE_HEAD, str(sum(member.head for member in members)))
+        return _invalid_board_refusal(Fact.ONE_HEAD, str(sum(member.head for member in members)))
     if len({member.member for member in members}) != len(members):
         return Refused(Code.OVERLAP, {"what": Fact.BOARD_MEMBERS})
     for member in members:
-        if fault := member_fault(matter, member.unit):
-            return fault
+        if refusal := member_fault(context, member.unit):
+            return refusal
         if any(
             about in OFFICES and nominee == member.unit
-            for about, nominee, _ in matter.decisions.nominations
+            for about, nominee, _ in context.decisions.nominations
         ):
-            return _board_fault(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
+            return _invalid_board_refusal(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
     if any(
         ballot.conference == conference.name and ballot.running for ballot in cycle.ballots.values()
     ):
@@ -174,32 +184,32 @@ def _board(
     return Recorded()
 
 
-def _minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
-    """The minutes state each proposal that goes against the ranking, and no other."""
+def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
+    """Check that the minutes list exactly the proposals that depart from the ranking."""
     if conference.state not in ("open", "closed"):
-        return _state(conference, "open")
-    if fault := _no_open_ballot(cycle, conference):
-        return fault
+        return _wrong_state_refusal(conference, "open")
+    if refusal := _check_no_running_ballot(cycle, conference):
+        return refusal
     stated = {(d.title, d.proposed, d.passed_over) for d in data.divergences}
-    real = divergences(cycle)
-    if stated == real:
+    actual = divergences(cycle)
+    if stated == actual:
         return Recorded()
     missing = sorted(
-        Fact.PROPOSED_BELOW(title, unit, other) for title, unit, other in real ^ stated
+        Fact.PROPOSED_BELOW(title, unit, other) for title, unit, other in actual ^ stated
     )
     return Refused(Code.MINUTES_INCOMPLETE, {"missing": missing})
 
 
-def _no_open_ballot(cycle: Cycle, conference: Conference) -> Refused | None:
+def _check_no_running_ballot(cycle: Cycle, conference: Conference) -> Refused | None:
     for ballot in cycle.ballots.values():
         if ballot.conference == conference.name and ballot.running:
             return state_fault(Fact.BALLOT_NAMED_OPEN(ballot.name), b.BallotClosed.word())
     return None
 
 
-def _state(conference: Conference, needed: str) -> Refused:
+def _wrong_state_refusal(conference: Conference, needed: str) -> Refused:
     return state_fault(Fact[f"CONFERENCE_{conference.state.upper()}"], needed)
 
 
-def _board_fault(expected: str, given: str) -> Refused:
+def _invalid_board_refusal(expected: str, given: str) -> Refused:
     return Refused(Code.BOARD_INVALID, {"fault": expected, "given": given})

@@ -1,4 +1,4 @@
-"""What officers may say of a conference: from its invitation to its minutes, and the cluster's report after it."""
+"""Actions available to officers for a conference, from convening it to the minutes and the cluster's report."""
 
 from __future__ import annotations
 
@@ -16,94 +16,122 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Conference, Cycle
 
 
-def conference_offers(matter: Matter, cycle: Cycle) -> Iterator[Offer]:
-    """Candidates of an officer; a step that the cluster's report waits for is owed by the report's date."""
-    subject, regulation = matter.frame.subject, matter.regulation
+def conference_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+    """
+    Yield an officer's candidate actions for conferences, ranking approval and the cluster's report.
+
+    Steps that the report depends on are due by the report's deadline.
+    """
+    subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.cluster_report
-    ranking = matter.considered.ranking
+    ranking = context.considered.ranking
     convened = b.ConferenceConvened(
-        conference=free_name("hoi-nghi", cycle.conferences), starts=matter.event.rx, place=TEXT
+        conference=free_name("hoi-nghi", cycle.conferences), starts=context.event.rx, place=TEXT
     )
     owed = ranking is not None and not cycle.conferences
     yield Offer(convened, subject, frozenset({"starts", "place", "agenda"}), until, owed=owed)
     for conference in cycle.conferences.values():
-        yield from _leading(conference, matter)
-        if matter.event.unit == conference.presiding:
-            yield from _held(conference, matter)
+        yield from _presiding_offers(conference, context)
+        if context.event.unit == conference.presiding:
+            yield from _agenda_offers(conference, context)
     if ranking is None:
         return
-    approved = b.RankingApproved(conference=led_by(matter, cycle), ranking=ranking.version)
+    approved = b.RankingApproved(conference=led_by(context, cycle), ranking=ranking.version)
     yield Offer(approved, subject, frozenset(), until, owed=True)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
     yield Offer(reported, subject, frozenset({"document"}), until, owed=True)
 
 
-def led_by(matter: Matter, cycle: Cycle) -> str | None:
-    """The conference at which the publisher presides now."""
-    open_ones = (one for one in cycle.conferences.values() if one.state == "open")
-    return next((one.name for one in open_ones if one.presiding == matter.event.unit), None)
+def led_by(context: Matter, cycle: Cycle) -> str | None:
+    """Return the name of the open conference over which the publisher presides, if any."""
+    open_conferences = (
+        conference for conference in cycle.conferences.values() if conference.state == "open"
+    )
+    return next(
+        (
+            conference.name
+            for conference in open_conferences
+            if conference.presiding == context.event.unit
+        ),
+        None,
+    )
 
 
-def _leading(conference: Conference, matter: Matter) -> Iterator[Offer]:
-    """The chair opens and leads it without a word; the deputy may, and says why the chair is absent."""
-    is_chair = matter.event.unit == matter.acting
-    absent, asked = (None, ()) if is_chair else (TEXT, ("chair_absent",))
-    name, subject = conference.name, matter.frame.subject
+def _presiding_offers(conference: Conference, context: Matter) -> Iterator[Offer]:
+    """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
+    is_chair = context.event.unit == context.acting
+    absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
+    name, subject = conference.name, context.frame.subject
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
-    yield Offer(opened, subject, frozenset(asked), conference.starts, owed=is_chair)
-    taken = b.ConferenceTakenOver(conference=name, chair_absent=absent)
-    yield Offer(taken, subject, frozenset(asked))
+    yield Offer(opened, subject, frozenset(input_fields), conference.starts, owed=is_chair)
+    takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
+    yield Offer(takeover, subject, frozenset(input_fields))
 
 
-def _held(conference: Conference, matter: Matter) -> Iterator[Offer]:
-    """What whoever presides says, in the order of a conference."""
-    name, subject, ranking = conference.name, matter.frame.subject, matter.considered.ranking
-    members = matter.registry.members(matter.frame.cluster, matter.day)
+def _agenda_offers(conference: Conference, context: Matter) -> Iterator[Offer]:
+    """Yield the presiding unit's actions during a conference, in agenda order."""
+    name, subject, ranking = conference.name, context.frame.subject, context.considered.ranking
+    members = context.registry.members(context.frame.cluster, context.day)
     attending = b.AttendanceRecorded(conference=name, present=members)
     lists = frozenset({"present", "remote", "absent"})
     yield Offer(attending, subject, lists, owed=not conference.attending)
     if ranking is not None and conference.accepted != ranking.version:
         accepted = b.ScoresAccepted(conference=name, ranking=ranking.version)
         yield Offer(accepted, subject, owed=True)
-    yield from _board(conference, matter, members)
+    yield from _counting_board_offers(conference, context, members)
     adjourned = b.ConferenceAdjourned(conference=name, reason=TEXT)
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
 
 
-def ending_offers(matter: Matter, cycle: Cycle) -> Iterator[Offer]:
-    """Minutes and end of a conference: after its ballots, in the order of what is to be done."""
+def ending_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+    """
+    Yield actions to issue the minutes and close each conference over which the publisher presides.
+
+    These are separate from the other conference actions so that they can be listed after the ballots.
+    """
     for conference in cycle.conferences.values():
-        if matter.event.unit == conference.presiding:
-            yield from _ending(conference, matter.frame.subject, cycle)
+        if context.event.unit == conference.presiding:
+            yield from _minutes_and_closing_offers(conference, context.frame.subject, cycle)
 
 
-def _ending(conference: Conference, subject: str, cycle: Cycle) -> Iterator[Offer]:
+def _minutes_and_closing_offers(
+    conference: Conference, subject: str, cycle: Cycle
+) -> Iterator[Offer]:
     name = conference.name
-    against = tuple(
+    ranking_divergences = tuple(
         b.Divergence(title=title, proposed=proposed, passed_over=passed_over)
         for title, proposed, passed_over in sorted(divergences(cycle))
     )
     minuted = conference.minuted_at is not None
     decided = any(
-        one.conference == name and one.outcome is not None for one in cycle.ballots.values()
+        ballot.conference == name and ballot.outcome is not None
+        for ballot in cycle.ballots.values()
     )
-    minutes = b.MinutesIssued(conference=name, document=HASH, divergences=against)
+    minutes = b.MinutesIssued(conference=name, document=HASH, divergences=ranking_divergences)
     yield Offer(minutes, subject, frozenset({"document"}), owed=decided and not minuted)
-    # The minutes may come before the end or after it.
+    # The minutes may be issued before or after the conference closes.
     yield Offer(b.ConferenceClosed(conference=name), subject, owed=decided)
 
 
-def _board(conference: Conference, matter: Matter, members: tuple[str, ...]) -> Iterator[Offer]:
-    """A counting board of the size that the rulebook sets: units that are there and stand for no office, who presides last."""
-    size = 3 if matter.frame.rulebook is None else matter.frame.rulebook.voting.board_size
-    standing = {unit for about, unit, _ in matter.decisions.nominations if about in OFFICES}
-    there = [unit for unit in members if unit in conference.attending] or members
-    free = [unit for unit in there if unit not in standing]
-    free.sort(key=lambda unit: unit == conference.presiding)
-    if free:
+def _counting_board_offers(
+    conference: Conference, context: Matter, members: tuple[str, ...]
+) -> Iterator[Offer]:
+    """
+    Yield the action that elects a counting board of the size that the rulebook sets.
+
+    The suggested members are attending units not nominated for an office, with the presiding unit last.
+    """
+    size = 3 if context.frame.rulebook is None else context.frame.rulebook.voting.board_size
+    office_nominees = {unit for about, unit, _ in context.decisions.nominations if about in OFFICES}
+    attending = [unit for unit in members if unit in conference.attending] or members
+    available = [unit for unit in attending if unit not in office_nominees]
+    available.sort(key=lambda unit: unit == conference.presiding)
+    if available:
         board = tuple(
-            b.BoardMember(member=f"uy-vien-{place}", unit=free[place % len(free)], head=place == 0)
+            b.BoardMember(
+                member=f"uy-vien-{place}", unit=available[place % len(available)], head=place == 0
+            )
             for place in range(size)
         )
         elected = b.CountingBoardElected(conference=conference.name, members=board)
-        yield Offer(elected, matter.frame.subject, frozenset({"members"}))
+        yield Offer(elected, context.frame.subject, frozenset({"members"}))

@@ -1,4 +1,4 @@
-"""What a conference agrees on without a ballot: units proposed for a title that its cluster gives by consent."""
+"""Rules for proposing units for a title by consensus of the conference, without a ballot."""
 
 from __future__ import annotations
 
@@ -16,84 +16,99 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_title_agreed(data: b.TitleAgreed, matter: Matter, cycle: Cycle) -> Judgement:
+def judge_title_agreed(data: b.TitleAgreed, context: Matter, cycle: Cycle) -> Judgement:
     """
-    Each unit is proposed, in the order of the ranking; whoever is there agrees.
+    Validate a consensus on a title and derive a proposal for each unit, in ranking order.
 
-    Nobody stands against another, so nobody is passed over.
+    Every attending voter counts as agreeing. The units do not compete, so no proposal departs from the
+    ranking.
     """
     conference = cycle.conferences.get(data.conference)
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
-    title = title_of(matter, data.title)
+    title = title_of(context, data.title)
     if isinstance(title, Refused):
         return title
-    roll = roll_of(matter, cycle)
-    fault = _conference(data, matter, cycle, conference, roll) or _units(data, title, matter, cycle)
-    if fault is not None:
-        return fault
+    roll = roll_of(context, cycle)
+    refusal = _check_conference(data, context, cycle, conference, roll) or _check_units(
+        data, title, context, cycle
+    )
+    if refusal is not None:
+        return refusal
     ranks = ranks_of(cycle)
-    before = sum(proposal.title == data.title for proposal in cycle.proposals)
+    earlier_proposals = sum(proposal.title == data.title for proposal in cycle.proposals)
     ordered = sorted(data.units, key=lambda unit: (ranks[unit], unit))
     places = [ranks[unit] for unit in ordered]
-    told = (
+    proposals = (
         b.ProposalRecorded(
             title=data.title,
             unit=unit,
-            order=before + places.index(ranks[unit]) + 1,
+            order=earlier_proposals + places.index(ranks[unit]) + 1,
             ballot=data.ballot,
             votes=len(conference.attending & roll),
             against_ranking=False,
         )
         for unit in ordered
     )
-    return Recorded(tuple(Own(one, cycle.frame.subject) for one in told))
+    return Recorded(tuple(Own(recorded, cycle.frame.subject) for recorded in proposals))
 
 
-def _conference(
+def _check_conference(
     data: b.TitleAgreed,
-    matter: Matter,
+    context: Matter,
     cycle: Cycle,
     conference: Conference,
     roll: frozenset[str],
 ) -> Refused | None:
-    """The one that presides says it, at a quorate conference that accepted the ranking."""
+    """Check that the presiding unit records the consensus at a quorate conference that accepted the current ranking."""
     if conference.state != "open":
         return state_fault(
             Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
-    if matter.event.unit != conference.presiding:
+    if context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)}
+            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
-    if data.title not in matter.organisation.by_consent:
+    if data.title not in context.organisation.by_consent:
         return state_fault(Fact.TITLE_NOT_BY_CONSENT(data.title), b.BallotOpened.word())
-    known = {*cycle.ballots, *cycle.elections, *(one.ballot for one in cycle.proposals)}
-    if data.ballot in known:
+    used_names = {
+        *cycle.ballots,
+        *cycle.elections,
+        *(proposal.ballot for proposal in cycle.proposals),
+    }
+    if data.ballot in used_names:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
-    there = len(conference.attending & roll)
-    if rulebook is not None and there < rulebook.voting.quorum.needed(len(roll)):
+    present = len(conference.attending & roll)
+    if rulebook is not None and present < rulebook.voting.quorum.needed(len(roll)):
         needed = rulebook.voting.quorum.needed(len(roll))
-        return Refused(Code.NO_QUORUM, {"present": there, "needed": needed})
+        return Refused(Code.NO_QUORUM, {"present": present, "needed": needed})
     return ranking_fault(conference.accepted or 0, cycle)
 
 
-def _units(data: b.TitleAgreed, title: Title, matter: Matter, cycle: Cycle) -> Refused | None:
-    """Members that may be considered, each once, within the quota, and for no title that excludes this one."""
+def _check_units(
+    data: b.TitleAgreed, title: Title, context: Matter, cycle: Cycle
+) -> Refused | None:
+    """Check that the units are distinct, eligible members, fit the quota and are not in line for a conflicting title."""
     if len(set(data.units)) != len(data.units):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
     for unit in data.units:
-        fault = (
-            member_fault(matter, unit)
-            or eligibility_fault(unit, data.title, matter)
-            or exclusion_fault(unit, title, matter, cycle)
+        refusal = (
+            member_fault(context, unit)
+            or eligibility_fault(unit, data.title, context)
+            or exclusion_fault(unit, title, context, cycle)
         )
-        if fault is not None:
-            return fault
+        if refusal is not None:
+            return refusal
         if (unit, data.title) in cycle.proposed:
             what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), data.title, unit)
             return Refused(Code.ALREADY_DONE, {"what": what})
-    quota = matter.decisions.quotas.get(data.title, title.quota)
-    given = len(data.units) + sum(one.title == data.title for one in cycle.proposals)
-    return None if quota is None or given <= quota else quota_exceeded(data.title, quota, given)
+    quota = context.decisions.quotas.get(data.title, title.quota)
+    proposal_count = len(data.units) + sum(
+        proposal.title == data.title for proposal in cycle.proposals
+    )
+    return (
+        None
+        if quota is None or proposal_count <= quota
+        else quota_exceeded(data.title, quota, proposal_count)
+    )

@@ -1,4 +1,4 @@
-"""The authority's council (*Hội đồng Thi đua - Khen thưởng*): quotas and its votes."""
+"""Rules for award quotas and for votes of the authority's awards council (*Hội đồng Thi đua - Khen thưởng*)."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from thidua.refusals.fact_steps import Fact
 
 def passed(vote: CouncilVote, council: Council) -> bool:
     """
-    Whether the council agreed: its threshold is a share of all its members, present or not.
+    Return whether the council approved an award.
 
-    Votes that stand exactly at the share without exceeding it are a tie, which the chair decides
-    where the regulation lets the chair (TT 07/2019 Art 26(4)).
+    The threshold is a share of all council members, present or not. If the share must be exceeded, a vote
+    exactly at the share is a tie, which the council's chair breaks if the regulation allows it (TT 07/2019
+    Art 26(4)).
     """
     share = council.threshold
     if share.reached(vote.votes, council.members):
@@ -25,63 +26,65 @@ def passed(vote: CouncilVote, council: Council) -> bool:
     return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
-def judge_quota_set(data: b.QuotaSet, matter: Matter) -> Judgement:
-    """The authority's guidance for a title of the year; never below what it has already awarded."""
-    title = title_of(matter, data.title)
+def judge_quota_set(data: b.QuotaSet, context: Matter) -> Judgement:
+    """Validate a title's yearly quota, which cannot be lower than the number of awards already conferred."""
+    title = title_of(context, data.title)
     if isinstance(title, Refused):
         return title
-    awarded = matter.awarded(data.title)
+    awarded = context.awarded(data.title)
     if awarded > data.quota:
         return quota_exceeded(data.title, data.quota, awarded)
     return Recorded()
 
 
 def quota_exceeded(title: str, quota: int, given: int) -> Refused:
-    """More awards of a title than the quota allows."""
+    """Return the refusal for exceeding a title's award quota."""
     facts = {"title": title, "quota": quota, "max": quota, "given": given}
     return Refused(Code.QUOTA_EXCEEDED, facts)
 
 
-def judge_council_voted(data: b.CouncilVoted, matter: Matter) -> Judgement:
-    """A vote of a quorate council on units with qualified dossiers; it may be taken again."""
-    title = title_of(matter, data.title)
+def judge_council_voted(data: b.CouncilVoted, context: Matter) -> Judgement:
+    """Validate a council vote, which needs a quorum and qualified dossiers and may be repeated."""
+    title = title_of(context, data.title)
     if isinstance(title, Refused):
         return title
-    if fault := day_fault(matter, data.held_on):
-        return fault
-    council = matter.regulation.council if matter.regulation is not None else None
+    if refusal := day_fault(context, data.held_on):
+        return refusal
+    council = context.regulation.council if context.regulation is not None else None
     if council is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": matter.frame.year}
+            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": context.frame.year}
         )
-    return _count_fault(data, council) or _dossiers_fault(data, matter) or Recorded()
+    return (
+        _check_vote_counts(data, council) or _check_dossiers_qualified(data, context) or Recorded()
+    )
 
 
-def _count_fault(data: b.CouncilVoted, council: Council) -> Refused | None:
+def _check_vote_counts(data: b.CouncilVoted, council: Council) -> Refused | None:
     if data.present > council.members:
-        return _arithmetic("present", "present <= members", council.members, data.present)
+        return _arithmetic_refusal("present", "present <= members", council.members, data.present)
     if not council.quorum.reached(data.present, council.members):
         needed = council.quorum.needed(council.members)
         return Refused(Code.NO_QUORUM, {"present": data.present, "needed": needed})
     for unit, votes in sorted(data.votes.items()):
         if votes > data.present:
-            return _arithmetic("votes", f"{unit}: votes <= present", data.present, votes)
-    strangers = sorted(set(data.chair_agrees) - set(data.votes))
-    if strangers:
+            return _arithmetic_refusal("votes", f"{unit}: votes <= present", data.present, votes)
+    unknown_units = sorted(set(data.chair_agrees) - set(data.votes))
+    if unknown_units:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_COUNCIL_VOTE, "given": strangers[0]}
+            Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_COUNCIL_VOTE, "given": unknown_units[0]}
         )
     return None
 
 
-def _arithmetic(rule: str, detail: str, expected: int, given: int) -> Refused:
+def _arithmetic_refusal(rule: str, detail: str, expected: int, given: int) -> Refused:
     facts = {"rule": rule, "detail": detail, "expected": expected, "given": given}
     return Refused(Code.COUNT_ARITHMETIC, facts)
 
 
-def _dossiers_fault(data: b.CouncilVoted, matter: Matter) -> Refused | None:
+def _check_dossiers_qualified(data: b.CouncilVoted, context: Matter) -> Refused | None:
     for unit in sorted(data.votes):
-        dossier = matter.decisions.dossiers.get(unit)
+        dossier = context.decisions.dossiers.get(unit)
         if dossier is None or dossier.result != "qualified":
             return unfounded(unit, data.title, Fact.DOSSIER_APPRAISED_QUALIFIED)
     return None

@@ -1,4 +1,4 @@
-"""Paper ballots and the counting board (*ban kiểm phiếu*): slips, box, counts and signatures."""
+"""Rules for paper ballots: how the counting board (*ban kiểm phiếu*) issues slips, counts them and signs the count."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ BoardEvent = (
 )
 
 
-def judge_board_event(data: BoardEvent, matter: Matter, cycle: Cycle, seat: Seat) -> Judgement:
-    """What the board says of an open paper ballot; published by the unit of one of its members."""
+def judge_board_event(data: BoardEvent, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+    """Validate a counting board's event for an open paper ballot; a board member's unit must publish it."""
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -28,30 +28,35 @@ def judge_board_event(data: BoardEvent, matter: Matter, cycle: Cycle, seat: Seat
     if ballot.mode != "paper":
         return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.PAPER})
     conference = cycle.conferences[ballot.conference or ""]
-    event = matter.event
+    event = context.event
     if event.unit not in {member.unit for member in conference.board}:
         return Refused(Code.ROLE_REQUIRED, {"required": [Fact.COUNTING_BOARD], "held": []})
     match data:
         case b.SlipsIssued():
-            return _slips(data, ballot, conference)
+            return _judge_slips_issued(data, ballot, conference)
         case b.BoxSealed():
-            return _step(
+            return _judge_box_step(
                 ballot,
                 ready=ballot.issued is not None and ballot.box == "none",
                 needed=b.SlipsIssued.word(),
             )
         case b.BoxOpened():
-            return _step(ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word())
+            return _judge_box_step(ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word())
         case b.CountRecorded():
-            return _count(data, event, ballot, conference)
+            return _judge_count(data, event, ballot, conference)
         case b.CountSigned():
-            return _sign(data, matter, ballot, cycle, seat)
+            return _judge_signature(data, context, ballot, cycle, seat)
         case b.CountDisputed():
-            return _known(data, event, ballot, conference) or Recorded()
+            return _check_member_and_count(data, event, ballot, conference) or Recorded()
 
 
-def _slips(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judgement:
-    """P1: prepared = issued + unused; a slip goes to a member of the roll who is in the room, once."""
+def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judgement:
+    """
+    Validate the issue of ballot slips.
+
+    Each slip goes to a distinct, attending member on the voter roll, and prepared = issued + unused (rule
+    P1).
+    """
     if ballot.issued is not None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.SLIPS_OF(ballot.name)})
     if len(set(data.issued_to)) != len(data.issued_to):
@@ -60,15 +65,17 @@ def _slips(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judge
         if unit not in ballot.roll or unit not in conference.attending or unit in ballot.written:
             return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if data.prepared != len(data.issued_to) + data.unused:
-        return _arithmetic(Fact.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared)
+        return _arithmetic_refusal(
+            Fact.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared
+        )
     return Recorded()
 
 
-def _step(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
+def _judge_box_step(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
     return Recorded() if ready else state_fault(Fact[f"BOX_{ballot.box.upper()}"], needed)
 
 
-def _count(
+def _judge_count(
     data: b.CountRecorded, event: Event, ballot: Ballot, conference: Conference
 ) -> Judgement:
     if ballot.box != "opened":
@@ -85,38 +92,38 @@ def _count(
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.COUNT_OF_VOTES, "given": data.replaces}
         )
-    return _arithmetic_fault(data, ballot) or Recorded()
+    return _check_count_totals(data, ballot) or Recorded()
 
 
-def _arithmetic_fault(data: b.CountRecorded, ballot: Ballot) -> Refused | None:
-    """Rules P1 to P3 of counting, the first that does not hold."""
+def _check_count_totals(data: b.CountRecorded, ballot: Ballot) -> Refused | None:
+    """Check that the totals of a paper count are consistent (rules P1 to P3), and return the first violation."""
     issued = len(ballot.issued or ())
     invalid = sum(data.invalid.values())
     if data.issued != issued:
-        return _arithmetic(Fact.P1_ISSUED, issued, data.issued)
+        return _arithmetic_refusal(Fact.P1_ISSUED, issued, data.issued)
     if data.returned > data.issued:
-        return _arithmetic(Fact.P1_RETURNED, data.issued, data.returned)
+        return _arithmetic_refusal(Fact.P1_RETURNED, data.issued, data.returned)
     if data.returned != data.valid + invalid:
-        return _arithmetic(Fact.P2_RETURNED, data.valid + invalid, data.returned)
+        return _arithmetic_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
     if data.marks.keys() != set(ballot.nominees):
         given = ", ".join(sorted(data.marks))
         return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(ballot.nominees)})
     for answers in data.marks.values():
-        every = answers.yes + answers.no + answers.none
-        if ballot.question.form == "agree" and every != data.valid:
-            return _arithmetic(Fact.P3_ANSWERS, data.valid, every)
-        if every > data.valid:
-            return _arithmetic(Fact.P3_MARKS_OF_NOMINEE, data.valid, every)
+        answer_count = answers.yes + answers.no + answers.none
+        if ballot.question.form == "agree" and answer_count != data.valid:
+            return _arithmetic_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
+        if answer_count > data.valid:
+            return _arithmetic_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
     chosen = sum(answers.yes for answers in data.marks.values())
     if ballot.question.form == "choose" and chosen > data.valid * ballot.places:
-        return _arithmetic(Fact.P3_MARKS, data.valid * ballot.places, chosen)
+        return _arithmetic_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
     return None
 
 
-def _known(
+def _check_member_and_count(
     data: b.CountSigned | b.CountDisputed, event: Event, ballot: Ballot, conference: Conference
 ) -> Refused | None:
-    """The refusal of who is not that board member, or of a count that does not stand."""
+    """Check that the publisher is the named board member's unit and that the count exists and was not replaced."""
     units = {member.member: member.unit for member in conference.board}
     if units.get(data.member) != event.unit:
         return Refused(Code.ROLE_REQUIRED, {"required": [data.member], "held": []})
@@ -125,17 +132,18 @@ def _known(
     return None
 
 
-def _sign(
-    data: b.CountSigned, matter: Matter, ballot: Ballot, cycle: Cycle, seat: Seat
+def _judge_signature(
+    data: b.CountSigned, context: Matter, ballot: Ballot, cycle: Cycle, seat: Seat
 ) -> Judgement:
     """
-    P4, P5: a count confirmed by an equal one of other counters is signed.
+    Validate a board member's signature on a count (rules P4 and P5).
 
-    A majority of the board with its head concludes the ballot.
+    Different counters must have recorded an identical count. The ballot concludes once a majority of the
+    board, including its head, has signed.
     """
     conference = cycle.conferences[ballot.conference or ""]
-    if fault := _known(data, matter.event, ballot, conference):
-        return fault
+    if refusal := _check_member_and_count(data, context.event, ballot, conference):
+        return refusal
     signed = ballot.signed.get(data.count, frozenset())
     if data.member in signed:
         return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNATURE_OF(data.member)})
@@ -152,14 +160,14 @@ def _sign(
     if 2 * len(signed) <= len(conference.board) or not heads <= signed:
         return Recorded()
     after = replace(ballot, signed={**ballot.signed, data.count: signed})
-    return Recorded(conclude(after, cycle, seat, "counted", count, version=matter.version))
+    return Recorded(conclude(after, cycle, seat, "counted", count, version=context.version))
 
 
 def figures(count: b.CountRecorded) -> tuple[object, ...]:
-    """What two counts of the same box must have in common."""
+    """Return the figures that must match between two counts of the same ballot box."""
     invalid = {reason: number for reason, number in count.invalid.items() if number}
     return count.issued, count.returned, count.valid, invalid, count.marks
 
 
-def _arithmetic(rule: str, expected: int, given: int) -> Refused:
+def _arithmetic_refusal(rule: str, expected: int, given: int) -> Refused:
     return Refused(Code.COUNT_ARITHMETIC, {"rule": rule, "expected": expected, "given": given})

@@ -1,4 +1,4 @@
-"""What the counting board may say of a paper ballot: slips, box, counts and signatures."""
+"""Actions available to the counting board of a paper ballot: issuing slips, handling the box, counting and signing."""
 
 from __future__ import annotations
 
@@ -15,49 +15,57 @@ if TYPE_CHECKING:
 
 
 def counting_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """Candidates of the board members who publish through *unit*, in every open paper ballot."""
+    """Yield the candidate actions of the counting board members from *unit*, for every open paper ballot."""
     for ballot in cycle.ballots.values():
         conference = cycle.conferences.get(ballot.conference or "")
         if ballot.state != "open" or ballot.mode != "paper" or conference is None:
             continue
-        own = tuple(member.member for member in conference.board if member.unit == unit)
-        if own:
-            yield from _board(ballot, conference, own, cycle.frame.subject)
+        board_members = tuple(member.member for member in conference.board if member.unit == unit)
+        if board_members:
+            yield from _board_member_offers(ballot, conference, board_members, cycle.frame.subject)
 
 
-def _board(
-    ballot: Ballot, conference: Conference, own: tuple[str, ...], subject: str
+def _board_member_offers(
+    ballot: Ballot, conference: Conference, board_members: tuple[str, ...], subject: str
 ) -> Iterator[Offer]:
     name = ballot.name
-    there = tuple(sorted((ballot.roll & conference.attending) - ballot.written.keys()))
-    slips = b.SlipsIssued(ballot=name, prepared=len(there), issued_to=there, unused=0)
+    recipients = tuple(sorted((ballot.roll & conference.attending) - ballot.written.keys()))
+    slips = b.SlipsIssued(ballot=name, prepared=len(recipients), issued_to=recipients, unused=0)
     yield Offer(slips, subject, frozenset({"prepared", "issued_to", "unused"}), owed=True)
     yield Offer(b.BoxSealed(ballot=name), subject, owed=True)
     yield Offer(b.BoxOpened(ballot=name), subject, owed=True)
-    agreed = _agreed(ballot)
-    yield _count(ballot, own[0], subject, owed=not agreed)
+    agreed = _confirmed_counts(ballot)
+    yield _next_count_offer(ballot, board_members[0], subject, owed=not agreed)
     signed = {member for signatures in ballot.signed.values() for member in signatures}
     for number in ballot.counts:
-        for member in own:
+        for member in board_members:
             signature = b.CountSigned(ballot=name, count=number, member=member)
             yield Offer(signature, subject, owed=agreed[:1] == [number] and member not in signed)
             disputed = b.CountDisputed(ballot=name, count=number, member=member, reason=TEXT)
             yield Offer(disputed, subject, frozenset({"reason"}))
 
 
-def _agreed(ballot: Ballot) -> list[int]:
-    """The counts that another one confirms; the first of them is to be signed."""
+def _confirmed_counts(ballot: Ballot) -> list[int]:
+    """Return the numbers of the counts that match another count; the board should sign the first."""
     counts = ballot.counts
     return [
         number
         for number, count in counts.items()
-        if any(figures(other) == figures(count) for of, other in counts.items() if of != number)
+        if any(
+            figures(other) == figures(count)
+            for other_number, other in counts.items()
+            if other_number != number
+        )
     ]
 
 
-def _count(ballot: Ballot, counter: str, subject: str, *, owed: bool) -> Offer:
-    """The next count, of a box that nobody has looked into yet; who has counted waits for the others."""
-    counted = {one for count in ballot.counts.values() for one in count.counters}
+def _next_count_offer(ballot: Ballot, counter: str, subject: str, *, owed: bool) -> Offer:
+    """
+    Return the action that records the next count, with all results preset to zero.
+
+    The action is not required of a counter who has already counted.
+    """
+    counted = {member for count in ballot.counts.values() for member in count.counters}
     recorded = b.CountRecorded(
         ballot=ballot.name,
         count=min(set(range(1, 10)) - ballot.counts.keys() - ballot.replaced, default=9),
@@ -67,5 +75,5 @@ def _count(ballot: Ballot, counter: str, subject: str, *, owed: bool) -> Offer:
         valid=0,
         marks={unit: b.Answers(yes=0) for unit in ballot.nominees},
     )
-    asked = frozenset({"counters", "returned", "valid", "invalid", "marks", "replaces"})
-    return Offer(recorded, subject, asked, owed=owed and counter not in counted)
+    input_fields = frozenset({"counters", "returned", "valid", "invalid", "marks", "replaces"})
+    return Offer(recorded, subject, input_fields, owed=owed and counter not in counted)

@@ -1,4 +1,4 @@
-"""What surrounds the conference as state: nominations, dossiers, council votes and decisions."""
+"""State of the award process outside the conference: nominations, dossiers, council votes and decisions."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from thidua.contracts import commendations as c
 from thidua.deciding.frozen import replace
 
 UnitTitle = tuple[str, str]
-"""A unit's code and a title's."""
+"""A pair of unit code and title code."""
 
 
 @dataclass(frozen=True)
 class Dossier:
     """
-    A unit's dossier (*hồ sơ*) on its way through the authority.
+    A unit's award dossier (*hồ sơ*) and the status of its review by the authority.
 
-    ``returned_on`` stands while the authority waits for what is missing. Both days of its arrival
-    are kept: the year's deadline says which one counts. ``kinds`` are the papers that it holds, ``sent_on`` is the
-    day on which the unit submitted it.
+    ``sent_on`` is the submission date and ``kinds`` lists the kinds of document included. ``returned_on`` is
+    set while the authority waits for missing documents. Both the postmark and the receipt date are kept,
+    because the year's deadline specifies which of them counts.
     """
 
     titles: tuple[str, ...]
@@ -38,7 +38,7 @@ class Dossier:
 
 @dataclass(frozen=True)
 class CouncilVote:
-    """How the council last voted on a title for a unit; the regulation says whether it passed."""
+    """The council's latest vote on awarding a title to a unit; the regulation determines whether it passed."""
 
     held_on: date
     votes: int
@@ -48,9 +48,9 @@ class CouncilVote:
 @dataclass(frozen=True)
 class Commendation:
     """
-    A commendation that a unit proposes outside the yearly ones, and what the authority has said to it.
+    A commendation proposed outside the yearly awards, with the authority's answer.
 
-    ``since`` is the day of the proposal, then of the decision.
+    ``since`` is the date of the proposal or, once the commendation is granted, of the decision.
     """
 
     proposed: c.CommendationProposed
@@ -58,19 +58,19 @@ class Commendation:
     answer: Literal["decided", "refused", "revoked"] | None = None
 
     @property
-    def over(self) -> bool:
-        """Whether it was decided; nobody proposes or decides it anew."""
+    def was_granted(self) -> bool:
+        """Whether the commendation was ever granted, after which it cannot be proposed or granted again."""
         return self.answer in {"decided", "revoked"}
 
 
 @dataclass(frozen=True)
 class Decisions:
     """
-    The way from nominations to awards in one cycle.
+    The state of one cycle's award process, from nominations to awards.
 
-    ``awards`` are those in force, by the day of their decision; ``reported`` is the ranking of the
-    last cluster report; ``decided`` are all units about which the authority ever decided, ``notified`` those
-    that were told since.
+    ``awards`` maps each award in force to its decision date. ``reported`` is the ranking version in the
+    latest cluster report. ``decided`` lists every unit that the authority has made a decision about, and
+    ``notified`` those notified since their latest decision.
     """
 
     nominations: frozenset[tuple[str, str, int]] = frozenset()
@@ -86,7 +86,7 @@ class Decisions:
     commendations: Mapping[str, Commendation] = field(default_factory=dict)
 
     def held(self, unit: str) -> tuple[str, ...]:
-        """The titles *unit* was awarded, and the State-level ones it is proposed for."""
+        """Return the titles awarded to *unit* and the State-level titles for which it is proposed."""
         pairs = sorted({*self.awards, *self.state_titles})
         return tuple(title for code, title in pairs if code == unit)
 
@@ -94,17 +94,17 @@ class Decisions:
 def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     decisions: Decisions, event: Event, year: int
 ) -> Decisions:
-    """*decisions* in the cycle of *year* after *event*; what is none of these changes nothing."""
+    """Return *decisions* updated with *event* in the cycle of *year*; unrelated events change nothing."""
     match event.data:
         case b.NominationSubmitted(about=about, nominee=nominee, for_year=for_year):
-            named = (about, nominee, year if for_year is None else for_year)
-            return replace(decisions, nominations=decisions.nominations | {named})
+            nomination = (about, nominee, year if for_year is None else for_year)
+            return replace(decisions, nominations=decisions.nominations | {nomination})
         case b.QuotaSet(title=title, quota=quota):
             return replace(decisions, quotas={**decisions.quotas, title: quota})
         case b.StateTitleProposed(unit=unit, title=title):
             return replace(decisions, state_titles=decisions.state_titles | {(unit, title)})
         case b.DossierSubmitted(unit=unit, titles=titles, documents=documents):
-            kinds = frozenset(one.kind for one in documents)
+            kinds = frozenset(document.kind for document in documents)
             dossier = Dossier(titles, local_day(event.rx), kinds=kinds)
             return _with_dossier(decisions, unit, dossier)
         case b.DossierReceived(unit=unit, postmark=postmark, received_on=received_on):
@@ -115,7 +115,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return _with_dossier(decisions, unit, dossier)
         case b.DossierCompleted(unit=unit, documents=documents):
             dossier = decisions.dossiers[unit]
-            kinds = dossier.kinds | {one.kind for one in documents}
+            kinds = dossier.kinds | {document.kind for document in documents}
             dossier = replace(dossier, returned_on=None, kinds=kinds)
             return _with_dossier(decisions, unit, dossier)
         case b.DossierAppraised(unit=unit, result=result):
@@ -123,32 +123,32 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
         case b.ClusterReportSubmitted(ranking=ranking):
             return replace(decisions, reported=ranking)
         case b.CouncilVoted():
-            return _council_voted(decisions, event.data)
+            return _with_council_votes(decisions, event.data)
         case b.AwardDecided(unit=unit, award=award, decided_on=day):
-            return _awarded(decisions, (unit, award), day)
+            return _with_award(decisions, (unit, award), day)
         case b.AwardRefused(unit=unit, title=title):
             refused = decisions.refused | {(unit, title)}
-            return _decided(replace(decisions, refused=refused), unit)
+            return _mark_decided(replace(decisions, refused=refused), unit)
         case b.AwardRevoked(unit=unit, award=award):
-            return _revoked(decisions, (unit, award))
+            return _without_award(decisions, (unit, award))
         case b.AwardDowngraded(unit=unit, award=award, to=to, decided_on=day):
-            return _awarded(_revoked(decisions, (unit, award)), (unit, to), day)
+            return _with_award(_without_award(decisions, (unit, award)), (unit, to), day)
         case b.ResultNotified(units=units):
             return replace(decisions, notified=decisions.notified | {*units})
         case c.CommendationProposed(commendation=name):
             proposed = Commendation(event.data, local_day(event.rx))
-            return _commended(decisions, name, proposed)
+            return _with_commendation(decisions, name, proposed)
         case c.CommendationDecided(commendation=name, decided_on=day) if (
             name in decisions.commendations
         ):
             decided = replace(decisions.commendations[name], answer="decided", since=day)
-            return _commended(decisions, name, decided)
+            return _with_commendation(decisions, name, decided)
         case c.CommendationRevoked(commendation=name) if name in decisions.commendations:
             revoked = replace(decisions.commendations[name], answer="revoked")
-            return _commended(decisions, name, revoked)
+            return _with_commendation(decisions, name, revoked)
         case c.CommendationRefused(commendation=name) if name in decisions.commendations:
             refused_ = replace(decisions.commendations[name], answer="refused")
-            return _commended(decisions, name, refused_)
+            return _with_commendation(decisions, name, refused_)
         case _:
             return decisions
 
@@ -157,11 +157,11 @@ def _with_dossier(decisions: Decisions, unit: str, dossier: Dossier) -> Decision
     return replace(decisions, dossiers={**decisions.dossiers, unit: dossier})
 
 
-def _commended(decisions: Decisions, name: str, known: Commendation) -> Decisions:
-    return replace(decisions, commendations={**decisions.commendations, name: known})
+def _with_commendation(decisions: Decisions, name: str, commendation: Commendation) -> Decisions:
+    return replace(decisions, commendations={**decisions.commendations, name: commendation})
 
 
-def _council_voted(decisions: Decisions, data: b.CouncilVoted) -> Decisions:
+def _with_council_votes(decisions: Decisions, data: b.CouncilVoted) -> Decisions:
     voted = {
         (unit, data.title): CouncilVote(data.held_on, votes, unit in data.chair_agrees)
         for unit, votes in data.votes.items()
@@ -169,17 +169,19 @@ def _council_voted(decisions: Decisions, data: b.CouncilVoted) -> Decisions:
     return replace(decisions, council={**decisions.council, **voted})
 
 
-def _awarded(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
+def _with_award(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
     awards, refused = {**decisions.awards, award: day}, decisions.refused - {award}
-    return _decided(replace(decisions, awards=awards, refused=refused), award[0])
+    return _mark_decided(replace(decisions, awards=awards, refused=refused), award[0])
 
 
-def _decided(decisions: Decisions, unit: str) -> Decisions:
-    """Something new was decided about *unit*, which it has yet to be told."""
+def _mark_decided(decisions: Decisions, unit: str) -> Decisions:
+    """Mark *unit* as having a new decision of which it has not been notified."""
     decided, notified = decisions.decided | {unit}, decisions.notified - {unit}
     return replace(decisions, decided=decided, notified=notified)
 
 
-def _revoked(decisions: Decisions, award: UnitTitle) -> Decisions:
-    awards = {held: day for held, day in decisions.awards.items() if held != award}
+def _without_award(decisions: Decisions, award: UnitTitle) -> Decisions:
+    awards = {
+        unit_title: day for unit_title, day in decisions.awards.items() if unit_title != award
+    }
     return replace(decisions, awards=awards)

@@ -1,8 +1,8 @@
 """
-Who may be considered for a title (*xét danh hiệu*), determined with what each answer rests on.
+Determination of which units are eligible for each title (*xét danh hiệu*), with the evidence for each finding.
 
-Nothing here depends on the day it is asked: the members are those of the ranking's day, months of
-existence count to the year's end.
+The result does not depend on the current date: membership is taken on the ranking's date, and a unit's age in
+months is counted to the end of the year.
 """
 
 from __future__ import annotations
@@ -25,202 +25,233 @@ from thidua.refusals.fact_steps import Fact
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
-_BY_TITLE: Final = 2
-"""The judge version from which each title has an event of its own."""
-_QUOTED: Final = 80
-_BUDGET: Final = 40_000
-"""Bytes of findings on all titles that judge version 1 lets into one entry."""
-_Found = Mapping[str, tuple[b.Finding, ...]]
+_PER_TITLE_EVENTS_VERSION: Final = 2
+"""The first judge version that publishes a separate eligibility event for each title."""
+_MAX_REASON_LENGTH: Final = 80
+_MAX_FINDINGS_BYTES: Final = 40_000
+"""The maximum size in bytes of the findings for all titles in one log entry, under judge version 1."""
+_FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
 
 
 def determine(view: View[Cycle], subject: str) -> tuple[Own, ...]:
     """
-    The determination a cycle owes, as own events.
+    Return the eligibility events that are due in a cycle.
 
-    None before the first ranking, while nothing changed, while a title is being voted on, and
-    once the year is closed.
+    Nothing is due before the first ranking, while the result is unchanged, during a ballot on a title, or
+    after the year is closed.
     """
     cycle = view.cycle(subject)
     frame, considered = cycle.frame, cycle.considered
     if frame.closed or considered.ranking is None:
         return ()
-    if any(one.state == "open" and one.about not in OFFICES for one in cycle.ballots.values()):
+    if any(
+        ballot.state == "open" and ballot.about not in OFFICES for ballot in cycle.ballots.values()
+    ):
         return ()
     registry = view.registry(subject)
-    # This is asked before every event, and finding out takes 3 ms in a cluster of 64 units.
-    grounds = [registry, frame, view.version]
-    if considered.settled_on == grounds:
+    # Cached, because this runs before every event and the computation takes 3 ms for a cluster of 64 units.
+    inputs = [registry, frame, view.version]
+    if considered.verified_inputs == inputs:
         return ()
-    owed = _owed(considered, considered.ranking, registry, frame, view.version)
-    if not owed:
-        considered.settled_on[:] = grounds
-    return tuple(Own(data, subject, considered.moved) for data in owed)
+    due_events = _new_eligibility_events(
+        considered, considered.ranking, registry, frame, view.version
+    )
+    if not due_events:
+        considered.verified_inputs[:] = inputs
+    return tuple(Own(data, subject, considered.last_change_hash) for data in due_events)
 
 
-def _owed(
+def _new_eligibility_events(
     considered: Considered, ranking: Ranking, registry: Registry, frame: Frame, judge: int
 ) -> Sequence[EventData]:
-    """The next determination by *judge* version, unless it would say the same as the last one."""
+    """Compute eligibility under the given judge version and return its events, or none if the result is unchanged."""
     last = considered.determined
     regulation = registry.regulations.get(frame.year)
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
     members = registry.members(frame.cluster, ranking.day)
-    found = {unit: tuple(_findings(considered, registry, frame, unit, judge)) for unit in members}
+    findings = {
+        unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
+    }
     version = last.version + 1 if last is not None else 1
-    if judge < _BY_TITLE:
-        at_once = _of_all(titles, found, version, ranking.version)
-        if last is not None and (last.ranking, last.rows) == (ranking.version, at_once.rows):
+    if judge < _PER_TITLE_EVENTS_VERSION:
+        combined = _event_for_all_titles(titles, findings, version, ranking.version)
+        if last is not None and (last.ranking, last.rows) == (ranking.version, combined.rows):
             return ()
-        return (taken_by(at_once, judge),)
-    determined = [_of_one(title, found, version, ranking.version) for title in titles]
+        return (taken_by(combined, judge),)
+    determined = [_event_for_title(title, findings, version, ranking.version) for title in titles]
     rows = frozenset(row for data in determined for row in data.rows)
     if last is not None and (last.ranking, frozenset(last.rows)) == (ranking.version, rows):
         return ()
     return determined
 
 
-def _of_one(title: str, found: _Found, version: int, ranking: int) -> b.EligibilityDeterminedV2:
-    """Every finding on every unit; where that would not fit into an entry, the first obstacle alone."""
+def _event_for_title(
+    title: str, findings: _FindingsByUnit, version: int, ranking: int
+) -> b.EligibilityDeterminedV2:
+    """
+    Build the eligibility event for one title, with every finding for every unit.
+
+    If that would not fit in a log entry, include only each unit's first failed rule.
+    """
     everything, obstacles = (
         b.EligibilityDeterminedV2(
             version=version,
             ranking=ranking,
             title=title,
-            rows=tuple(_row(unit, title, of, whole=whole) for unit, of in found.items()),
+            rows=tuple(
+                _eligibility_row(unit, title, unit_findings, whole=whole)
+                for unit, unit_findings in findings.items()
+            ),
         )
         for whole in (True, False)
     )
     return everything if fits_an_entry(everything) else obstacles
 
 
-def _of_all(
-    titles: Sequence[str], found: _Found, version: int, ranking: int
+def _event_for_all_titles(
+    titles: Sequence[str], findings: _FindingsByUnit, version: int, ranking: int
 ) -> b.EligibilityDeterminedV2:
-    """All titles in one event, as judge version 1 has it; it cannot be written for a large cluster."""
-    cost = sum(100 + 3 * len(f.fact) for of in found.values() for f in of) * len(titles)
+    """Build one eligibility event for all titles, as judge version 1 does; a large cluster's is too big to log."""
+    cost = sum(
+        100 + 3 * len(f.fact) for unit_findings in findings.values() for f in unit_findings
+    ) * len(titles)
     rows = tuple(
-        _row(unit, title, of, whole=cost <= _BUDGET)
-        for unit, of in found.items()
+        _eligibility_row(unit, title, unit_findings, whole=cost <= _MAX_FINDINGS_BYTES)
+        for unit, unit_findings in findings.items()
         for title in titles
     )
     return b.EligibilityDeterminedV2(version=version, ranking=ranking, rows=rows)
 
 
-def _row(unit: str, title: str, found: tuple[b.Finding, ...], *, whole: bool) -> b.Eligibility:
-    """What was found of *unit*; unless *whole*, only the first rule that does not hold."""
+def _eligibility_row(
+    unit: str, title: str, findings: tuple[b.Finding, ...], *, whole: bool
+) -> b.Eligibility:
+    """Build a unit's eligibility row with all findings or, unless *whole* is true, only the first failed one."""
     return b.Eligibility(
         unit=unit,
         title=title,
-        eligible=all(finding.holds for finding in found),
-        findings=found if whole else tuple(f for f in found if not f.holds)[:1],
+        eligible=all(finding.holds for finding in findings),
+        findings=findings if whole else tuple(f for f in findings if not f.holds)[:1],
     )
 
 
-def _findings(
+def _evaluate_rules(
     considered: Considered, registry: Registry, frame: Frame, unit: str, version: int
 ) -> Iterator[b.Finding]:
-    """Every rule that the rulebook asks for, looked at for *unit*."""
+    """Yield a finding for *unit* on each eligibility rule that the rulebook requires."""
     required = frame.rulebook.requirements if frame.rulebook is not None else Requirements()
     if required.registration:
-        yield _lifted(considered, unit, _registration(considered, unit))
+        yield _apply_exception(considered, unit, _registration_finding(considered, unit))
     if required.pledge:
-        yield _lifted(considered, unit, _pledge(considered, unit, version))
+        yield _apply_exception(considered, unit, _pledge_finding(considered, unit, version))
     if required.ranking:
-        yield _lifted(considered, unit, _rank(considered, unit))
+        yield _apply_exception(considered, unit, _ranking_finding(considered, unit))
     if required.not_suspended:
         regulation = registry.regulations.get(frame.year)
         strict = regulation is None or regulation.suspended == "not-considered"
-        yield _lifted(considered, unit, _suspension(considered, unit, strict=strict))
+        yield _apply_exception(
+            considered, unit, _suspension_finding(considered, unit, strict=strict)
+        )
     if required.minimum_total is not None:
-        yield _lifted(considered, unit, _total(considered, unit, required.minimum_total))
+        yield _apply_exception(
+            considered, unit, _minimum_total_finding(considered, unit, required.minimum_total)
+        )
     if required.minimum_months is not None:
-        found = _months(registry, frame.year, unit, required.minimum_months)
-        yield _lifted(considered, unit, found)
+        findings = _minimum_age_finding(registry, frame.year, unit, required.minimum_months)
+        yield _apply_exception(considered, unit, findings)
 
 
-def _lifted(considered: Considered, unit: str, finding: b.Finding) -> b.Finding:
-    """*finding*, or the exception that lifts a rule that does not hold."""
+def _apply_exception(considered: Considered, unit: str, finding: b.Finding) -> b.Finding:
+    """Return *finding*, or a passing finding if the unit was granted an exception to the failed rule."""
     exception = considered.exceptions.get((unit, finding.rule))
     if finding.holds or exception is None:
         return finding
-    return _found(finding.rule, f"được xét ngoại lệ: {_quoted(exception.reason)}", exception.event)
+    return _passed_finding(
+        finding.rule, f"được xét ngoại lệ: {_truncate_reason(exception.reason)}", exception.event
+    )
 
 
-def _registration(considered: Considered, unit: str) -> b.Finding:
+def _registration_finding(considered: Considered, unit: str) -> b.Finding:
     registered = considered.registered.get(unit)
     if registered is None:
-        return _broken("registration", Fact.NOT_REGISTERED)
-    return _found("registration", f"đăng ký ngày {_shown(registered.day)}", registered.event)
+        return _failed_finding("registration", Fact.NOT_REGISTERED)
+    return _passed_finding(
+        "registration", f"đăng ký ngày {_format_date(registered.day)}", registered.event
+    )
 
 
-def _pledge(considered: Considered, unit: str, version: int) -> b.Finding:
+def _pledge_finding(considered: Considered, unit: str, version: int) -> b.Finding:
     signature, pledge = considered.signatures.get(unit), considered.pledge
     if pledge is not None and unit in pledge.declined:
-        return _broken("pledge", Fact.DECLINED_PLEDGE, pledge.event)
+        return _failed_finding("pledge", Fact.DECLINED_PLEDGE, pledge.event)
     if signature is None:
-        return _broken("pledge", Fact.PLEDGE_NOT_SIGNED)
-    # The first version let one silent member keep all who had signed from being considered.
+        return _failed_finding("pledge", Fact.PLEDGE_NOT_SIGNED)
+    # Under judge version 1, one member that did not answer the pledge made all its signers ineligible.
     if version == 1 and (pledge is None or unit not in pledge.signed):
-        return _broken("pledge", Fact.PLEDGE_STILL_OPEN, signature.event)
+        return _failed_finding("pledge", Fact.PLEDGE_STILL_OPEN, signature.event)
     if signature.reason:
-        return _found("pledge", f"đã ký giao ước {signature.reason}", signature.event)
-    return _found("pledge", f"ký giao ước ngày {_shown(signature.day)}", signature.event)
+        return _passed_finding("pledge", f"đã ký giao ước {signature.reason}", signature.event)
+    return _passed_finding(
+        "pledge", f"ký giao ước ngày {_format_date(signature.day)}", signature.event
+    )
 
 
-def _rank(considered: Considered, unit: str) -> b.Finding:
+def _ranking_finding(considered: Considered, unit: str) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.ranks:
-        return _broken("ranking", NOT_RANKED, ranking.event if ranking else None)
-    return _found("ranking", f"xếp hạng {ranking.ranks[unit]}", ranking.event)
+        return _failed_finding("ranking", NOT_RANKED, ranking.event if ranking else None)
+    return _passed_finding("ranking", f"xếp hạng {ranking.ranks[unit]}", ranking.event)
 
 
-def _suspension(considered: Considered, unit: str, *, strict: bool) -> b.Finding:
+def _suspension_finding(considered: Considered, unit: str, *, strict: bool) -> b.Finding:
     suspended, lifted = considered.suspended.get(unit), considered.lifted.get(unit)
     if suspended is not None and strict:
-        return _broken(
-            "not-suspended", Fact.SUSPENDED_FOR(_quoted(suspended.reason)), suspended.event
+        return _failed_finding(
+            "not-suspended", Fact.SUSPENDED_FOR(_truncate_reason(suspended.reason)), suspended.event
         )
     if suspended is not None:
-        fact = f"tạm dừng nhưng vẫn được xét theo quy chế: {_quoted(suspended.reason)}"
-        return _found("not-suspended", fact, suspended.event)
+        fact = f"tạm dừng nhưng vẫn được xét theo quy chế: {_truncate_reason(suspended.reason)}"
+        return _passed_finding("not-suspended", fact, suspended.event)
     if lifted is not None:
-        return _found("not-suspended", f"được xét lại: {_quoted(lifted.reason)}", lifted.event)
-    return _found("not-suspended", "không bị tạm dừng xét")
+        return _passed_finding(
+            "not-suspended", f"được xét lại: {_truncate_reason(lifted.reason)}", lifted.event
+        )
+    return _passed_finding("not-suspended", "không bị tạm dừng xét")
 
 
-def _total(considered: Considered, unit: str, minimum: Decimal) -> b.Finding:
+def _minimum_total_finding(considered: Considered, unit: str, minimum: Decimal) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.totals:
-        return _broken("minimum-total", NOT_RANKED)
+        return _failed_finding("minimum-total", NOT_RANKED)
     total = ranking.totals[unit]
-    fact = Fact.TOTAL_BELOW_MINIMUM(_decimal(total), _decimal(minimum))
+    fact = Fact.TOTAL_BELOW_MINIMUM(_format_decimal(total), _format_decimal(minimum))
     return b.Finding(rule="minimum-total", holds=total >= minimum, fact=fact, event=ranking.event)
 
 
-def _months(registry: Registry, year: int, unit: str, minimum: int) -> b.Finding:
+def _minimum_age_finding(registry: Registry, year: int, unit: str, minimum: int) -> b.Finding:
     since = registry.units[unit].valid_from
-    whole = (year + 1 - since.year) * 12 + 1 - since.month - (1 if since.day > 1 else 0)
-    fact = Fact.TOO_FEW_MONTHS(max(whole, 0), minimum)
-    return b.Finding(rule="minimum-months", holds=whole >= minimum, fact=fact)
+    whole_months = (year + 1 - since.year) * 12 + 1 - since.month - (1 if since.day > 1 else 0)
+    fact = Fact.TOO_FEW_MONTHS(max(whole_months, 0), minimum)
+    return b.Finding(rule="minimum-months", holds=whole_months >= minimum, fact=fact)
 
 
-def _found(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
+def _passed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
     return b.Finding(rule=rule, holds=True, fact=fact, event=event)
 
 
-def _broken(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
+def _failed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
     return b.Finding(rule=rule, holds=False, fact=fact, event=event)
 
 
-def _quoted(reason: str) -> str:
-    return reason if len(reason) <= _QUOTED else f"{reason[: _QUOTED - 1]}…"
+def _truncate_reason(reason: str) -> str:
+    return reason if len(reason) <= _MAX_REASON_LENGTH else f"{reason[: _MAX_REASON_LENGTH - 1]}…"
 
 
-def _shown(day: date) -> str:
+def _format_date(day: date) -> str:
     return f"{day:%d/%m/%Y}"
 
 
-def _decimal(points: Decimal) -> str:
+def _format_decimal(points: Decimal) -> str:
     return format_points(points).replace(".", ",")

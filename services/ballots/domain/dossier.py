@@ -1,4 +1,4 @@
-"""The dossier (*hồ sơ*) of a proposed unit up to its appraisal, and the cluster's report."""
+"""Rules for a proposed unit's award dossier (*hồ sơ*), from submission to appraisal, and for the cluster's report."""
 
 from __future__ import annotations
 
@@ -14,19 +14,23 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_dossier_submitted(data: b.DossierSubmitted, matter: Matter) -> Judgement:
-    """A unit sends one dossier for titles it is proposed for; its postmark says whether in time."""
+def judge_dossier_submitted(data: b.DossierSubmitted, context: Matter) -> Judgement:
+    """
+    Validate a unit's single dossier, which may only cover titles for which the unit is proposed.
+
+    Lateness is not checked here, because it depends on the postmark that the authority records.
+    """
     for title in data.titles:
-        if (data.unit, title) not in matter.cycle.proposed:
+        if (data.unit, title) not in context.cycle.proposed:
             return unfounded(data.unit, title, b.ProposalRecorded.word())
-    if data.unit in matter.decisions.dossiers:
+    if data.unit in context.decisions.dossiers:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_OF(data.unit)})
     return Recorded()
 
 
-def judge_dossier_received(data: b.DossierReceived, matter: Matter) -> Judgement:
-    """The authority attests postmark and arrival once, of a late dossier too."""
-    dossier = _dossier(data.unit, matter)
+def judge_dossier_received(data: b.DossierReceived, context: Matter) -> Judgement:
+    """Validate the authority's one-time record of a dossier's postmark and receipt date, even for a late dossier."""
+    dossier = _find_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
     if dossier.received_on is not None:
@@ -36,12 +40,12 @@ def judge_dossier_received(data: b.DossierReceived, matter: Matter) -> Judgement
     if data.postmark > data.received_on:
         facts = {"given": str(data.postmark), "expected": Fact.DAY_OR_EARLIER(data.received_on)}
         return Refused(Code.DATE_INVALID, facts)
-    return day_fault(matter, data.received_on) or day_fault(matter, data.postmark) or Recorded()
+    return day_fault(context, data.received_on) or day_fault(context, data.postmark) or Recorded()
 
 
-def judge_dossier_returned(data: b.DossierReturned, matter: Matter) -> Judgement:
-    """The authority asks for what is missing; to be late with that is a fact, no fault."""
-    dossier = _received(data.unit, matter)
+def judge_dossier_returned(data: b.DossierReturned, context: Matter) -> Judgement:
+    """Validate the return of an incomplete dossier to its unit; the authority may return it after the time limit."""
+    dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
     if dossier.returned_on is not None:
@@ -53,31 +57,31 @@ def judge_dossier_returned(data: b.DossierReturned, matter: Matter) -> Judgement
     return Recorded()
 
 
-def judge_dossier_completed(data: b.DossierCompleted, matter: Matter) -> Judgement:
-    """The unit completes what was returned, within the regulation's working days of the return."""
-    dossier = _received(data.unit, matter)
+def judge_dossier_completed(data: b.DossierCompleted, context: Matter) -> Judgement:
+    """Check that a unit completes its returned dossier within the working days that the regulation allows."""
+    dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
     if dossier.returned_on is None:
         return state_fault(b.DossierReceived.word(), b.DossierReturned.word())
-    limit = completion_limit(dossier.returned_on, matter)
+    limit = completion_limit(dossier.returned_on, context)
     if (
         limit is None
-        or matter.day <= limit
-        or _calendar_missing(dossier.returned_on, limit, matter)
+        or context.day <= limit
+        or _year_missing_calendar(dossier.returned_on, limit, context)
     ):
         return Recorded()
-    return _too_late_to_complete(limit, matter)
+    return _late_completion_refusal(limit, context)
 
 
-def judge_dossier_appraised(data: b.DossierAppraised, matter: Matter) -> Judgement:
+def judge_dossier_appraised(data: b.DossierAppraised, context: Matter) -> Judgement:
     """
-    The result of the appraisal; a changed one needs a reason, as does "not qualified".
+    Validate the appraisal of a dossier; a changed result or "not qualified" requires a reason.
 
-    While the unit may still complete a returned dossier there is none, nor before the holidays of that time
-    are published; once it failed to, or was late in the first place, the dossier cannot be qualified.
+    A returned dossier cannot be appraised while the unit may still complete it, or before the holidays for
+    that period are published. A dossier that was submitted late or not completed in time cannot qualify.
     """
-    dossier = _received(data.unit, matter)
+    dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
     if dossier.result == data.result:
@@ -86,92 +90,96 @@ def judge_dossier_appraised(data: b.DossierAppraised, matter: Matter) -> Judgeme
         )
     if data.reason is None and (data.result == "not-qualified" or dossier.result is not None):
         return Refused(Code.REASON_REQUIRED, {})
-    if fault := _incomplete(dossier, data, matter):
-        return fault
+    if refusal := _check_completed(dossier, data, context):
+        return refusal
     if data.result == "qualified":
-        return _lateness(dossier, matter) or Recorded()
-    if any(code == data.unit for code, _ in matter.decisions.awards):
+        return _check_submitted_in_time(dossier, context) or Recorded()
+    if any(code == data.unit for code, _ in context.decisions.awards):
         return state_fault(b.AwardDecided.word(), b.AwardRevoked.word())
     return Recorded()
 
 
-def completion_limit(returned_on: date, matter: Matter) -> date | None:
-    """The last day to complete a dossier returned on that day; ``None`` without a regulation."""
-    if matter.regulation is None:
+def completion_limit(returned_on: date, context: Matter) -> date | None:
+    """Return the last day to complete a dossier returned on *returned_on*, or ``None`` without a regulation."""
+    if context.regulation is None:
         return None
-    within = matter.regulation.working_days.complete_within
-    registry = matter.registry
+    within = context.regulation.working_days.complete_within
+    registry = context.registry
     return add_working_days(returned_on, within, registry.holidays(), registry.worked_days())
 
 
-def judge_cluster_report_submitted(data: b.ClusterReportSubmitted, matter: Matter) -> Judgement:
+def judge_cluster_report_submitted(data: b.ClusterReportSubmitted, context: Matter) -> Judgement:
     """
-    The chair's report with the ranking in force, which must be approved.
+    Validate the cluster's report, which must cite the current, approved ranking.
 
-    The first one keeps the deadline; a later one, of a corrected ranking, replaces it at any time.
+    Only the first report must meet the deadline. A report on a corrected ranking may replace it at any time.
     """
-    current = matter.considered.ranking.version if matter.considered.ranking is not None else None
-    if current is None or matter.cycle.approved is None:
+    current = context.considered.ranking.version if context.considered.ranking is not None else None
+    if current is None or context.cycle.approved is None:
         open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
         state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)
         return state_fault(state, b.RankingApproved.word())
     if data.ranking != current:
         facts = {"given": data.ranking, "expected": current}
         return Refused(Code.RANKING_OUTDATED, facts)
-    if matter.cycle.approved != current:
+    if context.cycle.approved != current:
         return state_fault(
-            Fact.RANKING_VERSION_APPROVED(matter.cycle.approved),
+            Fact.RANKING_VERSION_APPROVED(context.cycle.approved),
             Fact.RANKING_VERSION_APPROVED(current),
         )
-    reported = matter.decisions.reported
+    reported = context.decisions.reported
     if reported == data.ranking:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
-    deadline = matter.regulation.deadlines.cluster_report if matter.regulation is not None else None
-    return (deadline_fault(deadline, matter.day) if reported is None else None) or Recorded()
+    deadline = (
+        context.regulation.deadlines.cluster_report if context.regulation is not None else None
+    )
+    return (deadline_fault(deadline, context.day) if reported is None else None) or Recorded()
 
 
-def _dossier(unit: str, matter: Matter) -> Dossier | Refused:
-    dossier = matter.decisions.dossiers.get(unit)
+def _find_dossier(unit: str, context: Matter) -> Dossier | Refused:
+    dossier = context.decisions.dossiers.get(unit)
     return state_fault(Fact.NO_DOSSIER, b.DossierSubmitted.word()) if dossier is None else dossier
 
 
-def _received(unit: str, matter: Matter) -> Dossier | Refused:
-    dossier = _dossier(unit, matter)
+def _find_received_dossier(unit: str, context: Matter) -> Dossier | Refused:
+    dossier = _find_dossier(unit, context)
     if isinstance(dossier, Dossier) and dossier.received_on is None:
         return state_fault(b.DossierSubmitted.word(), b.DossierReceived.word())
     return dossier
 
 
-def _incomplete(dossier: Dossier, data: b.DossierAppraised, matter: Matter) -> Refused | None:
+def _check_completed(dossier: Dossier, data: b.DossierAppraised, context: Matter) -> Refused | None:
     if dossier.returned_on is None:
         return None
-    limit = completion_limit(dossier.returned_on, matter)
-    if limit is None or matter.day <= limit:
+    limit = completion_limit(dossier.returned_on, context)
+    if limit is None or context.day <= limit:
         return state_fault(b.DossierReturned.word(), b.DossierCompleted.word())
-    if year := _calendar_missing(dossier.returned_on, limit, matter):
+    if year := _year_missing_calendar(dossier.returned_on, limit, context):
         return state_fault(b.DossierReturned.word(), Fact.CALENDAR_OF_YEAR(year))
-    return _too_late_to_complete(limit, matter) if data.result == "qualified" else None
+    return _late_completion_refusal(limit, context) if data.result == "qualified" else None
 
 
-def _calendar_missing(returned_on: date, limit: date, matter: Matter) -> int | None:
-    """The year whose holidays must be published before it can be said that *limit* has passed."""
-    # The first version took every weekday of such a year for a working day.
-    if matter.version == 1:
+def _year_missing_calendar(returned_on: date, limit: date, context: Matter) -> int | None:
+    """Return the year, if any, whose holiday calendar must be published before *limit* can be treated as passed."""
+    # Judge version 1 treated every weekday of a year without a calendar as a working day.
+    if context.version == 1:
         return None
-    return unpublished_year(returned_on, limit, matter.registry.calendars)
+    return unpublished_year(returned_on, limit, context.registry.calendars)
 
 
-def _too_late_to_complete(limit: date, matter: Matter) -> Refused:
-    within = matter.regulation.working_days.complete_within if matter.regulation is not None else 0
-    facts = Deadline(date=limit, kind="at-latest").passed(str(matter.day))
+def _late_completion_refusal(limit: date, context: Matter) -> Refused:
+    within = (
+        context.regulation.working_days.complete_within if context.regulation is not None else 0
+    )
+    facts = Deadline(date=limit, kind="at-latest").passed(str(context.day))
     return Refused(
         Code.DEADLINE_PASSED, {**facts, "rule": f"{facts['rule']}, {within} working days"}
     )
 
 
-def _lateness(dossier: Dossier, matter: Matter) -> Refused | None:
-    """The refusal of a dossier that is late by the day that counts, postmark or arrival."""
-    deadline = matter.regulation.deadlines.dossier if matter.regulation is not None else None
+def _check_submitted_in_time(dossier: Dossier, context: Matter) -> Refused | None:
+    """Refuse a dossier that missed the deadline, by its postmark or receipt date as the regulation specifies."""
+    deadline = context.regulation.deadlines.dossier if context.regulation is not None else None
     if deadline is None:
         return None
     day = dossier.postmark if deadline.counts == "sent" else dossier.received_on

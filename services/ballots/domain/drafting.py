@@ -1,4 +1,8 @@
-"""Drafting a secret ballot (*phiếu kín*): its questions fit one ballot, its trustees can neither block nor collude."""
+"""
+Rules for drafting a secret ballot (*phiếu kín*).
+
+The encrypted vote must fit the size limit, and no single trustee may be able to block or decrypt the count.
+"""
 
 from __future__ import annotations
 
@@ -24,17 +28,18 @@ from thidua.voting.canonical import hex_hash
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import places
 
-_LARGE_GROUP = 5
-"""From so many holders on, a group must do without two of them."""
+_LARGE_GROUP_SIZE = 5
+"""The size from which a trustee group must tolerate the loss of two key holders."""
 
 
 def judge_election_drafted(
-    data: s.ElectionDrafted, matter: Matter, cycle: Cycle, seat: Seat
+    data: s.ElectionDrafted, context: Matter, cycle: Cycle, seat: Seat
 ) -> Judgement:
     """
-    Prepare a secret ballot; whether its matter may be voted on is judged when it is opened.
+    Validate the draft of a secret ballot.
 
-    With the keys of an earlier one the election is fixed at once.
+    Whether its question may be voted on is checked later, at the opening. If the draft reuses an earlier
+    election's keys, the election parameters are fixed immediately.
     """
     if data.ballot in cycle.elections or data.ballot in cycle.ballots:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
@@ -44,40 +49,40 @@ def judge_election_drafted(
     question = next((q for q in rulebook.voting.questions if q.about == data.about), None)
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
-    fault = (
-        presiding_fault(data.conference, matter, cycle)
-        or _nominees(data, matter, cycle)
-        or _form(data, question, matter, cycle, seat)
-        or _trustees(data, matter, cycle)
-        or _electorate(data, matter, cycle)
+    refusal = (
+        presiding_fault(data.conference, context, cycle)
+        or _check_nominees(data, context, cycle)
+        or _check_layout(data, question, context, cycle, seat)
+        or _check_trustees(data, context, cycle)
+        or _check_uuid_and_roll(data, context, cycle)
     )
-    if fault is not None:
-        return fault
+    if refusal is not None:
+        return refusal
     if data.keys_of is None:
         return Recorded()
     keys = cycle.elections[data.keys_of].keys
-    return fixing(Election(data, matter.event.hash, keys), matter, cycle, seat)
+    return fixing(Election(data, context.event.hash, keys), context, cycle, seat)
 
 
-def presiding_fault(name: str | None, matter: Matter, cycle: Cycle) -> Refused | None:
-    """The refusal of who does not lead the ballot: the conference's presiding unit, or chair or deputy."""
+def presiding_fault(name: str | None, context: Matter, cycle: Cycle) -> Refused | None:
+    """Refuse a publisher other than the conference's presiding unit or, if there is none, the chair or a deputy."""
     conference = cycle.conferences.get(name or "")
     if conference is not None and conference.presiding is not None:
-        if matter.event.unit == conference.presiding:
+        if context.event.unit == conference.presiding:
             return None
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)}
+            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
     if name is not None and conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": name})
-    if {Role.CHAIR, Role.DEPUTY} & matter.roles:
+    if {Role.CHAIR, Role.DEPUTY} & context.roles:
         return None
-    facts = {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(matter.roles)}
+    facts = {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)}
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
 def opening_of(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.BallotOpened:
-    """The opening that a draft foresees."""
+    """Return the ``BallotOpened`` event data that matches a secret ballot's draft."""
     return b.BallotOpened(
         ballot=draft.ballot,
         conference=draft.conference,
@@ -90,8 +95,8 @@ def opening_of(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.Ba
     )
 
 
-def fixing(election: Election, matter: Matter, cycle: Cycle, seat: Seat) -> Judgement:
-    """With the last key: the election's text and fingerprint, from what stands in the log now."""
+def fixing(election: Election, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+    """Derive the ``ElectionFixed`` event, with the election's text and fingerprint, once all trustee keys exist."""
     keys, draft = election.keys, election.draft
     rulebook = cycle.frame.rulebook
     if rulebook is None:
@@ -107,101 +112,105 @@ def fixing(election: Election, matter: Matter, cycle: Cycle, seat: Seat) -> Judg
                 question=question,
                 quorum=rulebook.voting.quorum,
                 rulebook=rulebook.version,
-                roll=sorted(roll_of(matter, cycle)),
-                places=places_of(opening_of(draft), matter, cycle, question, seat),
-                round=_round(draft, cycle),
-                names={code: _name(code, matter) for code in draft.nominees},
+                roll=sorted(roll_of(context, cycle)),
+                places=places_of(opening_of(draft), context, cycle, question, seat),
+                round=_round_number(draft, cycle),
+                names={code: _current_unit_name(code, context) for code in draft.nominees},
             ),
             trustees.election_key(GROUP),
         )
-    except BallotFaultError as fault:
-        return ballot_fault(fault)
-    told = s.ElectionFixed(
+    except BallotFaultError as error:
+        return ballot_fault(error)
+    fixed = s.ElectionFixed(
         ballot=draft.ballot,
         uuid=draft.uuid,
         fingerprint=text.fingerprint,
         election=text.text,
         trustees=hex_hash(trustees.text),
     )
-    return Recorded((Own(told, cycle.frame.subject),))
+    return Recorded((Own(fixed, cycle.frame.subject),))
 
 
-def _nominees(data: s.ElectionDrafted, matter: Matter, cycle: Cycle) -> Refused | None:
+def _check_nominees(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
     if len(set(data.nominees)) != len(data.nominees):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
-    if fault := strangers_fault(data, matter, cycle):
-        return fault
+    if refusal := strangers_fault(data, context, cycle):
+        return refusal
     if data.about in OFFICES:
         return None
-    title = title_of(matter, data.about)
+    title = title_of(context, data.about)
     return title if isinstance(title, Refused) else None
 
 
-def _form(
-    data: s.ElectionDrafted, question: Question, matter: Matter, cycle: Cycle, seat: Seat
+def _check_layout(
+    data: s.ElectionDrafted, question: Question, context: Matter, cycle: Cycle, seat: Seat
 ) -> Refused | None:
-    """Names are marked in a list where names are chosen; and the whole fits one entry of the log."""
+    """
+    Check that the ballot's layout suits the question, a place is free, and a vote fits in one log entry.
+
+    A question that chooses among nominees requires the list layout.
+    """
     if question.form == "choose" and data.form == "each":
         return Refused(Code.MODE_WRONG, {"mode": "each", "needed": "list"})
-    free = places_of(opening_of(data), matter, cycle, question, seat)
-    if free < 1:
-        return state_fault(Fact.PLACES_LEFT(free), b.QuotaSet.word())
-    asked = setup.questions_of(data.form, question, data.nominees, free)
-    if largest_ballot(asked) <= MOST_BYTES:
+    free_places = places_of(opening_of(data), context, cycle, question, seat)
+    if free_places < 1:
+        return state_fault(Fact.PLACES_LEFT(free_places), b.QuotaSet.word())
+    questions = setup.questions_of(data.form, question, data.nominees, free_places)
+    if largest_ballot(questions) <= MOST_BYTES:
         return None
-    fits = setup.fitting(data.form, question, len(data.nominees), free)
+    fits = setup.fitting(data.form, question, len(data.nominees), free_places)
     return Refused(Code.BALLOT_TOO_LONG, {"given": len(data.nominees), "fits": fits})
 
 
-def _trustees(data: s.ElectionDrafted, matter: Matter, cycle: Cycle) -> Refused | None:
+def _check_trustees(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
     """
-    No key is missed when it is lost, and nobody holds enough of them alone.
+    Check that the trustee groups tolerate lost keys and that no organisation can decrypt alone.
 
-    In each group one holder more than are needed (two more from five on); no organisation, with all its
-    offices, satisfies every group; of a group's holders fewer than are needed stand themselves, unless
-    another group has no nominee at all.
+    - Each group has one more holder than its threshold, or two more if it has five or more holders.
+    - No organisation, counting all its offices, meets the threshold of every group.
+    - The nominees among a group's holders do not meet its threshold, unless another group has no nominee.
     """
     seen: set[tuple[str, str]] = set()
     for group in data.trustees:
         spare = len(group.holders) - group.threshold
-        if spare < (2 if len(group.holders) >= _LARGE_GROUP else 1):
+        if spare < (2 if len(group.holders) >= _LARGE_GROUP_SIZE else 1):
             shape = f"{group.threshold}/{len(group.holders)}"
-            return _trustee_fault(Fact.HOLDERS_TO_SPARE, shape)
+            return _invalid_trustees_refusal(Fact.HOLDERS_TO_SPARE, shape)
         for holder in group.holders:
             if (holder.source, holder.office) in seen:
                 return Refused(
                     Code.OVERLAP, {"what": Fact.OWNER_AND_OFFICE(holder.source, holder.office)}
                 )
             seen.add((holder.source, holder.office))
-            if holder.source == f"/authorities/{matter.registry.authority}":
+            if holder.source == f"/authorities/{context.registry.authority}":
                 continue
             code = holder.source.rsplit("/", 1)[-1]
             if not holder.source.startswith("/units/"):
                 return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TRUSTEE, "given": code})
-            if fault := member_fault(matter, code):
-                return fault
+            if refusal := member_fault(context, code):
+                return refusal
     for source in {source for source, _ in seen}:
         if all(
             sum(holder.source == source for holder in group.holders) >= group.threshold
             for group in data.trustees
         ):
-            return _trustee_fault(Fact.NO_ORGANISATION_ALONE, source)
-    return _standing(data) or _kept_keys(data, cycle)
+            return _invalid_trustees_refusal(Fact.NO_ORGANISATION_ALONE, source)
+    return _check_nominee_trustees(data) or _check_reused_keys(data, cycle)
 
 
-def _standing(data: s.ElectionDrafted) -> Refused | None:
-    among = [
+def _check_nominee_trustees(data: s.ElectionDrafted) -> Refused | None:
+    nominee_counts = [
         sum(holder.source.removeprefix("/units/") in data.nominees for holder in group.holders)
         for group in data.trustees
     ]
-    for group, nominees in zip(data.trustees, among, strict=True):
-        if nominees >= group.threshold and 0 not in among:
+    for group, nominees in zip(data.trustees, nominee_counts, strict=True):
+        if nominees >= group.threshold and 0 not in nominee_counts:
             shape = f"{nominees} / {group.threshold}"
-            return _trustee_fault(Fact.NOMINEES_BELOW_THRESHOLD, shape)
+            return _invalid_trustees_refusal(Fact.NOMINEES_BELOW_THRESHOLD, shape)
     return None
 
 
-def _kept_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
+def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
     if data.keys_of is None:
         return None
     earlier = cycle.elections.get(data.keys_of)
@@ -216,29 +225,31 @@ def _kept_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
     return None
 
 
-def _electorate(data: s.ElectionDrafted, matter: Matter, cycle: Cycle) -> Refused | None:
-    """A secret needs company: as many members as the least number of votes that is opened."""
-    if any(one.draft.uuid == data.uuid for one in cycle.elections.values()):
+def _check_uuid_and_roll(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
+    """Check that the election's UUID is new and the voter roll has the minimum size that keeps votes secret."""
+    if any(election.draft.uuid == data.uuid for election in cycle.elections.values()):
         return Refused(Code.ALREADY_DONE, {"what": Fact.ELECTION_UUID(data.uuid)})
-    roll = len(roll_of(matter, cycle))
+    roll = len(roll_of(context, cycle))
     if roll < data.min_ballots:
         return Refused(Code.NO_QUORUM, {"present": roll, "needed": data.min_ballots})
     return None
 
 
-def _round(draft: s.ElectionDrafted, cycle: Cycle) -> int:
+def _round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
     previous = cycle.ballots.get(draft.previous or "")
     ordered = previous.ordered if previous is not None else None
     return ordered.round if ordered is not None else 1
 
 
-def _name(code: str, matter: Matter) -> str:
-    """What a unit is called today."""
-    known = [
-        name.name_vi for name in matter.registry.units[code].names if name.valid_from <= matter.day
+def _current_unit_name(code: str, context: Matter) -> str:
+    """Return the unit's current Vietnamese name, or its code if it has none."""
+    names = [
+        name.name_vi
+        for name in context.registry.units[code].names
+        if name.valid_from <= context.day
     ]
-    return known[-1] if known else code
+    return names[-1] if names else code
 
 
-def _trustee_fault(rule: str, given: str) -> Refused:
+def _invalid_trustees_refusal(rule: str, given: str) -> Refused:
     return Refused(Code.TRUSTEES_INVALID, {"rule": rule, "given": given})

@@ -1,4 +1,4 @@
-"""A secret ballot's election as the log tells it: trustees, credentials, votes and count; it believes what stands."""
+"""State of a secret ballot's trustees, credentials, votes and count, built from logged events without revalidation."""
 
 from __future__ import annotations
 
@@ -18,7 +18,11 @@ V = TypeVar("V")
 
 @dataclass(frozen=True, slots=True)
 class Keys:
-    """A key generation: what each trustee said in each round, by owner. *uuid* is the election's it was held for."""
+    """
+    The state of a distributed key generation: each round's messages, keyed by trustee number.
+
+    ``uuid`` identifies the election for which the keys were generated.
+    """
 
     uuid: str
     seats: tuple[Place, ...]
@@ -37,10 +41,11 @@ class Keys:
 @dataclass(frozen=True, slots=True)
 class Election:
     """
-    The secret half of a ballot, from its draft on; the public half is the `Ballot` of the same name, once opened.
+    The cryptographic state of a secret ballot, starting with its draft.
 
-    ``votes`` are all votes by member in the order of the log, counted or replaced; ``checked`` are the trackers that
-    their members say they have found.
+    Once the ballot is opened, the `Ballot` of the same name holds its other state. ``votes`` lists each
+    member's votes in log order, including replaced ones. ``checked`` holds the trackers that voters have
+    confirmed finding.
     """
 
     draft: s.ElectionDrafted
@@ -59,50 +64,50 @@ class Election:
 
     @property
     def voided(self) -> bool:
-        """Whether it came to nothing."""
+        """Whether the election was voided."""
         return self.voided_at is not None
 
     def holder(self, owner: int) -> Place | None:
-        """The place of trustee *owner*; None where there is none of that number."""
+        """Return the position of trustee number *owner*, or ``None`` if there is no such trustee."""
         return self.keys.seats[owner - 1] if owner <= len(self.keys.seats) else None
 
 
 def evolve_elections(elections: Mapping[str, Election], event: Event) -> Mapping[str, Election]:
-    """The elections after *event*; the same object where it says nothing of them."""
+    """Return the elections updated with *event*, or the same object if the event does not affect them."""
     data = event.data
     if isinstance(data, s.ElectionDrafted):
-        drafted = Election(data, event.hash, _keys(elections, data))
+        drafted = Election(data, event.hash, _initial_keys(elections, data))
         return {**elections, data.ballot: drafted}
     name = getattr(data, "ballot", None)
     election = elections.get(name) if isinstance(name, str) else None
     if election is None:
         return elections
     if isinstance(data, s.KeyShareDestroyed):
-        return _destroyed(elections, election, data.owner)
-    after = _evolved(election, event)
+        return _mark_share_destroyed(elections, election, data.owner)
+    after = _apply_event(election, event)
     return elections if after is election else {**elections, election.draft.ballot: after}
 
 
-def _keys(elections: Mapping[str, Election], draft: s.ElectionDrafted) -> Keys:
+def _initial_keys(elections: Mapping[str, Election], draft: s.ElectionDrafted) -> Keys:
     if draft.keys_of is not None:
         return elections[draft.keys_of].keys
     return Keys(draft.uuid, places(draft.trustees))
 
 
-def _evolved(election: Election, event: Event) -> Election:  # noqa: C901, PLR0911 - a flat dispatch
+def _apply_event(election: Election, event: Event) -> Election:  # noqa: C901, PLR0911 - a flat dispatch
     keys = election.keys
     match event.data:
         case s.TrusteeCommitted() as data:
-            keys = replace(keys, committed=_with(keys.committed, data.owner, data))
+            keys = replace(keys, committed=_with_item(keys.committed, data.owner, data))
             return replace(election, keys=keys)
         case s.TrusteePublished() as data:
-            keys = replace(keys, published=_with(keys.published, data.owner, data))
+            keys = replace(keys, published=_with_item(keys.published, data.owner, data))
             return replace(election, keys=keys)
         case s.TrusteeSharesSealed() as data:
-            keys = replace(keys, sealed=_with(keys.sealed, data.owner, data))
+            keys = replace(keys, sealed=_with_item(keys.sealed, data.owner, data))
             return replace(election, keys=keys)
         case s.TrusteeKeyConfirmed() as data:
-            keys = replace(keys, confirmed=_with(keys.confirmed, data.owner, data))
+            keys = replace(keys, confirmed=_with_item(keys.confirmed, data.owner, data))
             return replace(election, keys=keys)
         case s.ElectionFixed() as data:
             return replace(election, fixed=data)
@@ -110,19 +115,19 @@ def _evolved(election: Election, event: Event) -> Election:  # noqa: C901, PLR09
             return replace(election, drilled=election.drilled | {owner})
         case s.CredentialRegistered(credential=credential):
             unit = event.unit or ""
-            return replace(election, credentials=_with(election.credentials, unit, credential))
+            return replace(election, credentials=_with_item(election.credentials, unit, credential))
         case s.ElectionOpened() as data:
             return replace(election, opened=data)
         case s.SecretVoteCast() as data:
             unit = event.unit or ""
             votes = (*election.votes.get(unit, ()), data)
-            return replace(election, votes=_with(election.votes, unit, votes))
+            return replace(election, votes=_with_item(election.votes, unit, votes))
         case s.TrackerChecked(tracker=tracker):
             return replace(election, checked=election.checked | {tracker})
         case s.TallyEncrypted() as data:
             return replace(election, tally=data)
         case s.PartiallyDecrypted(owner=owner, decryption=text):
-            return replace(election, decrypted=_with(election.decrypted, owner, text))
+            return replace(election, decrypted=_with_item(election.decrypted, owner, text))
         case s.ResultPublished() as data:
             return replace(election, result=data)
         case b.BallotVoided():
@@ -131,19 +136,19 @@ def _evolved(election: Election, event: Event) -> Election:  # noqa: C901, PLR09
             return election
 
 
-def _destroyed(
-    elections: Mapping[str, Election], of: Election, owner: int
+def _mark_share_destroyed(
+    elections: Mapping[str, Election], target: Election, owner: int
 ) -> Mapping[str, Election]:
-    """A share is gone for every election that was held with it."""
+    """Mark a trustee's key share as destroyed in every election that uses the same keys."""
     return {
         name: replace(
             election, keys=replace(election.keys, destroyed=election.keys.destroyed | {owner})
         )
-        if election.keys.uuid == of.keys.uuid
+        if election.keys.uuid == target.keys.uuid
         else election
         for name, election in elections.items()
     }
 
 
-def _with(known: Mapping[K, V], key: K, value: V) -> Mapping[K, V]:
-    return {**known, key: value}
+def _with_item(mapping: Mapping[K, V], key: K, value: V) -> Mapping[K, V]:
+    return {**mapping, key: value}

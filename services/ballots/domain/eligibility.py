@@ -1,7 +1,8 @@
 """
-What is known of who may be considered for a title (*xét danh hiệu*).
+The facts that determine a unit's eligibility for a title (*xét danh hiệu*).
 
-Folded from the events of all services under one cycle; :mod:`services.ballots.domain.determination` draws the conclusion.
+They are collected from all services' events in one cycle. :mod:`services.ballots.domain.determination`
+evaluates them.
 """
 
 from __future__ import annotations
@@ -34,16 +35,16 @@ BELIEVED: Final[frozenset[type[EventData]]] = frozenset(
         p.PledgeConcluded,
     }
 )
-"""The other services' events that eligibility rests on."""
+"""The event types of other services on which eligibility depends."""
 OFFICES: Final = get_args(b.Office)
-"""What is elected; everything else that is voted on is a title."""
+"""The elected offices; every other ballot is about a title."""
 NOT_RANKED: Final = Fact.NOT_RANKED
-"""The fact of a unit that no ranking names."""
+"""The finding reported for a unit that is missing from the ranking."""
 
 
 @dataclass(frozen=True)
 class Ground:
-    """An event a finding rests on: its hash, its local day, and the reason it gave."""
+    """The event that supports an eligibility finding: its hash, local date and stated reason."""
 
     event: str
     day: date
@@ -52,7 +53,7 @@ class Ground:
 
 @dataclass(frozen=True)
 class Ranking:
-    """The ranking in force: its units from high to low with rank and total."""
+    """The current ranking, with units ordered from best to worst and each unit's rank and total score."""
 
     version: int
     event: str
@@ -64,7 +65,7 @@ class Ranking:
 
 @dataclass(frozen=True)
 class Pledge:
-    """The concluded pledge: its event and who signed it or would not."""
+    """The concluded pledge: its event hash and the units that signed or declined."""
 
     event: str
     signed: frozenset[str]
@@ -74,10 +75,10 @@ class Pledge:
 @dataclass(frozen=True)
 class Considered:
     """
-    All that eligibility is computed from, and the last determination recorded, of all titles together.
+    The inputs to the eligibility computation and its last recorded result for all titles.
 
-    ``moved`` is the hash of the latest event that may change the answer, the last determination
-    included, so every new version follows from an event that no earlier one followed from.
+    ``last_change_hash`` identifies the latest event that could change the result, including the last
+    determination itself, so each new version has a distinct causing event.
     """
 
     registered: Mapping[str, Ground] = field(default_factory=dict)
@@ -88,64 +89,70 @@ class Considered:
     pledge: Pledge | None = None
     ranking: Ranking | None = None
     determined: b.EligibilityDeterminedV2 | None = None
-    moved: str = ""
-    settled_on: list[object] = field(default_factory=list, init=False, repr=False, compare=False)
-    """Registry, frame and judge version under which the last determination was found to stand. A copy starts without."""
+    last_change_hash: str = ""
+    verified_inputs: list[object] = field(
+        default_factory=list, init=False, repr=False, compare=False
+    )
+    """The registry, frame and judge version for which the last result was verified as current; empty in a copy."""
 
     def row(self, unit: str, title: str) -> b.Eligibility | None:
-        """What was last determined of *unit* for *title*; ``None`` when nothing was."""
+        """Return the last recorded eligibility of *unit* for *title*, or ``None`` if there is none."""
         rows = self.determined.rows if self.determined is not None else ()
         return next((row for row in rows if (row.unit, row.title) == (unit, title)), None)
 
     def eligible(self, unit: str, title: str) -> bool:
-        """Whether *unit* may be considered for *title*, as last determined."""
+        """Return whether *unit* was last determined to be eligible for *title*."""
         row = self.row(unit, title)
         return row is not None and row.eligible
 
     def obstacle(self, unit: str, title: str) -> tuple[str, str] | None:
-        """The first rule that keeps *unit* from *title*, with its fact; ``None`` when none does."""
+        """Return the first eligibility rule that *unit* fails for *title* and the reason, or ``None`` if it is eligible."""
         row = self.row(unit, title)
         if row is None:
             return "ranking", NOT_RANKED
         if row.eligible:
             return None
-        broken = next(finding for finding in row.findings if not finding.holds)
-        return broken.rule, broken.fact
+        failed = next(finding for finding in row.findings if not finding.holds)
+        return failed.rule, failed.fact
 
 
 def evolve_considered(considered: Considered, event: Event) -> Considered:
-    """*considered* after *event*; events that eligibility does not rest on leave it as it is."""
-    ground = Ground(event.hash, local_day(event.rx))
-    changed = _changed(considered, event.data, ground)
-    return considered if changed is None else replace(changed, moved=event.hash)
+    """Return the eligibility facts updated with *event*; unrelated events change nothing."""
+    evidence = Ground(event.hash, local_day(event.rx))
+    changed = _apply_event(considered, event.data, evidence)
+    return considered if changed is None else replace(changed, last_change_hash=event.hash)
 
 
-def _changed(  # noqa: PLR0911 - one return per event
-    considered: Considered, data: object, ground: Ground
+def _apply_event(  # noqa: PLR0911 - one return per event
+    considered: Considered, data: object, evidence: Ground
 ) -> Considered | None:
     match data:
         case u.ParticipationRegistered(unit=unit):
-            return replace(considered, registered={**considered.registered, unit: ground})
+            return replace(considered, registered={**considered.registered, unit: evidence})
         case u.ExceptionGranted(unit=unit, rule=rule, reason=reason):
-            granted = {**considered.exceptions, (unit, rule): replace(ground, reason=reason)}
+            granted = {**considered.exceptions, (unit, rule): replace(evidence, reason=reason)}
             return replace(considered, exceptions=granted)
         case u.UnitSuspended(unit=unit, reason=reason):
-            suspended = {**considered.suspended, unit: replace(ground, reason=reason)}
+            suspended = {**considered.suspended, unit: replace(evidence, reason=reason)}
             return replace(considered, suspended=suspended)
         case u.SuspensionLifted(unit=unit, reason=reason):
-            suspended = {code: of for code, of in considered.suspended.items() if code != unit}
-            lifted = {**considered.lifted, unit: replace(ground, reason=reason)}
+            suspended = {
+                code: suspension
+                for code, suspension in considered.suspended.items()
+                if code != unit
+            }
+            lifted = {**considered.lifted, unit: replace(evidence, reason=reason)}
             return replace(considered, suspended=suspended, lifted=lifted)
         case p.PledgeSigned(unit=unit):
-            return replace(considered, signatures={**considered.signatures, unit: ground})
+            return replace(considered, signatures={**considered.signatures, unit: evidence})
         case p.PledgeContinued(first=first, until=until, signed=signed):
-            known = dict.fromkeys(signed, replace(ground, reason=f"{first}–{until}"))
-            return replace(considered, signatures={**considered.signatures, **known})
+            continued = dict.fromkeys(signed, replace(evidence, reason=f"{first}–{until}"))
+            return replace(considered, signatures={**considered.signatures, **continued})
         case p.PledgeConcluded(signed=signed, declined=declined):
-            pledge = Pledge(ground.event, frozenset(signed), frozenset(declined))
+            pledge = Pledge(evidence.event, frozenset(signed), frozenset(declined))
             return replace(considered, pledge=pledge)
         case u.RankingConsolidatedV2():
-            return replace(considered, ranking=_ranking(data, ground))
+            return replace(considered, ranking=_build_ranking(data, evidence))
         case u.RulebookAdoptedV2():
             return considered
         case b.EligibilityDeterminedV2(version=version, rows=rows):
@@ -157,11 +164,11 @@ def _changed(  # noqa: PLR0911 - one return per event
             return None
 
 
-def _ranking(data: u.RankingConsolidatedV2, ground: Ground) -> Ranking:
+def _build_ranking(data: u.RankingConsolidatedV2, evidence: Ground) -> Ranking:
     return Ranking(
         version=data.version,
-        event=ground.event,
-        day=ground.day,
+        event=evidence.event,
+        day=evidence.day,
         order=tuple(row.unit for row in data.rows),
         ranks={row.unit: row.rank for row in data.rows},
         totals={row.unit: row.total for row in data.rows},

@@ -1,4 +1,4 @@
-"""What an event is judged on: the cycle and its offices on the day of its arrival, and refusals that many rules share."""
+"""The context in which an event is validated, and checks that many rules share."""
 
 from __future__ import annotations
 
@@ -25,10 +25,11 @@ from thidua.refusals.fact_steps import Fact
 @dataclass(frozen=True)
 class Matter:
     """
-    One event's surroundings on the local day of its arrival.
+    The state needed to validate one event, as of the local date of its arrival.
 
-    ``cycle`` has its conferences as they are led on that day, ``before`` is the year before. ``acting`` is the unit
-    that acts as chair, ``version`` the judge version that decides, ``roles`` what the publisher may speak as.
+    ``cycle`` has the conferences' presiding units and counting boards as of that date, and ``before`` is the
+    previous year's frame. ``acting`` is the acting chair, ``version`` the judge version, and ``roles`` the
+    publisher's roles.
     """
 
     event: Event
@@ -42,12 +43,12 @@ class Matter:
 
     @property
     def frame(self) -> Frame:
-        """The cycle's frame."""
+        """The cycle state that all services share, such as its year, officers and rulebook."""
         return self.cycle.frame
 
     @property
     def considered(self) -> Considered:
-        """Who may be considered for a title."""
+        """The facts that determine the units' eligibility for titles."""
         return self.cycle.considered
 
     @property
@@ -57,12 +58,12 @@ class Matter:
 
     @property
     def regulation(self) -> u.RegulationIssuedV2 | None:
-        """The authority's rules of the year."""
+        """The authority's regulation for the year, if issued."""
         return self.registry.regulations.get(self.frame.year)
 
     @property
     def organisation(self) -> Organisation:
-        """How the cluster is organised in the year."""
+        """The cluster's organisational settings for the year."""
         return self.registry.organised(self.frame.cluster, self.frame.year)
 
     @property
@@ -72,42 +73,44 @@ class Matter:
         return {title.code: title for title in regulation.titles} if regulation is not None else {}
 
     def papers(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
-        """The papers that the authority asks for in a dossier for *titles*; none where it has set no list."""
-        known = self.registry.papers.get(self.frame.year)
-        papers = known.papers if known is not None else ()
-        return tuple(one for one in papers if not one.titles or {*one.titles} & {*titles})
+        """Return the documents that the authority requires in a dossier for *titles*; empty if it has set no list."""
+        requirements = self.registry.papers.get(self.frame.year)
+        papers = requirements.papers if requirements is not None else ()
+        return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
 
     def awarded(self, title: str) -> int:
-        """How many awards of *title* are in force."""
+        """Return the number of awards of *title* that are in force."""
         return sum(held == title for _, held in self.decisions.awards)
 
 
 def matter_of(event: Event, view: View[Cycle], rx: datetime) -> Matter:
-    """The surroundings of *event* at *rx*, without roles: the judge adds those."""
+    """Build the context for validating *event* at time *rx*; the judge adds the publisher's roles later."""
     cycle, registry, day = view.cycle(event.subject), view.registry(event.subject), local_day(rx)
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
     if view.version > 1:
-        cycle = _led_on(day, cycle, registry, acting)
+        cycle = _with_current_leadership(day, cycle, registry, acting)
     return Matter(event, day, registry, cycle, before, acting, view.version)
 
 
-def _led_on(day: date, cycle: Cycle, registry: Registry, acting: str | None) -> Cycle:
+def _with_current_leadership(
+    day: date, cycle: Cycle, registry: Registry, acting: str | None
+) -> Cycle:
     """
-    *cycle* with its conferences as they are led on *day*.
+    Return *cycle* with its conferences adjusted for membership changes up to *day*.
 
-    Where the presiding unit is no member any more, the *acting* chair presides. A member of the counting
-    board publishes through the unit that its own went over into.
+    The *acting* chair replaces a presiding unit that is no longer a member. A counting board member whose
+    unit has merged publishes through the successor unit.
     """
     members = registry.members(cycle.frame.cluster, day)
-    led = {
-        name: _led(conference, registry, members, acting, day)
+    conferences = {
+        name: _replace_departed_units(conference, registry, members, acting, day)
         for name, conference in cycle.conferences.items()
     }
-    return cycle if led == cycle.conferences else replace(cycle, conferences=led)
+    return cycle if conferences == cycle.conferences else replace(cycle, conferences=conferences)
 
 
-def _led(
+def _replace_departed_units(
     conference: Conference,
     registry: Registry,
     members: tuple[str, ...],
@@ -117,20 +120,20 @@ def _led(
     presiding = conference.presiding
     if presiding is not None and presiding not in members and acting is not None:
         presiding = acting
-    board = tuple(_seated(member, registry, day) for member in conference.board)
+    board = tuple(_with_successor_unit(member, registry, day) for member in conference.board)
     return replace(conference, presiding=presiding, board=board)
 
 
-def _seated(member: b.BoardMember, registry: Registry, day: date) -> b.BoardMember:
-    found = heirs(registry, member.unit, day)
-    if len(found) != 1 or found[0] == member.unit:
+def _with_successor_unit(member: b.BoardMember, registry: Registry, day: date) -> b.BoardMember:
+    successors = heirs(registry, member.unit, day)
+    if len(successors) != 1 or successors[0] == member.unit:
         return member
-    return member.model_copy(update={"unit": found[0]})
+    return member.model_copy(update={"unit": successors[0]})
 
 
 @dataclass(frozen=True)
 class Seat:
-    """A year's office at one moment: the units that hold it, how many may, and those that hold the other office."""
+    """The occupancy of an office: its holders, its number of seats, and the units barred by holding the other office."""
 
     held: tuple[str, ...] = ()
     barred: frozenset[str] = frozenset()
@@ -138,71 +141,71 @@ class Seat:
 
     @property
     def free(self) -> int:
-        """How many units may still come into it."""
+        """The number of vacant seats in the office."""
         return self.seats - len(self.held)
 
     def taken(self, places: int = 1) -> str | None:
-        """Who holds it already, when it has no room for *places* more."""
+        """Return a current holder if the office has no room for *places* more units, otherwise ``None``."""
         return self.held[0] if self.held and self.free < places else None
 
 
 def seat_of(about: str, year: Frame, registry: Registry, day: date) -> Seat:
     """
-    The office *about* of *year*.
+    Return the occupancy of the office *about* in the given year.
 
-    Nobody holds it whose recognition was refused or whose unit has left the cluster.
+    A unit does not count as a holder if its recognition was refused or it has left the cluster.
     """
     chair, deputy = (
         (officer.unit,) if officer is not None and officer.status != "refused" else ()
         for officer in (year.chair, year.deputy)
     )
     deputies = (*deputy, *more_deputies(registry, year, day))
-    own, other = (chair, deputies) if about == "chair" else (deputies, chair)
+    holders, other_holders = (chair, deputies) if about == "chair" else (deputies, chair)
     members = registry.members(year.cluster, day)
     seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
-    return Seat(tuple(unit for unit in own if unit in members), frozenset(other), seats)
+    return Seat(tuple(unit for unit in holders if unit in members), frozenset(other_holders), seats)
 
 
-def title_of(matter: Matter, code: str, *, state_level: bool = False) -> Title | Refused:
-    """The year's title of that code and level."""
-    title = matter.titles.get(code)
+def title_of(context: Matter, code: str, *, state_level: bool = False) -> Title | Refused:
+    """Return the year's title with the given code and level, or a refusal if there is none."""
+    title = context.titles.get(code)
     if title is None or title.state_level is not state_level:
         what = Fact.STATE_LEVEL_TITLE if state_level else Fact.TITLE
         return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": code})
     return title
 
 
-def day_fault(matter: Matter, day: date) -> Refused | None:
-    """The refusal of a day that has not come when it is said to be past, or that lies before the cycle."""
-    if day <= matter.day:
-        return stale_fault(day, matter.frame.year, matter.version)
+def day_fault(context: Matter, day: date) -> Refused | None:
+    """Refuse a date that is in the future or too far before the cycle."""
+    if day <= context.day:
+        return stale_fault(day, context.frame.year, context.version)
     return Refused(
-        Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(matter.day)}
+        Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(context.day)}
     )
 
 
-def member_fault(matter: Matter, unit: str) -> Refused | None:
-    """The refusal of a unit that does not exist or is not a member of the cluster today."""
-    found = matter.registry.units.get(unit)
-    if found is None or matter.day < found.valid_from:
-        return Refused(Code.UNIT_UNKNOWN, {"given": unit, "date": str(matter.day)})
-    if not found.exists(matter.day) and found.into:
-        facts = {"given": unit, "into": ", ".join(found.into), "date": str(found.ended)}
+def member_fault(context: Matter, unit: str) -> Refused | None:
+    """Refuse a unit that does not exist or is not currently a member of the cluster."""
+    registered = context.registry.units.get(unit)
+    if registered is None or context.day < registered.valid_from:
+        return Refused(Code.UNIT_UNKNOWN, {"given": unit, "date": str(context.day)})
+    if not registered.exists(context.day) and registered.into:
+        facts = {"given": unit, "into": ", ".join(registered.into), "date": str(registered.ended)}
         return Refused(Code.UNIT_MERGED, facts)
-    if unit in matter.registry.members(matter.frame.cluster, matter.day):
+    if unit in context.registry.members(context.frame.cluster, context.day):
         return None
-    facts = {"unit": unit, "cycle": matter.frame.subject, "year": str(matter.frame.year)}
+    facts = {"unit": unit, "cycle": context.frame.subject, "year": str(context.frame.year)}
     return Refused(Code.NOT_MEMBER, facts)
 
 
 def unfounded(unit: str, title: str, *missing: str) -> Refused:
-    """The refusal of a decision whose ground does not stand in the log."""
+    """Return the refusal for a decision whose prerequisites are missing from the log."""
     facts = {"unit": unit, "title": title, "missing": list(missing)}
     return Refused(Code.DECISION_UNFOUNDED, facts)
 
 
 def deadline_fault(deadline: Deadline | None, day: date | None) -> Refused | None:
-    """The refusal of what came on *day* after *deadline*, with the rule that was applied."""
+    """Refuse an action dated after *deadline*, citing the deadline rule that was applied."""
     if deadline is None or day is None or not deadline.days_late(day):
         return None
     return Refused(Code.DEADLINE_PASSED, deadline.passed(str(day)))

@@ -17,15 +17,17 @@ from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 
 BELIEVED: Final[frozenset[type[EventData]]] = OF_ELIGIBILITY | {*get_args(b.BallotsEvent)}
-"""The events whose data changes a state, beside those of every service's frame."""
-_OpenVotes = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
-"""They change their ballot and nothing else."""
+"""The event types whose data changes this service's state, apart from those that update the shared cycle frame."""
+_NonSecretVote = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
+"""The non-secret vote events, which change only their own ballot."""
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
-    """The state of *cycle* after *event*."""
-    if isinstance(event.data, _OpenVotes):
-        return _with(cycle, _voted(cycle.ballots[event.data.ballot], event.data, event.unit or ""))
+    """Return the state of *cycle* after applying *event*."""
+    if isinstance(event.data, _NonSecretVote):
+        return _with_ballot(
+            cycle, _apply_vote(cycle.ballots[event.data.ballot], event.data, event.unit or "")
+        )
     frame = evolve_frame(cycle.frame, event)
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
@@ -38,24 +40,26 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     elections = evolve_elections(cycle.elections, event)
     if elections is not cycle.elections:
         cycle = replace(cycle, elections=elections)
-    return _conference(_ballot(cycle, event), event)
+    return _apply_conference_event(_apply_ballot_event(cycle, event), event)
 
 
-def _voted(ballot: Ballot, data: _OpenVotes, publisher: str) -> Ballot:
+def _apply_vote(ballot: Ballot, data: _NonSecretVote, publisher: str) -> Ballot:
     match data:
         case b.VoteCast(marks=marks) | b.VoteCorrected(marks=marks):
             votes = {**ballot.votes, publisher: marks}
             return replace(ballot, votes=votes, by_hand=ballot.by_hand - {publisher})
         case b.HandsRecorded(voters=voters):
-            own = {unit: one for unit, one in ballot.votes.items() if unit not in ballot.by_hand}
-            return replace(ballot, votes={**own, **data.votes()}, by_hand=frozenset(voters))
+            self_cast = {
+                unit: vote for unit, vote in ballot.votes.items() if unit not in ballot.by_hand
+            }
+            return replace(ballot, votes={**self_cast, **data.votes()}, by_hand=frozenset(voters))
         case b.WrittenOpinionReceived(member=member, marks=marks):
             if not opinion_counts(ballot):
                 return ballot
             return replace(ballot, written={**ballot.written, member: marks})
 
 
-def _conference(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR0911 - a flat dispatch
+def _apply_conference_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR0911 - a flat dispatch
     match event.data:
         case b.ConferenceConvened(conference=name, starts=starts):
             return _with_conference(cycle, Conference(name, starts=starts))
@@ -91,62 +95,76 @@ def _conference(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR0911 - a flat 
             return cycle
 
 
-def _ballot(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
+def _apply_ballot_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     data = event.data
     match data:
         case b.BallotOpened():
-            return _opened(cycle, event, data)
+            return _add_ballot(cycle, event, data)
         case b.RollFrozen(ballot=name, roll=roll, places=places):
             frozen = replace(cycle.ballots[name], roll=frozenset(roll), places=places)
-            return _with(cycle, frozen)
+            return _with_ballot(cycle, frozen)
         case b.BallotExtended(ballot=name, closes=closes):
             ballot = cycle.ballots[name]
-            return _with(cycle, replace(ballot, closes=closes, extensions=ballot.extensions + 1))
+            return _with_ballot(
+                cycle, replace(ballot, closes=closes, extensions=ballot.extensions + 1)
+            )
         case b.BallotVoided(ballot=name):
             if name not in cycle.ballots:
                 return cycle
-            return _with(cycle, replace(cycle.ballots[name], state="voided", closed_at=event.rx))
+            return _with_ballot(
+                cycle, replace(cycle.ballots[name], state="voided", closed_at=event.rx)
+            )
         case s.SecretVoteCast(ballot=name):
             ballot = cycle.ballots[name]
-            return _with(cycle, replace(ballot, votes={**ballot.votes, event.unit or "": {}}))
+            return _with_ballot(
+                cycle, replace(ballot, votes={**ballot.votes, event.unit or "": {}})
+            )
         case b.SlipsIssued(ballot=name, issued_to=issued_to):
-            return _with(cycle, replace(cycle.ballots[name], issued=frozenset(issued_to)))
+            return _with_ballot(cycle, replace(cycle.ballots[name], issued=frozenset(issued_to)))
         case b.BoxSealed(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], box="sealed"))
+            return _with_ballot(cycle, replace(cycle.ballots[name], box="sealed"))
         case b.BoxOpened(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], box="opened"))
+            return _with_ballot(cycle, replace(cycle.ballots[name], box="opened"))
         case b.CountRecorded(ballot=name, count=number, replaces=replaced):
             ballot = cycle.ballots[name]
             counts = {n: count for n, count in ballot.counts.items() if n != replaced}
-            gone = ballot.replaced if replaced is None else ballot.replaced | {replaced}
-            return _with(cycle, replace(ballot, counts={**counts, number: data}, replaced=gone))
+            replaced_numbers = ballot.replaced if replaced is None else ballot.replaced | {replaced}
+            return _with_ballot(
+                cycle, replace(ballot, counts={**counts, number: data}, replaced=replaced_numbers)
+            )
         case b.CountSigned(ballot=name, count=number, member=member):
             ballot = cycle.ballots[name]
             signed: Mapping[int, frozenset[str]] = {
                 **ballot.signed,
                 number: ballot.signed.get(number, frozenset()) | {member},
             }
-            return _with(cycle, replace(ballot, signed=signed))
+            return _with_ballot(cycle, replace(ballot, signed=signed))
         case b.BallotClosed(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], state="closed", closed_at=event.rx))
+            return _with_ballot(
+                cycle, replace(cycle.ballots[name], state="closed", closed_at=event.rx)
+            )
         case b.OutcomeDecided(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], outcome=data))
+            return _with_ballot(cycle, replace(cycle.ballots[name], outcome=data))
         case b.RevoteOrdered(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], ordered=data))
+            return _with_ballot(cycle, replace(cycle.ballots[name], ordered=data))
         case b.TieLeftOpen(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], tied=data))
+            return _with_ballot(cycle, replace(cycle.ballots[name], tied=data))
         case b.TieDecided(ballot=name):
-            return _with(cycle, replace(cycle.ballots[name], settled=data))
+            return _with_ballot(cycle, replace(cycle.ballots[name], settled=data))
         case _:
             return cycle
 
 
 def opinion_counts(ballot: Ballot) -> bool:
-    """Whether a written opinion that arrives now is counted: only before the box is opened or the roll call is closed."""
+    """
+    Return whether a written opinion arriving now would be counted.
+
+    The rulebook must allow it, the ballot must be open, and the ballot box must not have been opened.
+    """
     return ballot.rules.written_opinions and ballot.state == "open" and ballot.box != "opened"
 
 
-def _opened(cycle: Cycle, event: Event, data: b.BallotOpened) -> Cycle:
+def _add_ballot(cycle: Cycle, event: Event, data: b.BallotOpened) -> Cycle:
     rulebook = cycle.frame.rulebook
     if rulebook is None:
         return cycle
@@ -172,10 +190,10 @@ def _opened(cycle: Cycle, event: Event, data: b.BallotOpened) -> Cycle:
         tie=ordered is not None and ordered.reason == "tie",
         by=event.unit or "",
     )
-    return _with(cycle, ballot)
+    return _with_ballot(cycle, ballot)
 
 
-def _with(cycle: Cycle, ballot: Ballot) -> Cycle:
+def _with_ballot(cycle: Cycle, ballot: Ballot) -> Cycle:
     return replace(cycle, ballots={**cycle.ballots, ballot.name: ballot})
 
 

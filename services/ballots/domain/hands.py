@@ -1,4 +1,4 @@
-"""A show of hands (*biểu quyết giơ tay*): votes of a roll call that the presiding unit records for the members."""
+"""Rules for a show of hands (*biểu quyết giơ tay*), in which the presiding unit records the members' roll-call votes."""
 
 from __future__ import annotations
 
@@ -13,58 +13,64 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_hands_recorded(data: b.HandsRecorded, matter: Matter, cycle: Cycle) -> Judgement:
+def judge_hands_recorded(data: b.HandsRecorded, context: Matter, cycle: Cycle) -> Judgement:
     """
-    Hands are held to the rules of any vote, and never replace one that a member signed.
+    Validate a recorded show of hands by the usual voting rules; it never replaces a vote that a member signed.
 
-    A record closes nothing: until the closing time each member may put right what stands under its name.
+    The record does not close the ballot: until the closing time, each member may correct the vote recorded
+    for it.
     """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})
-    ballot = presided(data.ballot, matter, cycle)
+    ballot = presided(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if fault := roll_call_fault(ballot, matter):
-        return fault
+    if refusal := roll_call_fault(ballot, context):
+        return refusal
     if ballot.conference is None:
         return state_fault(Fact.NO_HANDS_IN_WRITING, b.VoteCast.word())
     if ballot.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
         return state_fault(Fact.NOT_BY_HANDS(ballot.about), b.VoteCast.word())
     if ballot.by_hand and data.reason is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/reason"})
-    return _voters_fault(data, ballot, cycle) or _hands_fault(data, ballot) or Recorded()
+    return _check_voters(data, ballot, cycle) or _check_raised_hands(data, ballot) or Recorded()
 
 
 def may_raise_hands(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
-    """Members of the roll who are there and have not answered themselves, and those whose hands stand though they left."""
+    """
+    Return the units whose votes may be recorded by show of hands.
+
+    These are attending members on the voter roll that have not voted themselves, and members whose hands were
+    already recorded, even if they have since left.
+    """
     there = ballot.roll & cycle.conferences[ballot.conference or ""].attending
     return there.difference(ballot.votes, ballot.written) | ballot.by_hand
 
 
-def _voters_fault(data: b.HandsRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
-    able = may_raise_hands(ballot, cycle)
+def _check_voters(data: b.HandsRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
+    allowed_voters = may_raise_hands(ballot, cycle)
     for unit in data.voters:
-        if unit not in able:
+        if unit not in allowed_voters:
             answered = unit in ballot.votes or unit in ballot.written
             return Refused(Code.ALREADY_COUNTED if answered else Code.NOT_ON_ROLL, {"unit": unit})
-    return _twice(data.voters)
+    return _check_no_duplicates(data.voters)
 
 
-def _hands_fault(data: b.HandsRecorded, ballot: Ballot) -> Refused | None:
+def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None:
     for nominee in sorted({*data.yes, *data.no}):
         if nominee not in ballot.nominees:
             return Refused(Code.NOT_A_NOMINEE, {"given": nominee})
         hands = (*data.yes.get(nominee, ()), *data.no.get(nominee, ()))
         if others := set(hands).difference(data.voters):
             return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.HAND_VOTER, "given": min(others)})
-        if fault := _twice(hands):
-            return fault
+        if refusal := _check_no_duplicates(hands):
+            return refusal
     for voter, marks in data.votes().items():
-        if fault := marks_fault(marks, voter, ballot):
-            return Refused(fault.code, {**fault.facts, "voter": voter})
+        if refusal := marks_fault(marks, voter, ballot):
+            return Refused(refusal.code, {**refusal.facts, "voter": voter})
     return None
 
 
-def _twice(units: tuple[str, ...]) -> Refused | None:
-    twice = [unit for unit, times in Counter(units).items() if times > 1]
-    return Refused(Code.OVERLAP, {"what": Fact.HANDS_OF(twice[0])}) if twice else None
+def _check_no_duplicates(units: tuple[str, ...]) -> Refused | None:
+    duplicates = [unit for unit, times in Counter(units).items() if times > 1]
+    return Refused(Code.OVERLAP, {"what": Fact.HANDS_OF(duplicates[0])}) if duplicates else None

@@ -1,4 +1,4 @@
-"""The judge of the ballots service: which rule decides about each event, and which events the service itself must add."""
+"""The ballots service's judge (decider), which routes each event to its rule and produces the derived events that are due."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ from thidua.deciding.registry import Registry, heirs, local_day, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-_AFTER_CLOSE: Final = (
+_ALLOWED_AFTER_CLOSE: Final = (
     b.AwardDecided,
     b.AwardRefused,
     b.AwardRevoked,
@@ -76,95 +76,105 @@ _AFTER_CLOSE: Final = (
     c.CommendationRevoked,
     s.KeyShareDestroyed,
 )
-"""What may still follow when the year is closed: the authority's later decisions, and the end of key shares."""
-_OWN_DOSSIER: Final = b.DossierSubmitted | b.DossierCompleted
-"""What a unit sends for itself."""
+"""The events allowed after the year is closed: the authority's later decisions and the destruction of key shares."""
+_UNIT_DOSSIER_EVENTS: Final = b.DossierSubmitted | b.DossierCompleted
+"""The dossier events that a unit publishes on its own behalf."""
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """The judgement on an event; every event in every state gets one."""
+    """Decide whether to record or refuse an event; every event gets a decision in every state."""
     frame = view.cycle(event.subject).frame
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
-    if frame.closed and not isinstance(event.data, _AFTER_CLOSE):
+    if frame.closed and not isinstance(event.data, _ALLOWED_AFTER_CLOSE):
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
-    matter, version = matter_of(event, view, rx), view.version
-    cycle, registry, before, day = matter.cycle, matter.registry, matter.before, matter.day
-    held = _roles(event, cycle, roles_held(event.source, registry, frame, before, day, version))
-    if version > 1 and _answers_for_it(event, registry, day):
-        held |= {Role.MEMBER}
-    matter = replace(matter, roles=held)
-    judgement = _publisher_fault(matter) or _dispatch(event, matter, cycle, view)
-    presiding = _presiding(event, cycle)
+    context, version = matter_of(event, view, rx), view.version
+    cycle, registry, before, day = context.cycle, context.registry, context.before, context.day
+    roles = _publisher_roles(
+        event, cycle, roles_held(event.source, registry, frame, before, day, version)
+    )
+    if version > 1 and _is_own_or_inherited_dossier(event, registry, day):
+        roles |= {Role.MEMBER}
+    context = replace(context, roles=roles)
+    judgement = _check_publisher(context) or _dispatch(event, context, cycle, view)
+    presiding = _presiding_unit(event, cycle)
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
 
 
-def _publisher_fault(matter: Matter) -> Refused | None:
-    """The refusal if the publisher's unit has merged, lacks the role, or sends a dossier for a unit that it did not take over."""
-    event, held, registry = matter.event, matter.roles, matter.registry
-    if fault := merged_fault(event, registry, matter.day) or role_fault(
-        event, held, matter.frame.year
+def _check_publisher(context: Matter) -> Refused | None:
+    """Refuse a publisher that has merged, lacks the required role, or submits a dossier for an unrelated unit."""
+    event, roles, registry = context.event, context.roles, context.registry
+    if refusal := merged_fault(event, registry, context.day) or role_fault(
+        event, roles, context.frame.year
     ):
-        return fault
+        return refusal
     unit = getattr(event.data, "unit", None)
-    if Role.AUTHORITY in held or not isinstance(event.data, _OWN_DOSSIER) or unit == event.unit:
+    if (
+        Role.AUTHORITY in roles
+        or not isinstance(event.data, _UNIT_DOSSIER_EVENTS)
+        or unit == event.unit
+    ):
         return None
-    if matter.version > 1 and _answers_for_it(event, registry, matter.day):
+    if context.version > 1 and _is_own_or_inherited_dossier(event, registry, context.day):
         return None
     return Refused(
         Code.ROLE_REQUIRED, {"required": [Fact.UNIT_SOURCE(unit)], "held": [event.source]}
     )
 
 
-def _answers_for_it(event: Event, registry: Registry, day: date) -> bool:
-    """Whether it is a dossier of the publisher's, or of a unit that has gone over into it, still a member or not."""
+def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) -> bool:
+    """
+    Return whether the event submits or completes the dossier of the publisher or of a unit merged into it.
+
+    The publisher need not still be a member of the cluster.
+    """
     data = event.data
-    return isinstance(data, _OWN_DOSSIER) and event.unit in heirs(registry, data.unit, day)
+    return isinstance(data, _UNIT_DOSSIER_EVENTS) and event.unit in heirs(registry, data.unit, day)
 
 
-def _presiding(event: Event, cycle: Cycle) -> str | None:
-    """The unit that presides over the conference that *event* is about, directly or through its ballot."""
+def _presiding_unit(event: Event, cycle: Cycle) -> str | None:
+    """Return the unit that presides over the conference to which *event* refers, directly or through its ballot."""
     ballot = cycle.ballots.get(getattr(event.data, "ballot", ""))
     name = getattr(event.data, "conference", None) or (ballot.conference if ballot else None)
     conference = cycle.conferences.get(name or "")
     return None if conference is None else conference.presiding
 
 
-def _roles(event: Event, cycle: Cycle, standing: frozenset[Role]) -> frozenset[Role]:
-    """The roles by *standing*, and those of this service: presiding and counting board."""
-    held = set(standing)
+def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role]) -> frozenset[Role]:
+    """Return the publisher's general roles plus any presiding, counting board and trustee roles in this cycle."""
+    roles = set(general_roles)
     unit = event.unit
     for conference in cycle.conferences.values():
         if unit is not None and conference.presiding == unit:
-            held.add(Role.PRESIDING)
+            roles.add(Role.PRESIDING)
         if any(member.unit == unit for member in conference.board):
-            held.add(Role.BOARD)
+            roles.add(Role.BOARD)
     if any(
         event.source == seat.source
         for election in cycle.elections.values()
         for seat in election.keys.seats
     ):
-        held.add(Role.TRUSTEE)
-    return frozenset(held)
+        roles.add(Role.TRUSTEE)
+    return frozenset(roles)
 
 
 def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
-    event: Event, matter: Matter, cycle: Cycle, view: View[Cycle]
+    event: Event, context: Matter, cycle: Cycle, view: View[Cycle]
 ) -> Judgement:
     data = cast("b.BallotsEvent", event.data)
     match data:
         case OwnEvent():
-            return role_required(data.ROLES, matter.roles)
+            return role_required(data.ROLES, context.roles)
         case s.ElectionDrafted():
-            seat = _seat(view, event.subject, data, matter.day)
-            return judge_election_drafted(data, matter, cycle, seat)
+            seat = _office_occupancy(view, event.subject, data, context.day)
+            return judge_election_drafted(data, context, cycle, seat)
         case s.CredentialRegistered():
-            return judge_credential_registered(data, matter, cycle)
+            return judge_credential_registered(data, context, cycle)
         case s.SecretVoteCast():
-            return judge_secret_vote_cast(data, matter, cycle)
+            return judge_secret_vote_cast(data, context, cycle)
         case s.TrackerChecked():
-            return judge_tracker_checked(data, matter, cycle)
+            return judge_tracker_checked(data, context, cycle)
         case (
             s.TrusteeCommitted()
             | s.TrusteePublished()
@@ -176,8 +186,8 @@ def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
         ):
             election = cycle.elections.get(data.ballot)
             draft = None if election is None else election.draft
-            seat = _seat(view, event.subject, draft, matter.day)
-            return judge_trustee_event(data, matter, cycle, seat)
+            seat = _office_occupancy(view, event.subject, draft, context.day)
+            return judge_trustee_event(data, context, cycle, seat)
         case (
             b.ConferenceConvened()
             | b.ConferenceOpened()
@@ -189,7 +199,7 @@ def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
             | b.MinutesIssued()
             | b.ConferenceClosed()
         ):
-            return judge_conference_event(data, matter, cycle)
+            return judge_conference_event(data, context, cycle)
         case (
             b.SlipsIssued()
             | b.BoxSealed()
@@ -198,86 +208,94 @@ def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
             | b.CountSigned()
             | b.CountDisputed()
         ):
-            seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
-            return judge_board_event(data, matter, cycle, seat)
+            seat = _office_occupancy(
+                view, event.subject, cycle.ballots.get(data.ballot), context.day
+            )
+            return judge_board_event(data, context, cycle, seat)
         case b.BallotOpened():
-            seat = _seat(view, event.subject, data, matter.day)
-            opened = judge_ballot_opened(data, matter, cycle, seat)
-            return open_election(data, opened, matter, cycle) if data.mode == "secret" else opened
+            seat = _office_occupancy(view, event.subject, data, context.day)
+            opened = judge_ballot_opened(data, context, cycle, seat)
+            return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
         case b.BallotExtended():
-            return judge_ballot_extended(data, matter, cycle)
+            return judge_ballot_extended(data, context, cycle)
         case b.BallotVoided():
-            return judge_ballot_voided(data, matter, cycle)
+            return judge_ballot_voided(data, context, cycle)
         case b.VoteCast() | b.VoteCorrected():
-            seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
-            return judge_vote_cast(data, matter, cycle, seat)
+            seat = _office_occupancy(
+                view, event.subject, cycle.ballots.get(data.ballot), context.day
+            )
+            return judge_vote_cast(data, context, cycle, seat)
         case b.HandsRecorded():
-            return judge_hands_recorded(data, matter, cycle)
+            return judge_hands_recorded(data, context, cycle)
         case b.WrittenOpinionReceived():
-            seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
-            return judge_written_opinion(data, matter, cycle, seat)
+            seat = _office_occupancy(
+                view, event.subject, cycle.ballots.get(data.ballot), context.day
+            )
+            return judge_written_opinion(data, context, cycle, seat)
         case b.TieDecided():
-            seat = _seat(view, event.subject, cycle.ballots.get(data.ballot), matter.day)
-            return judge_tie_decided(data, matter, cycle, seat)
+            seat = _office_occupancy(
+                view, event.subject, cycle.ballots.get(data.ballot), context.day
+            )
+            return judge_tie_decided(data, context, cycle, seat)
         case b.TitleAgreed():
-            return judge_title_agreed(data, matter, cycle)
+            return judge_title_agreed(data, context, cycle)
         case b.RankingApproved():
-            return judge_ranking_approved(data, matter, cycle)
+            return judge_ranking_approved(data, context, cycle)
         case b.NominationSubmitted():
-            return nominations.judge_nomination_submitted(data, matter)
+            return nominations.judge_nomination_submitted(data, context)
         case b.OfficerCarriedOver():
-            return officers.judge_officer_carried_over(data, matter)
+            return officers.judge_officer_carried_over(data, context)
         case b.OfficerRecognised():
-            return officers.judge_officer_recognised(data, matter)
+            return officers.judge_officer_recognised(data, context)
         case b.RecognitionRefused():
-            return officers.judge_recognition_refused(data, matter)
+            return officers.judge_recognition_refused(data, context)
         case b.ClusterReportSubmitted():
-            return dossier.judge_cluster_report_submitted(data, matter)
+            return dossier.judge_cluster_report_submitted(data, context)
         case b.DossierSubmitted():
-            return dossier.judge_dossier_submitted(data, matter)
+            return dossier.judge_dossier_submitted(data, context)
         case b.DossierReceived():
-            return dossier.judge_dossier_received(data, matter)
+            return dossier.judge_dossier_received(data, context)
         case b.DossierReturned():
-            return dossier.judge_dossier_returned(data, matter)
+            return dossier.judge_dossier_returned(data, context)
         case b.DossierCompleted():
-            return dossier.judge_dossier_completed(data, matter)
+            return dossier.judge_dossier_completed(data, context)
         case b.DossierAppraised():
-            return dossier.judge_dossier_appraised(data, matter)
+            return dossier.judge_dossier_appraised(data, context)
         case b.QuotaSet():
-            return council.judge_quota_set(data, matter)
+            return council.judge_quota_set(data, context)
         case b.CouncilVoted():
-            return council.judge_council_voted(data, matter)
+            return council.judge_council_voted(data, context)
         case b.StateTitleProposed():
-            return awards.judge_state_title_proposed(data, matter)
+            return awards.judge_state_title_proposed(data, context)
         case b.AwardDecided():
-            return awards.judge_award_decided(data, matter)
+            return awards.judge_award_decided(data, context)
         case b.AwardRefused():
-            return awards.judge_award_refused(data, matter)
+            return awards.judge_award_refused(data, context)
         case b.AwardRevoked():
-            return awards.judge_award_revoked(data, matter)
+            return awards.judge_award_revoked(data, context)
         case b.AwardDowngraded():
-            return awards.judge_award_downgraded(data, matter)
+            return awards.judge_award_downgraded(data, context)
         case b.ResultNotified():
-            return awards.judge_result_notified(data, matter)
+            return awards.judge_result_notified(data, context)
         case c.CommendationProposed():
-            return commendations.judge_commendation_proposed(data, matter)
+            return commendations.judge_commendation_proposed(data, context)
         case c.CommendationDecided():
-            return commendations.judge_commendation_decided(data, matter)
+            return commendations.judge_commendation_decided(data, context)
         case c.CommendationRefused():
-            return commendations.judge_commendation_refused(data, matter)
+            return commendations.judge_commendation_refused(data, context)
         case c.CommendationRevoked():
-            return commendations.judge_commendation_revoked(data, matter)
+            return commendations.judge_commendation_revoked(data, context)
         case _:
             assert_never(data)
 
 
-def _seat(
+def _office_occupancy(
     view: View[Cycle],
     subject: str,
     ballot: Ballot | b.BallotOpened | s.ElectionDrafted | None,
     day: date,
 ) -> Seat:
-    """The office that *ballot* is about, as it is on *day*; an empty one where it is about a title."""
+    """Return the occupancy on *day* of the office that *ballot* fills, or an empty one if the ballot is about a title."""
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
         return Seat()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
@@ -285,37 +303,39 @@ def _seat(
 
 
 def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
-    """Ballots to close or void by time, and eligibility to determine again after its facts have changed."""
+    """Return the derived events that close or void an expired ballot, or that update eligibility."""
     cycle = view.cycle(subject)
     if not cycle.frame.opened:
         return ()
     for ballot in cycle.ballots.values():
-        ends = _ends(ballot, cycle)
-        if ends is not None and ends <= rx:
-            ending = _ended(ballot, cycle, view, rx)
-            return tuple(replace(own, cause=ballot.opened_by) for own in ending)
+        expires_at = _expiry_time(ballot, cycle)
+        if expires_at is not None and expires_at <= rx:
+            expiry_events = _expire_ballot(ballot, cycle, view, rx)
+            return tuple(replace(derived, cause=ballot.opened_by) for derived in expiry_events)
     return determine(view, subject)
 
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
-    """When the next roll call or secret ballot closes, or a secret count becomes void because trustees are missing."""
+    """Return the next time at which a ballot closes or a secret count expires for lack of trustees."""
     cycle = view.cycle(subject)
-    ends = (_ends(ballot, cycle) for ballot in cycle.ballots.values())
+    ends = (_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
     return min((moment for moment in ends if moment is not None), default=None)
 
 
-def _ends(ballot: Ballot, cycle: Cycle) -> datetime | None:
-    """When time alone does something to *ballot*."""
+def _expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
+    """Return the time at which *ballot* automatically closes or becomes void, if any."""
     if ballot.state == "open" and ballot.mode != "paper":
         return ballot.closes
     election = cycle.elections.get(ballot.name)
     return None if election is None else lapses(ballot, election)
 
 
-def _ended(ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime) -> tuple[Own, ...]:
-    """What time does to *ballot*."""
+def _expire_ballot(
+    ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime
+) -> tuple[Own, ...]:
+    """Return the derived events that close or void *ballot* when its time runs out."""
     if ballot.mode != "secret":
-        seat = _seat(view, cycle.frame.subject, ballot, local_day(rx))
+        seat = _office_occupancy(view, cycle.frame.subject, ballot, local_day(rx))
         return conclude(ballot, cycle, seat, "deadline", version=view.version)
     election = cycle.elections[ballot.name]
     if ballot.state == "open":
@@ -323,10 +343,12 @@ def _ended(ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime) -> tup
     return lapsed(ballot, election, cycle)
 
 
-def over(cycle: Cycle) -> bool:
-    """Whether the authority has closed the year."""
+def is_year_closed(cycle: Cycle) -> bool:
+    """Return whether the authority has closed the year."""
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge("ballots", NEWEST, start, judge, evolve, due, alarm, BELIEVED, offers, over)
-"""The ballots service's pure half."""
+JUDGE: Final = Judge(
+    "ballots", NEWEST, start, judge, evolve, due, alarm, BELIEVED, offers, is_year_closed
+)
+"""The pure decision logic of the ballots service."""

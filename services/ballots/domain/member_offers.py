@@ -1,4 +1,4 @@
-"""What a member may say around the conference: nominations, State-level titles, and its dossier."""
+"""Actions available to a member outside ballots: nominations, State-level titles, its dossier and commendations."""
 
 from __future__ import annotations
 
@@ -21,102 +21,130 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
     from thidua.deciding.registry import Frame
 
-_PAPERS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=HASH),)
+_PLACEHOLDER_DOCUMENTS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=HASH),)
 
 
 def member_offers(
-    matter: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
+    context: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
-    """Candidates of *unit*; *years* are the cycles whose officers may be elected."""
-    yield from _nominations(matter, cycle, unit, years)
-    for title in matter.titles.values():
+    """Yield the candidate actions of *unit*; *years* are the cycles whose officers may be elected."""
+    yield from _nomination_offers(context, cycle, unit, years)
+    for title in context.titles.values():
         if title.state_level:
             proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
-            yield Offer(proposed, matter.frame.subject, frozenset({"basis"}))
-    yield from _dossiers(matter, cycle, unit)
-    yield from _commendations(matter, unit)
+            yield Offer(proposed, context.frame.subject, frozenset({"basis"}))
+    yield from _dossier_offers(context, cycle, unit)
+    yield from _commendation_offers(context, unit)
 
 
-def _nominations(
-    matter: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
+def _nomination_offers(
+    context: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
-    One for each title and each vacant office, with the first unit that may still be named, itself before others.
+    Yield a nomination for each title and vacant office, suggesting the first possible nominee (*unit* first).
 
-    Whoever presides over a conference owes it a first name for an office: without one nobody is elected.
+    The first nomination for an office is a required task of the presiding unit, because nobody can be elected
+    without one.
     """
-    subject, asked = matter.frame.subject, frozenset({"nominee", "reason"})
-    members = matter.registry.members(matter.frame.cluster, matter.day)
-    named = matter.decisions.nominations
+    subject, input_fields = context.frame.subject, frozenset({"nominee", "reason"})
+    members = context.registry.members(context.frame.cluster, context.day)
+    nominations = context.decisions.nominations
     units = sorted(members, key=lambda code: (code != unit, code))
-    determined = matter.considered.determined
+    determined = context.considered.determined
     rows = () if determined is None else determined.rows
     eligible = {(row.unit, row.title) for row in rows if row.eligible}
-    year = matter.frame.year
-    for title in matter.titles:
-        able = (one for one in units if (one, title) in eligible)
-        free = next((one for one in able if (title, one, year) not in named), None)
-        if free is not None:
-            yield Offer(b.NominationSubmitted(about=title, nominee=free), subject, asked)
-    by_vote = matter.organisation.leadership == "vote"
-    presides = by_vote and led_by(matter, cycle) is not None
+    year = context.frame.year
+    for title in context.titles:
+        candidates = (candidate for candidate in units if (candidate, title) in eligible)
+        nominee = next(
+            (candidate for candidate in candidates if (title, candidate, year) not in nominations),
+            None,
+        )
+        if nominee is not None:
+            yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
+    by_vote = context.organisation.leadership == "vote"
+    presides = by_vote and led_by(context, cycle) is not None
     for frame in years:
         for office in OFFICES:
-            seat = seat_of(office, frame, matter.registry, matter.day)
+            seat = seat_of(office, frame, context.registry, context.day)
             if seat.taken() is not None:
                 continue
-            # Nobody is elected to both offices.
-            elsewhere = {one for about, one, of in named if about != office and of == frame.year}
-            able = (
-                one
-                for one in sorted(units, key=elsewhere.__contains__)
-                if one not in matter.cycle.boards and one not in seat.barred | {*seat.held}
+            # A unit cannot be elected to both offices.
+            nominated_elsewhere = {
+                candidate
+                for about, candidate, for_year in nominations
+                if about != office and for_year == frame.year
+            }
+            candidates = (
+                candidate
+                for candidate in sorted(units, key=nominated_elsewhere.__contains__)
+                if candidate not in context.cycle.boards
+                and candidate not in seat.barred | {*seat.held}
             )
-            free = next((one for one in able if (office, one, frame.year) not in named), None)
-            if free is not None:
-                nominated = b.NominationSubmitted(about=office, nominee=free, for_year=frame.year)
-                first = not any((office, one, frame.year) in named for one in members)
-                yield Offer(nominated, subject, asked, owed=presides and first)
+            nominee = next(
+                (
+                    candidate
+                    for candidate in candidates
+                    if (office, candidate, frame.year) not in nominations
+                ),
+                None,
+            )
+            if nominee is not None:
+                nominated = b.NominationSubmitted(
+                    about=office, nominee=nominee, for_year=frame.year
+                )
+                first = not any(
+                    (office, candidate, frame.year) in nominations for candidate in members
+                )
+                yield Offer(nominated, subject, input_fields, owed=presides and first)
 
 
-def _commendations(matter: Matter, unit: str) -> Iterator[Offer]:
-    """A new commendation outside the yearly ones, and those of the unit that are to be proposed anew."""
-    subject, known = matter.frame.subject, matter.decisions.commendations
-    asked = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
-    # A commendation rather than a title: those are won by competing through the year.
-    usual = sorted(matter.titles.values(), key=lambda title: title.kind != "commendation")
-    for title in (one for one in usual if not one.state_level):
+def _commendation_offers(context: Matter, unit: str) -> Iterator[Offer]:
+    """Yield actions to propose a new commendation outside the yearly awards and to resubmit the unit's earlier ones."""
+    subject, commendations = context.frame.subject, context.decisions.commendations
+    input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
+    # Suggest a commendation rather than a title, because titles are won by competing throughout the year.
+    preferred_titles = sorted(
+        context.titles.values(), key=lambda title: title.kind != "commendation"
+    )
+    for title in (item for item in preferred_titles if not item.state_level):
         new = c.CommendationProposed(
-            unit=unit, commendation=free_name(f"kt-{unit.lower()}", known), kind="sudden",
+            unit=unit, commendation=free_name(f"kt-{unit.lower()}", commendations), kind="sudden",
             award=title.code, who="division", name_vi=TEXT, reason=TEXT,
         )  # fmt: skip
-        yield Offer(new, subject, asked)
+        yield Offer(new, subject, input_fields)
         break
-    for one in known.values():
-        if one.proposed.unit == unit:
-            yield Offer(one.proposed, subject, asked)
+    for item in commendations.values():
+        if item.proposed.unit == unit:
+            yield Offer(item.proposed, subject, input_fields)
 
 
-def _dossiers(matter: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """The dossier of a proposed unit, sent by itself or by the unit that it went over into."""
-    subject, regulation = matter.frame.subject, matter.regulation
+def _dossier_offers(context: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
+    """Yield actions to submit or complete the dossier of *unit* or of a proposed unit that merged into it."""
+    subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}
     for proposal in cycle.proposals:
         titles.setdefault(proposal.unit, []).append(proposal.title)
-    for of, proposed in titles.items():
-        if unit != of and unit not in heirs(matter.registry, of, matter.day):
+    for proposed_unit, proposed in titles.items():
+        if unit != proposed_unit and unit not in heirs(
+            context.registry, proposed_unit, context.day
+        ):
             continue
         papers = tuple(
-            b.Document(kind=one.kind, name=one.name_vi, sha256=HASH)
-            for one in matter.papers(proposed)
+            b.Document(kind=paper.kind, name=paper.name_vi, sha256=HASH)
+            for paper in context.papers(proposed)
         )
-        sent = b.DossierSubmitted(unit=of, titles=tuple(proposed), documents=papers or _PAPERS)
+        sent = b.DossierSubmitted(
+            unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS
+        )
         yield Offer(sent, subject, frozenset({"documents"}), until, owed=True)
-        dossier = matter.decisions.dossiers.get(of)
+        dossier = context.decisions.dossiers.get(proposed_unit)
         if dossier is not None and dossier.returned_on is not None:
-            limit = completion_limit(dossier.returned_on, matter)
+            limit = completion_limit(dossier.returned_on, context)
             last = None if limit is None else Deadline(date=limit, kind="at-latest")
-            missing = tuple(one for one in papers if one.kind not in dossier.kinds)
-            completed = b.DossierCompleted(unit=of, documents=missing or papers or _PAPERS)
+            missing = tuple(paper for paper in papers if paper.kind not in dossier.kinds)
+            completed = b.DossierCompleted(
+                unit=proposed_unit, documents=missing or papers or _PLACEHOLDER_DOCUMENTS
+            )
             yield Offer(completed, subject, frozenset({"documents"}), last, owed=True)

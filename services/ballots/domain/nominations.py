@@ -1,4 +1,4 @@
-"""Nominations (*đề cử*): a unit is named for a title it is eligible for, or for an office."""
+"""Rules for nominating (*đề cử*) a unit for a title or an office."""
 
 from __future__ import annotations
 
@@ -10,47 +10,51 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_nomination_submitted(data: b.NominationSubmitted, matter: Matter) -> Judgement:
-    """Any member may name any member, itself included; each nomination stands once."""
-    if fault := member_fault(matter, data.nominee):
-        return fault
-    year = matter.frame.year if data.for_year is None else data.for_year
-    if (data.about, data.nominee, year) in matter.decisions.nominations:
+def judge_nomination_submitted(data: b.NominationSubmitted, context: Matter) -> Judgement:
+    """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
+    if refusal := member_fault(context, data.nominee):
+        return refusal
+    year = context.frame.year if data.for_year is None else data.for_year
+    if (data.about, data.nominee, year) in context.decisions.nominations:
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
         )
-    fault = _office_fault(data, matter) if data.about in OFFICES else _title_fault(data, matter)
-    return fault or Recorded()
+    refusal = (
+        _check_office_nomination(data, context)
+        if data.about in OFFICES
+        else _check_title_nomination(data, context)
+    )
+    return refusal or Recorded()
 
 
-def eligibility_fault(nominee: str, title: str, matter: Matter) -> Refused | None:
-    """Why *nominee* may not be considered for *title*: the rule that does not hold and its fact."""
-    obstacle = matter.considered.obstacle(nominee, title)
+def eligibility_fault(nominee: str, title: str, context: Matter) -> Refused | None:
+    """Refuse a nominee that is ineligible for *title*, citing the failed rule and the reason."""
+    obstacle = context.considered.obstacle(nominee, title)
     if obstacle is None:
         return None
     rule, fact = obstacle
     return Refused(Code.NOT_ELIGIBLE, {"nominee": nominee, "rule": rule, "fact": fact})
 
 
-def _title_fault(data: b.NominationSubmitted, matter: Matter) -> Refused | None:
-    title = title_of(matter, data.about)
+def _check_title_nomination(data: b.NominationSubmitted, context: Matter) -> Refused | None:
+    title = title_of(context, data.about)
     if isinstance(title, Refused):
         return title
-    year = matter.frame.year
+    year = context.frame.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
-    return eligibility_fault(data.nominee, data.about, matter)
+    return eligibility_fault(data.nominee, data.about, context)
 
 
-def _office_fault(data: b.NominationSubmitted, matter: Matter) -> Refused | None:
-    """An office is of this year or the next; who counts the votes does not stand for it."""
-    year = matter.frame.year
+def _check_office_nomination(data: b.NominationSubmitted, context: Matter) -> Refused | None:
+    """Check that the nomination is for this year's or next year's office and the nominee is not on a counting board."""
+    year = context.frame.year
     if data.for_year not in {year, year + 1}:
         given = "" if data.for_year is None else str(data.for_year)
         return Refused(
             Code.DATE_INVALID, {"given": given, "expected": Fact.YEAR_OR_NEXT(year, year + 1)}
         )
-    if data.nominee in matter.cycle.boards:
+    if data.nominee in context.cycle.boards:
         facts = {"needed": Fact.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
         return Refused(Code.BOARD_INVALID, facts)
     return None

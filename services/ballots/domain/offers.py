@@ -1,4 +1,4 @@
-"""What somebody might say to the ballots service now: candidates, of which the judge keeps those that it would record."""
+"""Candidate actions of a publisher in the ballots service; only those that the judge would record are shown as available."""
 
 from __future__ import annotations
 
@@ -30,28 +30,30 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterable[Offer]:
-    """Candidates of *source* under *subject*."""
+    """Return the candidate actions of the publisher *source* in the cycle *subject*."""
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
-    matter = matter_of(said(source, subject, rx, NOTHING), view, rx)
-    cycle = matter.cycle
-    years = (matter.frame, view.cycle(next_year(subject, matter.frame.year + 1)).frame)
-    unit = matter.event.unit
+    context = matter_of(said(source, subject, rx, NOTHING), view, rx)
+    cycle = context.cycle
+    years = (context.frame, view.cycle(next_year(subject, context.frame.year + 1)).frame)
+    unit = context.event.unit
     if unit is None:
-        return authority_offers(matter, cycle)
-    if matter.frame.closed:
+        return authority_offers(context, cycle)
+    if context.frame.closed:
         return ()
-    conference = led_by(matter, cycle)
-    leading = chain(
-        conference_offers(matter, cycle),
-        opening_offers(matter, cycle, conference, years),
-        consent_offers(matter, cycle, conference),
-        secret_offers(matter, cycle, conference),
-        ending_offers(matter, cycle),
+    conference = led_by(context, cycle)
+    officer_offers = chain(
+        conference_offers(context, cycle),
+        opening_offers(context, cycle, conference, years),
+        consent_offers(context, cycle, conference),
+        secret_offers(context, cycle, conference),
+        ending_offers(context, cycle),
     )
     return chain(
-        voting_offers(matter, cycle, unit),
-        member_offers(matter, cycle, unit, years),
+        voting_offers(context, cycle, unit),
+        member_offers(context, cycle, unit, years),
         counting_offers(cycle, unit),
-        leading if conference is not None or unit == matter.acting else may_too(leading),
+        officer_offers
+        if conference is not None or unit == context.acting
+        else may_too(officer_offers),
     )

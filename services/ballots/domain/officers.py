@@ -1,4 +1,4 @@
-"""The year's chair and deputy (*Cụm trưởng, Cụm phó*): carried over, recognised, or refused."""
+"""Rules for appointing and recognising a year's chair and deputy (*Cụm trưởng, Cụm phó*)."""
 
 from __future__ import annotations
 
@@ -10,29 +10,29 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_officer_carried_over(data: b.OfficerCarriedOver, matter: Matter) -> Judgement:
+def judge_officer_carried_over(data: b.OfficerCarriedOver, context: Matter) -> Judgement:
     """
-    On the authority's word alone, so only while the year has no officer of that office.
+    Validate an officer whom the authority records without a ballot, which requires a vacancy in the office.
 
-    From version 2 on one whose unit has merged or left is none; nor is a refused one when nobody is left who
-    could have the members elect anew.
+    From judge version 2, an office is also vacant if its holder has merged or left, or if recognition was
+    refused and there is no acting chair to call a new election.
     """
-    officer = _officer(data.office, matter)
-    seat = seat_of(data.office, matter.frame, matter.registry, matter.day)
+    officer = _office_holder(data.office, context)
+    seat = seat_of(data.office, context.frame, context.registry, context.day)
     joins = bool(seat.held) and seat.free > 0 and data.unit not in seat.held
-    if officer is not None and not joins and not _vacant(officer, matter):
+    if officer is not None and not joins and not _has_vacated(officer, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
     return (
-        member_fault(matter, data.unit)
-        or _both_offices(data.office, data.unit, matter)
-        or day_fault(matter, data.elected_on)
+        member_fault(context, data.unit)
+        or _check_not_in_other_office(data.office, data.unit, context)
+        or day_fault(context, data.elected_on)
         or Recorded()
     )
 
 
-def judge_officer_recognised(data: b.OfficerRecognised, matter: Matter) -> Judgement:
-    """The authority recognises whom the members elected, and nobody else (TT 07/2019 Art 6(2))."""
-    officer = _named(data.office, data.unit, matter)
+def judge_officer_recognised(data: b.OfficerRecognised, context: Matter) -> Judgement:
+    """Check that the authority recognises only the officer whom the members elected (TT 07/2019 Art 6(2))."""
+    officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
         return officer
     if officer.status == "recognised":
@@ -40,42 +40,42 @@ def judge_officer_recognised(data: b.OfficerRecognised, matter: Matter) -> Judge
     if officer.status == "refused":
         return state_fault(b.RecognitionRefused.word(), Fact.ELECTED)
     return (
-        member_fault(matter, data.unit)
-        or _both_offices(data.office, data.unit, matter)
-        or day_fault(matter, data.decided_on)
+        member_fault(context, data.unit)
+        or _check_not_in_other_office(data.office, data.unit, context)
+        or day_fault(context, data.decided_on)
         or Recorded()
     )
 
 
-def judge_recognition_refused(data: b.RecognitionRefused, matter: Matter) -> Judgement:
-    """Only of an officer elected and not yet recognised; the members then elect anew."""
-    officer = _named(data.office, data.unit, matter)
+def judge_recognition_refused(data: b.RecognitionRefused, context: Matter) -> Judgement:
+    """Validate the authority's refusal to recognise a newly elected officer, after which the members vote again."""
+    officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
         return officer
     if officer.status == "refused":
         return Refused(Code.ALREADY_DONE, {"what": Fact.RECOGNITION_REFUSED_TO(data.office)})
     if officer.status != "elected":
         return state_fault(officer.status, Fact.ELECTED)
-    return day_fault(matter, data.decided_on) or Recorded()
+    return day_fault(context, data.decided_on) or Recorded()
 
 
-def _officer(office: b.Office, matter: Matter) -> Officer | None:
-    return matter.frame.chair if office == "chair" else matter.frame.deputy
+def _office_holder(office: b.Office, context: Matter) -> Officer | None:
+    return context.frame.chair if office == "chair" else context.frame.deputy
 
 
-def _vacant(officer: Officer, matter: Matter) -> bool:
-    if matter.version == 1:
+def _has_vacated(officer: Officer, context: Matter) -> bool:
+    if context.version == 1:
         return False
     if officer.status == "refused":
-        return matter.acting is None
-    return officer.unit not in matter.registry.members(matter.frame.cluster, matter.day)
+        return context.acting is None
+    return officer.unit not in context.registry.members(context.frame.cluster, context.day)
 
 
-def _named(office: b.Office, unit: str, matter: Matter) -> Officer | Refused:
-    """The officer of the year when it is *unit*."""
-    officer = _officer(office, matter)
-    if office == "deputy" and unit in more_deputies(matter.registry, matter.frame, matter.day):
-        officer = next(one for one in matter.frame.further if one.unit == unit)
+def _find_officer(office: b.Office, unit: str, context: Matter) -> Officer | Refused:
+    """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
+    officer = _office_holder(office, context)
+    if office == "deputy" and unit in more_deputies(context.registry, context.frame, context.day):
+        officer = next(deputy for deputy in context.frame.further if deputy.unit == unit)
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
         return state_fault(Fact.NO_OFFICER(office), elected.word())
@@ -84,11 +84,13 @@ def _named(office: b.Office, unit: str, matter: Matter) -> Officer | Refused:
     return officer
 
 
-def _both_offices(office: b.Office, unit: str, matter: Matter) -> Refused | None:
-    """The refusal of one unit in both offices of a year."""
+def _check_not_in_other_office(office: b.Office, unit: str, context: Matter) -> Refused | None:
+    """Refuse a unit that already holds the year's other office."""
     other: b.Office = "deputy" if office == "chair" else "chair"
-    holder = _officer(other, matter)
-    further = more_deputies(matter.registry, matter.frame, matter.day) if other == "deputy" else ()
+    holder = _office_holder(other, context)
+    further = (
+        more_deputies(context.registry, context.frame, context.day) if other == "deputy" else ()
+    )
     if unit not in further and (
         holder is None or holder.status == "refused" or holder.unit != unit
     ):

@@ -1,4 +1,4 @@
-"""Opening a ballot: its form, its round and its nominees; what is frozen with it."""
+"""Rules for opening a ballot: its mode, round and nominees, and the values frozen at the opening."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge_ballot_opened(
-    data: b.BallotOpened, matter: Matter, cycle: Cycle, seat: Seat
+    data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat
 ) -> Judgement:
     """
-    Put a matter to the vote; *seat* is the office that an officer is elected to.
+    Validate the opening of a ballot and derive the ``roll-frozen`` event with its voter roll, quorum and places.
 
-    What is frozen now (roll, quorum, places) is recorded with it as ``roll-frozen``.
+    *seat* is the occupancy of the office being filled, if the ballot elects an officer.
     """
     if data.ballot in cycle.ballots:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
@@ -36,19 +36,19 @@ def judge_ballot_opened(
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
     conference = cycle.conferences.get(data.conference or "")
-    fault = (
-        _form(data, matter, conference)
-        or _round(data, matter, cycle, seat)
-        or _nominees(data, matter, cycle, seat, conference)
+    refusal = (
+        _check_mode_and_publisher(data, context, conference)
+        or _check_round(data, context, cycle, seat)
+        or _check_nominees(data, context, cycle, seat, conference)
     )
-    if fault is not None:
-        return fault
-    roll = roll_of(matter, cycle)
+    if refusal is not None:
+        return refusal
+    roll = roll_of(context, cycle)
     quorum = rulebook.voting.quorum.needed(len(roll))
     if conference is not None:
-        there = len(conference.attending & roll)
-        if there < quorum:
-            return Refused(Code.NO_QUORUM, {"present": there, "needed": quorum})
+        present = len(conference.attending & roll)
+        if present < quorum:
+            return Refused(Code.NO_QUORUM, {"present": present, "needed": quorum})
     previous = cycle.ballots.get(data.previous or "")
     ordered = previous.ordered if previous is not None else None
     frozen = b.RollFrozen(
@@ -56,30 +56,32 @@ def judge_ballot_opened(
         rulebook=rulebook.version,
         roll=tuple(sorted(roll)),
         quorum=quorum,
-        places=places_of(data, matter, cycle, question, seat),
+        places=places_of(data, context, cycle, question, seat),
         round=ordered.round if ordered is not None else 1,
     )
-    return Recorded((Own(frozen, matter.frame.subject),))
+    return Recorded((Own(frozen, context.frame.subject),))
 
 
-def roll_of(matter: Matter, cycle: Cycle) -> frozenset[str]:
-    """Who may vote today: every member, without suspended ones where the rulebook says so."""
-    members = frozenset(matter.registry.members(matter.frame.cluster, matter.day))
+def roll_of(context: Matter, cycle: Cycle) -> frozenset[str]:
+    """Return today's voter roll: all members, except suspended ones if the rulebook excludes them."""
+    members = frozenset(context.registry.members(context.frame.cluster, context.day))
     rulebook = cycle.frame.rulebook
     if rulebook is None or rulebook.voting.suspended_vote:
         return members
     return members - cycle.considered.suspended.keys()
 
 
-def _form(data: b.BallotOpened, matter: Matter, conference: Conference | None) -> Refused | None:
-    """Mode, place and closing time fit together, and whoever opens it may."""
+def _check_mode_and_publisher(
+    data: b.BallotOpened, context: Matter, conference: Conference | None
+) -> Refused | None:
+    """Check that the publisher may open the ballot and that its mode, conference and closing time are consistent."""
     if data.conference is None:
         if data.mode == "paper":
             return Refused(Code.MODE_WRONG, {"mode": Fact.PAPER, "needed": Fact.CONFERENCE})
-        if not {Role.CHAIR, Role.DEPUTY} & matter.roles:
+        if not {Role.CHAIR, Role.DEPUTY} & context.roles:
             return Refused(
                 Code.ROLE_REQUIRED,
-                {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(matter.roles)},
+                {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)},
             )
     elif conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
@@ -87,76 +89,82 @@ def _form(data: b.BallotOpened, matter: Matter, conference: Conference | None) -
         return state_fault(
             Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
-    elif matter.event.unit != conference.presiding:
+    elif context.event.unit != conference.presiding:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)}
+            Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
     elif data.mode == "paper" and not conference.board:
         return Refused(Code.BOARD_INVALID, {"fault": b.CountingBoardElected.word()})
-    if data.mode != "paper" and (data.closes is None or data.closes <= matter.event.rx):
-        return _date("/data/closes", data.closes, f"> {matter.event.rx.isoformat()}")
+    if data.mode != "paper" and (data.closes is None or data.closes <= context.event.rx):
+        return _invalid_date_refusal(
+            "/data/closes", data.closes, f"> {context.event.rx.isoformat()}"
+        )
     if len(set(data.nominees)) != len(data.nominees):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
     return None
 
 
-def _round(data: b.BallotOpened, matter: Matter, cycle: Cycle, seat: Seat) -> Refused | None:
-    """A matter has one ballot at a time; a further round follows the one that ordered it."""
-    matter_of = (data.about, data.for_year if data.about in OFFICES else None)
-    same = [
+def _check_round(data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat) -> Refused | None:
+    """Check that the question has no other ballot in progress and that a further round follows the ballot ordering it."""
+    question_key = (data.about, data.for_year if data.about in OFFICES else None)
+    same_question = [
         ballot
         for ballot in cycle.ballots.values()
-        if ballot.matter == matter_of and ballot.state != "voided"
+        if ballot.question_key == question_key and ballot.state != "voided"
     ]
-    followed = {ballot.previous for ballot in same}
-    if any(ballot.running for ballot in same):
+    followed = {ballot.previous for ballot in same_question}
+    if any(ballot.running for ballot in same_question):
         return state_fault(Fact.BEING_VOTED_ON(data.about), b.BallotClosed.word())
     if data.previous is not None:
         previous = cycle.ballots.get(data.previous)
-        if previous is None or previous.ordered is None or previous.matter != matter_of:
+        if previous is None or previous.ordered is None or previous.question_key != question_key:
             return Refused(
                 Code.REFERENCE_UNKNOWN, {"what": Fact.REVOTE_ORDERED, "given": data.previous}
             )
         if data.previous in followed:
             return Refused(Code.ALREADY_DONE, {"what": Fact.ROUND(previous.ordered.round)})
-        among = still_standing(previous, matter)
+        among = still_standing(previous, context)
         if set(data.nominees) != set(among):
             given = ", ".join(sorted(data.nominees))
             return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(among)})
         return None
-    if any(still_standing(ballot, matter) and ballot.name not in followed for ballot in same):
+    if any(
+        still_standing(ballot, context) and ballot.name not in followed for ballot in same_question
+    ):
         return state_fault(Fact.FURTHER_ROUND_IS_ORDERED, Fact.PREVIOUS_BALLOT)
     if data.about in OFFICES:
-        return _office_free(data, matter, seat)
-    if any(ballot.outcome is not None for ballot in same):
+        return _check_office_vacant(data, context, seat)
+    if any(ballot.outcome is not None for ballot in same_question):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_ON(data.about)})
     return None
 
 
-def still_standing(ballot: Ballot | None, matter: Matter) -> tuple[str, ...]:
+def still_standing(ballot: Ballot | None, context: Matter) -> tuple[str, ...]:
     """
-    Among whom the round that *ballot* ordered is held.
+    Return the nominees for the further round that *ballot* ordered.
 
-    From version 2 on without those who may not stand any more: for an office who has left the cluster; for a
-    title, which an heir receives, who has none or is not eligible now.
+    From judge version 2, this omits nominees for an office that have left the cluster, and nominees for a
+    title that are now ineligible or have ceased to exist without a successor to receive it.
     """
     ordered = ballot.ordered if ballot is not None else None
-    if ballot is None or ordered is None or matter.version == 1:
+    if ballot is None or ordered is None or context.version == 1:
         return () if ordered is None else ordered.among
     if ballot.about in OFFICES:
-        members = matter.registry.members(matter.frame.cluster, matter.day)
+        members = context.registry.members(context.frame.cluster, context.day)
         return tuple(unit for unit in ordered.among if unit in members)
     return tuple(
         unit
         for unit in ordered.among
-        if heirs(matter.registry, unit, matter.day)
-        and matter.considered.obstacle(unit, ballot.about) is None
+        if heirs(context.registry, unit, context.day)
+        and context.considered.obstacle(unit, ballot.about) is None
     )
 
 
-def _office_free(data: b.BallotOpened, matter: Matter, seat: Seat) -> Refused | None:
-    if data.for_year not in {matter.frame.year, matter.frame.year + 1}:
-        return _year(data, Fact.YEAR_AND_NEXT(matter.frame.year, matter.frame.year + 1))
+def _check_office_vacant(data: b.BallotOpened, context: Matter, seat: Seat) -> Refused | None:
+    if data.for_year not in {context.frame.year, context.frame.year + 1}:
+        return _invalid_year_refusal(
+            data, Fact.YEAR_AND_NEXT(context.frame.year, context.frame.year + 1)
+        )
     holder = seat.taken()
     if holder is None:
         return None
@@ -165,44 +173,44 @@ def _office_free(data: b.BallotOpened, matter: Matter, seat: Seat) -> Refused | 
     )
 
 
-def _nominees(
-    data: b.BallotOpened, matter: Matter, cycle: Cycle, seat: Seat, conference: Conference | None
+def _check_nominees(
+    data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat, conference: Conference | None
 ) -> Refused | None:
-    if fault := strangers_fault(data, matter, cycle):
-        return fault
+    if refusal := strangers_fault(data, context, cycle):
+        return refusal
     if data.about in OFFICES:
-        return _office_nominees(data, cycle, seat)
-    title = title_of(matter, data.about)
+        return _check_office_nominees(data, cycle, seat)
+    title = title_of(context, data.about)
     if isinstance(title, Refused):
         return title
-    if data.for_year not in {None, matter.frame.year}:
-        return _year(data, f"{matter.frame.year}")
+    if data.for_year not in {None, context.frame.year}:
+        return _invalid_year_refusal(data, f"{context.frame.year}")
     ranking = cycle.considered.ranking
     accepted = conference.accepted if conference is not None else cycle.approved
     if ranking is None or accepted != ranking.version:
         facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
         return Refused(Code.RANKING_OUTDATED, facts)
     for nominee in data.nominees:
-        if fault := eligibility_fault(nominee, data.about, matter):
-            return fault
-        if fault := exclusion_fault(nominee, title, matter, cycle):
-            return fault
+        if refusal := eligibility_fault(nominee, data.about, context):
+            return refusal
+        if refusal := exclusion_fault(nominee, title, context, cycle):
+            return refusal
     return None
 
 
 def strangers_fault(
-    data: b.BallotOpened | s.ElectionDrafted, matter: Matter, cycle: Cycle
+    data: b.BallotOpened | s.ElectionDrafted, context: Matter, cycle: Cycle
 ) -> Refused | None:
-    """The refusal of a nominee that is no member; in a further round those stand for whom it was ordered."""
-    ordered = still_standing(cycle.ballots.get(data.previous or ""), matter)
-    known = frozenset(ordered) if matter.version > 1 else frozenset()
-    faults = (member_fault(matter, unit) for unit in data.nominees if unit not in known)
-    return next((fault for fault in faults if fault is not None), None)
+    """Refuse a nominee that is not a member, unless an earlier ballot ordered a further round that includes it."""
+    ordered = still_standing(cycle.ballots.get(data.previous or ""), context)
+    carried_over = frozenset(ordered) if context.version > 1 else frozenset()
+    refusals = (member_fault(context, unit) for unit in data.nominees if unit not in carried_over)
+    return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def exclusion_fault(nominee: str, title: Title, matter: Matter, cycle: Cycle) -> Refused | None:
-    """Proposed, or still voted on, for a title that excludes *title* or is excluded by it."""
-    for other in matter.titles.values():
+def exclusion_fault(nominee: str, title: Title, context: Matter, cycle: Cycle) -> Refused | None:
+    """Refuse a nominee that is proposed or still competing for a title that is mutually exclusive with *title*."""
+    for other in context.titles.values():
         exclusive = other.code in title.excludes or title.code in other.excludes
         if exclusive and nominee in cycle.standing_for(other.code):
             facts = {"unit": nominee, "title": title.code, "holds": other.code}
@@ -210,7 +218,7 @@ def exclusion_fault(nominee: str, title: Title, matter: Matter, cycle: Cycle) ->
     return None
 
 
-def _office_nominees(data: b.BallotOpened, cycle: Cycle, seat: Seat) -> Refused | None:
+def _check_office_nominees(data: b.BallotOpened, cycle: Cycle, seat: Seat) -> Refused | None:
     for nominee in data.nominees:
         if nominee in cycle.boards:
             return Refused(
@@ -225,30 +233,35 @@ def _office_nominees(data: b.BallotOpened, cycle: Cycle, seat: Seat) -> Refused 
 
 
 def places_of(
-    data: b.BallotOpened, matter: Matter, cycle: Cycle, question: Question, seat: Seat
+    data: b.BallotOpened, context: Matter, cycle: Cycle, question: Question, seat: Seat
 ) -> int:
-    """The places a further round was ordered for; else the question's, within the title's quota or the office's seats."""
+    """
+    Return the number of places that a ballot fills.
+
+    A further round fills the places for which it was ordered. Otherwise the question's number applies,
+    limited by the title's quota or the office's vacant seats.
+    """
     previous = cycle.ballots.get(data.previous or "")
     if previous is not None and previous.ordered is not None:
         return previous.ordered.places
     if data.about in OFFICES:
         return max(1, min(question.places or 1, seat.free))
-    title = matter.titles[data.about]
+    title = context.titles[data.about]
     limits = [
         len(data.nominees),
         question.places,
         title.quota,
-        matter.decisions.quotas.get(data.about),
+        context.decisions.quotas.get(data.about),
     ]
     return min(limit for limit in limits if limit is not None)
 
 
-def _year(data: b.BallotOpened, expected: str) -> Refused:
+def _invalid_year_refusal(data: b.BallotOpened, expected: str) -> Refused:
     given = "" if data.for_year is None else str(data.for_year)
     facts = {"path": "/data/for_year", "given": given, "expected": expected}
     return Refused(Code.DATE_INVALID, facts)
 
 
-def _date(path: str, given: datetime | None, expected: str) -> Refused:
+def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> Refused:
     text = given.isoformat() if given is not None else ""
     return Refused(Code.DATE_INVALID, {"path": path, "given": text, "expected": expected})

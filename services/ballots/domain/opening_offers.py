@@ -1,4 +1,4 @@
-"""What officers may say of a ballot: to open it, put off its end, void it, and decide a tie that it left."""
+"""Actions available to officers for opening, extending and voiding ballots and for resolving ties."""
 
 from __future__ import annotations
 
@@ -20,62 +20,73 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Frame
 
 _DAY: Final = timedelta(days=1)
-_AT_TABLE: Final = timedelta(minutes=5)
-"""Those who sit at a conference wait for the end of a roll call: where the last vote counts, its hour alone ends it."""
+_CONFERENCE_ROLL_CALL_DURATION: Final = timedelta(minutes=5)
+"""
+The suggested length of a roll call at a conference.
+
+It is short because attendees wait for the result, and a ballot in which the last vote counts ends only at its
+closing time.
+"""
 
 
 def opening_offers(
-    matter: Matter, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
+    context: Matter, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
-    """Candidates of who presides over *conference*, or of an officer in writing where there is none."""
-    followed = {one.previous for one in cycle.ballots.values() if one.state != "voided"}
+    """Yield the ballot actions of the unit presiding over *conference*, or of an officer if there is no conference."""
+    followed = {other.previous for other in cycle.ballots.values() if other.state != "voided"}
     for ballot in cycle.ballots.values():
         if ballot.state == "open":
-            yield from _running(ballot, matter)
+            yield from _extend_and_void_offers(ballot, context)
         if ballot.tied is not None and ballot.settled is None:
             chosen = ballot.tied.among[: ballot.tied.places]
             decided = b.TieDecided(
                 ballot=ballot.name, conference=conference, chosen=chosen, reason=TEXT
             )
-            asked = frozenset({"chosen", "reason"})
-            yield Offer(decided, matter.frame.subject, asked, owed=True)
-        if ballot.name not in followed and (among := still_standing(ballot, matter)):
-            yield _opened(matter, cycle, conference, ballot.about, among, ballot.for_year, ballot)
-    rulebook, known = matter.frame.rulebook, matter.decisions.nominations
+            input_fields = frozenset({"chosen", "reason"})
+            yield Offer(decided, context.frame.subject, input_fields, owed=True)
+        if ballot.name not in followed and (among := still_standing(ballot, context)):
+            yield _roll_call_offer(
+                context, cycle, conference, ballot.about, among, ballot.for_year, ballot
+            )
+    rulebook, nominations = context.frame.rulebook, context.decisions.nominations
     for question in () if rulebook is None else rulebook.voting.questions:
         if question.about not in OFFICES:
-            if nominees := _nominees(question.about, matter, cycle):
-                yield _opened(matter, cycle, conference, question.about, nominees)
+            if nominees := _title_nominees(question.about, context, cycle):
+                yield _roll_call_offer(context, cycle, conference, question.about, nominees)
             continue
         for frame in years:
-            seat = seat_of(question.about, frame, matter.registry, matter.day)
-            nominees = _candidates(question.about, frame.year, seat.barred | {*seat.held}, matter)
+            seat = seat_of(question.about, frame, context.registry, context.day)
+            nominees = _office_nominees(
+                question.about, frame.year, seat.barred | {*seat.held}, context
+            )
             if seat.taken() is None and nominees:
-                opened = _opened(matter, cycle, conference, question.about, nominees, frame.year)
-                # Nobody has to be elected before somebody is named.
-                named = any((question.about, unit, frame.year) in known for unit in nominees)
+                opened = _roll_call_offer(
+                    context, cycle, conference, question.about, nominees, frame.year
+                )
+                # Opening an election is not required until a unit has been nominated.
+                named = any((question.about, unit, frame.year) in nominations for unit in nominees)
                 yield replace(opened, owed=opened.owed and named)
 
 
-def consent_offers(matter: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
-    """Titles that the cluster gives by consent, for all who may still be proposed; owed while nobody is."""
+def consent_offers(context: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+    """Yield actions to propose eligible units for titles awarded by consensus; required until a unit is proposed."""
     if conference is None:
         return
     proposed = cycle.proposed
-    taken = {*cycle.ballots, *cycle.elections, *(one.ballot for one in cycle.proposals)}
-    for title in matter.organisation.by_consent:
-        able = tuple(
-            unit for unit in _nominees(title, matter, cycle) if (unit, title) not in proposed
+    used_names = {*cycle.ballots, *cycle.elections, *(item.ballot for item in cycle.proposals)}
+    for title in context.organisation.by_consent:
+        eligible = tuple(
+            unit for unit in _title_nominees(title, context, cycle) if (unit, title) not in proposed
         )
-        if able:
-            name = free_name("thong-nhat", taken)
-            agreed = b.TitleAgreed(conference=conference, ballot=name, title=title, units=able)
-            first = all(one != title for _, one in proposed)
-            yield Offer(agreed, matter.frame.subject, frozenset({"units"}), owed=first)
+        if eligible:
+            name = free_name("thong-nhat", used_names)
+            agreed = b.TitleAgreed(conference=conference, ballot=name, title=title, units=eligible)
+            first = all(item != title for _, item in proposed)
+            yield Offer(agreed, context.frame.subject, frozenset({"units"}), owed=first)
 
 
-def _opened(
-    matter: Matter,
+def _roll_call_offer(
+    context: Matter,
     cycle: Cycle,
     conference: str | None,
     about: str,
@@ -83,7 +94,7 @@ def _opened(
     year: int | None = None,
     previous: Ballot | None = None,
 ) -> Offer:
-    """A roll call, in writing for a day; in a further round its nominees are known."""
+    """Return the action that opens a roll call, lasting a day outside a conference; a further round has fixed nominees."""
     opened = b.BallotOpened(
         ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
         conference=conference,
@@ -91,41 +102,43 @@ def _opened(
         mode="roll-call",
         nominees=nominees,
         for_year=year,
-        closes=matter.event.rx + (_DAY if conference is None else _AT_TABLE),
+        closes=context.event.rx + (_DAY if conference is None else _CONFERENCE_ROLL_CALL_DURATION),
         previous=None if previous is None else previous.name,
     )
-    asked = {"mode", "closes"} if previous is not None else {"mode", "closes", "nominees"}
+    input_fields = {"mode", "closes"} if previous is not None else {"mode", "closes", "nominees"}
     owed = conference is not None or previous is not None
-    return Offer(opened, matter.frame.subject, frozenset(asked), owed=owed)
+    return Offer(opened, context.frame.subject, frozenset(input_fields), owed=owed)
 
 
-def _nominees(title: str, matter: Matter, cycle: Cycle) -> tuple[str, ...]:
-    """Who was nominated for *title* and may stand for it; else all who may."""
-    known = matter.titles.get(title)
-    if known is None:
+def _title_nominees(title: str, context: Matter, cycle: Cycle) -> tuple[str, ...]:
+    """Return the eligible units nominated for *title*, or all eligible units if none is nominated."""
+    definition = context.titles.get(title)
+    if definition is None:
         return ()
-    others = (one for one in matter.titles.values() if title in one.excludes)
-    codes = {*known.excludes, *(one.code for one in others)}
-    taken = {unit for code in codes for unit in cycle.standing_for(code)}
-    determined = matter.considered.determined
+    others = (other for other in context.titles.values() if title in other.excludes)
+    codes = {*definition.excludes, *(other.code for other in others)}
+    excluded = {unit for code in codes for unit in cycle.standing_for(code)}
+    determined = context.considered.determined
     rows = () if determined is None else determined.rows
-    able = [row.unit for row in rows if row.title == title and row.eligible]
-    members = matter.registry.members(matter.frame.cluster, matter.day)
-    able = [unit for unit in able if unit in members and unit not in taken]
-    named = {unit for about, unit, _ in matter.decisions.nominations if about == title}
-    return tuple(unit for unit in able if unit in named) or tuple(able)
+    eligible = [row.unit for row in rows if row.title == title and row.eligible]
+    members = context.registry.members(context.frame.cluster, context.day)
+    eligible = [unit for unit in eligible if unit in members and unit not in excluded]
+    nominated = {unit for about, unit, _ in context.decisions.nominations if about == title}
+    return tuple(unit for unit in eligible if unit in nominated) or tuple(eligible)
 
 
-def _candidates(office: str, year: int, barred: frozenset[str], matter: Matter) -> tuple[str, ...]:
-    """Who was nominated for *office*; else every member that may stand for it."""
-    members = matter.registry.members(matter.frame.cluster, matter.day)
-    able = [unit for unit in members if unit not in barred and unit not in matter.cycle.boards]
-    named = [unit for unit in able if (office, unit, year) in matter.decisions.nominations]
-    return tuple(named or able)
+def _office_nominees(
+    office: str, year: int, barred: frozenset[str], context: Matter
+) -> tuple[str, ...]:
+    """Return the eligible units nominated for *office*, or all eligible members if none is nominated."""
+    members = context.registry.members(context.frame.cluster, context.day)
+    eligible = [unit for unit in members if unit not in barred and unit not in context.cycle.boards]
+    nominated = [unit for unit in eligible if (office, unit, year) in context.decisions.nominations]
+    return tuple(nominated or eligible)
 
 
-def _running(ballot: Ballot, matter: Matter) -> Iterator[Offer]:
-    subject = matter.frame.subject
+def _extend_and_void_offers(ballot: Ballot, context: Matter) -> Iterator[Offer]:
+    subject = context.frame.subject
     if ballot.closes is not None:
         extended = b.BallotExtended(ballot=ballot.name, closes=ballot.closes + _DAY, reason=TEXT)
         yield Offer(extended, subject, frozenset({"closes", "reason"}), ballot.closes)

@@ -1,9 +1,9 @@
 """
-What a ballot decided: one function for all modes, in whole numbers, from frozen rules and a tally.
+Computation of a ballot's outcome from its frozen rules and tally, in integer arithmetic, for all voting modes.
 
-Highest votes first and only those that reach the threshold; more than places → the highest; a tie
-across the last place → one re-vote among the tied, then the ranking, and what it leaves equal stays open;
-too few → a second round.
+Nominees that reach the threshold fill the places in descending order of votes. A tie for the last place leads
+to a re-vote among the tied nominees and then to the ranking; a tie in the ranking too is left unresolved. If
+too few nominees reach the threshold, a second round is held.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from thidua.deciding import Own
 
 @dataclass(frozen=True)
 class Decided:
-    """Who reached the threshold, who passed, what comes next among whom, and who is still equal for the last places."""
+    """A ballot's outcome: the nominees that reached the threshold, the winners, the next step and any unresolved tie."""
 
     reached: tuple[str, ...]
     passed: tuple[str, ...]
@@ -33,14 +33,14 @@ class Decided:
 
 
 class Ranks(dict[str, int]):
-    """The ranks of units by code; all that have none are last, and equal."""
+    """A mapping from unit code to rank in which all unranked units share the last place."""
 
     def __missing__(self, unit: str) -> int:
         return len(self) + 1
 
 
 def ranks_of(cycle: Cycle) -> Ranks:
-    """The ranking in force."""
+    """Return each unit's rank in the cycle's current ranking."""
     ranking = cycle.considered.ranking
     return Ranks(ranking.ranks if ranking is not None else {})
 
@@ -48,7 +48,11 @@ def ranks_of(cycle: Cycle) -> Ranks:
 def decide(
     ballot: Ballot, votes: Mapping[str, int], base: int, ranks: Ranks, *, version: int
 ) -> Decided:
-    """The outcome of *votes* on *base* by judge *version*; a unit's code orders a list and decides nothing."""
+    """
+    Compute a ballot's outcome from each nominee's votes, with the threshold taken as a share of *base*.
+
+    From judge version 2, unit codes only affect the order of lists and never break a tie.
+    """
 
     def order(unit: str) -> tuple[int, int, str]:
         return -votes[unit], ranks[unit], unit
@@ -56,49 +60,51 @@ def decide(
     share = ballot.question.threshold
     ordered = sorted(votes, key=order)
     reached = tuple(unit for unit in ordered if ballot.tie or share.reached(votes[unit], base))
-    again = ballot.round < ballot.question.rounds
+    rounds_remain = ballot.round < ballot.question.rounds
     if len(reached) > ballot.places:
-        return _cut(reached, votes, ballot, ranks, again=again, version=version)
+        return _select_winners(
+            reached, votes, ballot, ranks, rounds_remain=rounds_remain, version=version
+        )
     free = ballot.places - len(reached)
     competes = ballot.question.form == "choose" or ballot.about in OFFICES
     if not free or not competes:
         return Decided(reached, reached, "done")
     rest = [unit for unit in ordered if unit not in reached and votes[unit] > 0]
-    if not again or not rest:
+    if not rounds_remain or not rest:
         return Decided(reached, reached, "empty")
-    edge = votes[rest[min(2 * free, len(rest)) - 1]]
-    among = tuple(unit for unit in rest if votes[unit] >= edge)
+    cutoff = votes[rest[min(2 * free, len(rest)) - 1]]
+    among = tuple(unit for unit in rest if votes[unit] >= cutoff)
     return Decided(reached, reached, "second-round", among)
 
 
-def _cut(
+def _select_winners(
     reached: tuple[str, ...],
     votes: Mapping[str, int],
     ballot: Ballot,
     ranks: Ranks,
     *,
-    again: bool,
+    rounds_remain: bool,
     version: int,
 ) -> Decided:
-    """More reached the threshold than there are places."""
+    """Select the winners when more nominees reached the threshold than there are places."""
     places = ballot.places
-    edge = votes[reached[places - 1]] if places else 0
-    if not places or votes[reached[places]] < edge:
+    cutoff = votes[reached[places - 1]] if places else 0
+    if not places or votes[reached[places]] < cutoff:
         return Decided(reached, reached[:places], "done")
-    sure = tuple(unit for unit in reached if votes[unit] > edge)
-    tied = tuple(unit for unit in reached if votes[unit] == edge)
-    if again:
-        return Decided(reached, sure, "revote", tied)
+    clear_winners = tuple(unit for unit in reached if votes[unit] > cutoff)
+    tied = tuple(unit for unit in reached if votes[unit] == cutoff)
+    if rounds_remain:
+        return Decided(reached, clear_winners, "revote", tied)
     if ballot.question.tie == "empty":
-        return Decided(reached, sure, "empty")
-    edge = ranks[reached[places - 1]]
-    if version == 1 or ranks[reached[places]] != edge:
-        # The first version took whose code comes first where the ranking, too, left units equal.
+        return Decided(reached, clear_winners, "empty")
+    cutoff = ranks[reached[places - 1]]
+    if version == 1 or ranks[reached[places]] != cutoff:
+        # Judge version 1 broke a tie in both votes and ranking by unit code.
         return Decided(reached, reached[:places], "done", tie_by="ranking")
-    equal = tuple(unit for unit in tied if ranks[unit] == edge)
-    higher = tuple(unit for unit in tied if ranks[unit] < edge)
+    equal = tuple(unit for unit in tied if ranks[unit] == cutoff)
+    higher = tuple(unit for unit in tied if ranks[unit] < cutoff)
     tie_by: Literal["ranking"] | None = "ranking" if len(equal) < len(tied) else None
-    return Decided(reached, (*sure, *higher), "empty", tie_by=tie_by, equal=equal)
+    return Decided(reached, (*clear_winners, *higher), "empty", tie_by=tie_by, equal=equal)
 
 
 def conclude(
@@ -111,20 +117,21 @@ def conclude(
     version: int,
 ) -> tuple[Own, ...]:
     """
-    All that closing *ballot* comes to: closed, tally, outcome, and what follows from it; or void.
+    Return the derived events that close *ballot*, publish its tally, and apply its outcome or void it.
 
-    *count* is the board's confirmed count of a paper ballot, *seat* the office that is voted on as it is
-    now: whoever came into the other one meanwhile drops out, and one that was filled is not filled twice.
+    *count* is the counting board's confirmed count of a paper ballot. *seat* is the current occupancy of the
+    office being filled: a nominee that has meanwhile taken the other office drops out, and a filled office is
+    not filled again.
     """
     subject = cycle.frame.subject
-    tally = _tally(ballot, cycle, count)
-    took_part = participants(ballot, count)
-    told: list[EventData] = [
+    tally = _build_tally(ballot, cycle, count)
+    participant_count = participants(ballot, count)
+    events: list[EventData] = [
         b.BallotClosed(ballot=ballot.name, reason=reason),
         tally,
-        *decided(ballot, cycle, seat, tally, took_part, version=version),
+        *decided(ballot, cycle, seat, tally, participant_count, version=version),
     ]
-    return tuple(Own(data, subject) for data in told)
+    return tuple(Own(data, subject) for data in events)
 
 
 def decided(
@@ -132,42 +139,48 @@ def decided(
     cycle: Cycle,
     seat: Seat,
     tally: b.TallyPublished,
-    took_part: int,
+    participant_count: int,
     *,
     version: int,
 ) -> list[EventData]:
-    """What a tally of any mode comes to: its outcome and what follows, or that the ballot is void."""
-    if took_part < ballot.quorum:
-        few = f"Không đủ túc số khi kết thúc: {took_part} đơn vị tham gia, cần {ballot.quorum}"
-        return [b.BallotVoided(ballot=ballot.name, reason=few)]
+    """Return the events that follow from a tally in any voting mode: the outcome and its effects, or a voiding."""
+    if participant_count < ballot.quorum:
+        no_quorum_reason = f"Không đủ túc số khi kết thúc: {participant_count} đơn vị tham gia, cần {ballot.quorum}"
+        return [b.BallotVoided(ballot=ballot.name, reason=no_quorum_reason)]
     if (holder := seat.taken(ballot.places)) is not None:
-        filled = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
-        return [b.BallotVoided(ballot=ballot.name, reason=filled)]
-    return _decided(ballot, cycle, tally, took_part, seat.barred | {*seat.held}, version)
+        filled_reason = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
+        return [b.BallotVoided(ballot=ballot.name, reason=filled_reason)]
+    return _build_outcome_events(
+        ballot, cycle, tally, participant_count, seat.barred | {*seat.held}, version
+    )
 
 
-def _decided(
+def _build_outcome_events(
     ballot: Ballot,
     cycle: Cycle,
     tally: b.TallyPublished,
-    took_part: int,
+    participant_count: int,
     barred: frozenset[str],
     version: int,
 ) -> list[EventData]:
     ranks = ranks_of(cycle)
     votes = {unit: tally.marks[unit].yes for unit in ballot.nominees}
-    bases = {"members": len(ballot.roll), "present": _present(ballot, cycle), "valid": tally.valid}
+    bases = {
+        "members": len(ballot.roll),
+        "present": _count_present(ballot, cycle),
+        "valid": tally.valid,
+    }
     base = bases[ballot.question.base]
-    standing = {unit: number for unit, number in votes.items() if unit not in barred}
-    found = decide(ballot, standing, base, ranks, version=version)
-    told: list[EventData] = [
+    eligible_votes = {unit: number for unit, number in votes.items() if unit not in barred}
+    outcome = decide(ballot, eligible_votes, base, ranks, version=version)
+    events: list[EventData] = [
         b.OutcomeDecided(
             ballot=ballot.name,
             about=ballot.about,
             rulebook=ballot.rulebook,
             round=ballot.round,
             members=len(ballot.roll),
-            participants=took_part,
+            participants=participant_count,
             quorum=ballot.quorum,
             base_of=ballot.question.base,
             base=base,
@@ -175,48 +188,50 @@ def _decided(
             needed=ballot.question.threshold.needed(base),
             places=ballot.places,
             votes=votes,
-            reached=found.reached,
-            passed=found.passed,
-            tie_by=found.tie_by,
-            next=found.next,
+            reached=outcome.reached,
+            passed=outcome.passed,
+            tie_by=outcome.tie_by,
+            next=outcome.next,
         )
     ]
-    running = {*found.among, *found.equal}
-    told += chosen(ballot, cycle, _numbered(found.passed, votes, ranks, version), votes, running)
-    if found.next in ("revote", "second-round"):
-        told.append(
+    running = {*outcome.among, *outcome.equal}
+    events += chosen(
+        ballot, cycle, _number_winners(outcome.passed, votes, ranks, version), votes, running
+    )
+    if outcome.next in ("revote", "second-round"):
+        events.append(
             b.RevoteOrdered(
                 ballot=ballot.name,
-                among=found.among,
-                places=ballot.places - len(found.passed),
+                among=outcome.among,
+                places=ballot.places - len(outcome.passed),
                 round=ballot.round + 1,
-                reason="tie" if found.next == "revote" else "too-few",
+                reason="tie" if outcome.next == "revote" else "too-few",
             )
         )
-    if found.equal:
-        told.append(
+    if outcome.equal:
+        events.append(
             b.TieLeftOpen(
                 ballot=ballot.name,
-                among=found.equal,
-                places=ballot.places - len(found.passed),
-                left_to=_left_to(ballot, cycle),
+                among=outcome.equal,
+                places=ballot.places - len(outcome.passed),
+                left_to=_final_tie_breaker(ballot, cycle),
             )
         )
-    return told
+    return events
 
 
-def _left_to(ballot: Ballot, cycle: Cycle) -> Literal["conference", "lots"] | None:
-    """What decides between those whom votes and ranking leave equal, by the last step of the ballot's rulebook."""
+def _final_tie_breaker(ballot: Ballot, cycle: Cycle) -> Literal["conference", "lots"] | None:
+    """Return the rulebook's final tie-breaker, used when nominees are equal in both votes and ranking."""
     last: set[str] = {step.by for step in cycle.frame.rulebooks[ballot.rulebook].ties[-1:]}
     if "lots" in last:
         return "lots"
     return "conference" if "conference" in last else None
 
 
-def _numbered(
+def _number_winners(
     passed: Sequence[str], votes: Mapping[str, int], ranks: Ranks, version: int
 ) -> list[tuple[int, str]]:
-    """Who passed with its place in the order; units of equal votes and rank share theirs."""
+    """Return (position, unit) for each winner; from judge version 2, units equal in votes and rank share a position."""
     if version == 1:
         return list(enumerate(passed, 1))
     places = [(votes[unit], ranks[unit]) for unit in passed]
@@ -231,9 +246,9 @@ def chosen(
     running: Collection[str] = (),
 ) -> list[EventData]:
     """
-    What passing comes to: an office for the one unit, or a proposal for each in its order.
+    Return the events that elect the winners to an office or propose them, in order, for a title.
 
-    *running* are nominees of whom nothing is decided yet, so that nobody has passed them over.
+    *running* lists the nominees whose result is still open, which do not count as passed over.
     """
     if ballot.about in OFFICES:
         elected = b.ChairElected if ballot.about == "chair" else b.DeputyElected
@@ -243,26 +258,26 @@ def chosen(
             for _, unit in numbered
         ]
     ranks = ranks_of(cycle)
-    before = sum(proposal.title == ballot.about for proposal in cycle.proposals)
+    earlier_proposals = sum(proposal.title == ballot.about for proposal in cycle.proposals)
     passed = {unit for _, unit in numbered} | {
         proposal.unit for proposal in cycle.proposals if proposal.ballot == ballot.name
     }
-    left = [unit for unit in ballot.nominees if unit not in passed and unit not in running]
+    passed_over = [unit for unit in ballot.nominees if unit not in passed and unit not in running]
     return [
         b.ProposalRecorded(
             title=ballot.about,
             unit=unit,
-            order=before + number,
+            order=earlier_proposals + number,
             ballot=ballot.name,
             votes=votes[unit],
-            against_ranking=any(ranks[other] < ranks[unit] for other in left),
+            against_ranking=any(ranks[other] < ranks[unit] for other in passed_over),
         )
         for number, unit in numbered
     ]
 
 
-def _tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) -> b.TallyPublished:
-    """The figures of all voters; written opinions are part of them and shown apart too."""
+def _build_tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) -> b.TallyPublished:
+    """Build the ballot's tally; written opinions are included in the totals and also counted separately."""
     written = len(ballot.written)
     opinions = tuple(ballot.written.values())
     if count is None:
@@ -270,16 +285,20 @@ def _tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) -> b.Tal
         return b.TallyPublished(
             ballot=ballot.name,
             mode=ballot.mode,
-            issued=_present(ballot, cycle),
+            issued=_count_present(ballot, cycle),
             returned=len(votes),
             valid=len(votes),
             written=written,
-            marks={unit: _answers(unit, votes) for unit in ballot.nominees},
+            marks={unit: _count_answers(unit, votes) for unit in ballot.nominees},
         )
     marks = {}
     for unit in ballot.nominees:
-        box, own = count.marks[unit], _answers(unit, opinions)
-        marks[unit] = b.Answers(yes=box.yes + own.yes, no=box.no + own.no, none=box.none + own.none)
+        box, written_answers = count.marks[unit], _count_answers(unit, opinions)
+        marks[unit] = b.Answers(
+            yes=box.yes + written_answers.yes,
+            no=box.no + written_answers.no,
+            none=box.none + written_answers.none,
+        )
     return b.TallyPublished(
         ballot=ballot.name,
         mode=ballot.mode,
@@ -292,21 +311,21 @@ def _tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) -> b.Tal
     )
 
 
-def _answers(unit: str, votes: Sequence[b.Marks]) -> b.Answers:
-    given = [marks.get(unit, "none") for marks in votes]
-    return b.Answers(yes=given.count("yes"), no=given.count("no"), none=given.count("none"))
+def _count_answers(unit: str, votes: Sequence[b.Marks]) -> b.Answers:
+    answers = [marks.get(unit, "none") for marks in votes]
+    return b.Answers(yes=answers.count("yes"), no=answers.count("no"), none=answers.count("none"))
 
 
-def _present(ballot: Ballot, cycle: Cycle) -> int:
-    """Who could vote: those there, those who voted and left, and those whose written opinion counts."""
+def _count_present(ballot: Ballot, cycle: Cycle) -> int:
+    """Count the units that could vote: attendees, voters who have since left, and senders of counted written opinions."""
     conference = cycle.conferences.get(ballot.conference or "")
-    there = ballot.roll if conference is None else ballot.roll & conference.attending
+    attending = ballot.roll if conference is None else ballot.roll & conference.attending
     voted = ballot.votes.keys() | ballot.written.keys() | (ballot.issued or frozenset())
-    return len(there | voted)
+    return len(attending | voted)
 
 
 def participants(ballot: Ballot, count: b.CountRecorded | None = None) -> int:
-    """How many took part: votes or slips handed out, and written opinions."""
+    """Count a ballot's participants: votes cast or paper slips issued, plus written opinions."""
     if count is None:
         return len(ballot.votes.keys() | ballot.written.keys())
     return count.issued + len(ballot.written)

@@ -1,4 +1,4 @@
-"""Records of a secret ballot as numbers: read once for all that is judged by them, and their faults as refusals."""
+"""Cached parsing and verification of a secret ballot's cryptographic records, and conversion of errors to refusals."""
 
 from __future__ import annotations
 
@@ -19,40 +19,40 @@ GROUP: Group = BELENIOS_2048
 
 @lru_cache(maxsize=32)
 def election_in(election: str) -> text.Election:
-    """The election in a text that stands in the log, made ready to check many votes."""
+    """Parse an election's logged text and prepare it for verifying many votes."""
     return text.read_election(election).prepared()
 
 
 @lru_cache(maxsize=256)
 def credential_of(election: str, vote: str) -> str:
     """
-    The credential under which *vote* was cast in *election*, every proof in it checked.
+    Verify every proof in an encrypted *vote* and return its credential, or raise BallotFaultError.
 
-    Raises BallotFaultError. The dearest judgement of all (80 ms for the longest list), so a vote that is
-    judged again because a head has moved is not checked again.
+    This is the most expensive check (80 ms for the longest list). The result is cached for a vote that is
+    judged again because the log has advanced.
     """
-    known = election_in(election)
-    given = read_ballot(known, vote)
-    check_ballot(known, given)
-    return str(given.credential)
+    parsed_election = election_in(election)
+    ballot = read_ballot(parsed_election, vote)
+    check_ballot(parsed_election, ballot)
+    return str(ballot.credential)
 
 
 def trustees_in(keys: Keys) -> Trustees:
     """
-    The trustees of a key generation that is complete, every signature and proof in it checked once more.
+    Return the trustees of a completed key generation, verifying every signature and proof again.
 
-    Raises BallotFaultError.
+    Raise BallotFaultError if one is invalid.
     """
-    known = trustees_of(GROUP, keys.seats, keys.published, keys.sealed, keys.confirmed)
-    return _trustees(known.text)
+    trustees = trustees_of(GROUP, keys.seats, keys.published, keys.sealed, keys.confirmed)
+    return _parse_trustees(trustees.text)
 
 
 @lru_cache(maxsize=32)
-def _trustees(trustees: str) -> Trustees:
+def _parse_trustees(trustees: str) -> Trustees:
     return read_trustees(GROUP, trustees)
 
 
-def ballot_fault(fault: BallotFaultError) -> Refused:
-    """The refusal of a record: where, and what was expected; never a choice."""
-    facts = {"path": fault.path, "expected": fault.expected, "given": fault.given}
+def ballot_fault(error: BallotFaultError) -> Refused:
+    """Convert a verification error to a refusal with the path and expected value, never a voter's choice."""
+    facts = {"path": error.path, "expected": error.expected, "given": error.given}
     return Refused(Code.BALLOT_INVALID, facts)

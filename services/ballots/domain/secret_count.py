@@ -1,4 +1,4 @@
-"""The end of a secret ballot: the box closed and added up while still encrypted, the sum opened, or all of it void."""
+"""The final steps of a secret ballot: closing it, summing the encrypted votes, and decrypting or voiding the tally."""
 
 from __future__ import annotations
 
@@ -28,40 +28,45 @@ def close(
     ballot: Ballot, election: Election, cycle: Cycle, reason: Literal["deadline", "all-voted"]
 ) -> tuple[Own, ...]:
     """
-    No vote counts after this: the encrypted sum of the votes that count.
+    Return the derived events that close a secret ballot and publish the encrypted sum of its counted votes.
 
-    Void where too few voted: nothing is decrypted then, since few votes hide nothing (I6).
+    If too few members voted, the ballot is voided without decryption, because a small tally would reveal
+    individual votes (invariant I6).
     """
-    told: list[EventData] = [b.BallotClosed(ballot=ballot.name, reason=reason)]
+    events: list[EventData] = [b.BallotClosed(ballot=ballot.name, reason=reason)]
     voted = participants(ballot)
     needed = max(ballot.quorum, election.draft.min_ballots)
     if voted < needed or election.fixed is None:
-        few = f"Không đủ số phiếu để kiểm khi kết thúc: {voted} phiếu, cần {needed}"
-        told.append(b.BallotVoided(ballot=ballot.name, reason=few))
+        void_reason = f"Không đủ số phiếu để kiểm khi kết thúc: {voted} phiếu, cần {needed}"
+        events.append(b.BallotVoided(ballot=ballot.name, reason=void_reason))
     else:
-        known = election_in(election.fixed.election)
+        parsed_election = election_in(election.fixed.election)
         counted = [choices_in(votes[-1].vote) for votes in election.votes.values()]
-        tally = add_choices(known, counted)
-        told.append(s.TallyEncrypted(ballot=ballot.name, counted=tally.counted, tally=tally.text))
-    return tuple(Own(data, cycle.frame.subject) for data in told)
+        tally = add_choices(parsed_election, counted)
+        events.append(s.TallyEncrypted(ballot=ballot.name, counted=tally.counted, tally=tally.text))
+    return tuple(Own(data, cycle.frame.subject) for data in events)
 
 
 def lapses(ballot: Ballot, election: Election) -> datetime | None:
-    """When a count that is not opened becomes void; None unless it waits for trustees."""
+    """Return when an undecrypted tally becomes void, or ``None`` if the ballot is not waiting for trustees."""
     if not ballot.running or ballot.state != "closed" or ballot.closed_at is None:
         return None
     return ballot.closed_at + timedelta(hours=election.draft.decrypt_hours)
 
 
 def lapsed(ballot: Ballot, election: Election, cycle: Cycle) -> tuple[Own, ...]:
-    """The trustees did not come: the votes stay sealed, and the matter is voted on anew."""
+    """
+    Return the event that voids a secret ballot whose trustees missed the decryption deadline.
+
+    The votes stay encrypted, and the question must be voted on again.
+    """
     hours = election.draft.decrypt_hours
-    late = f"Không đủ người giữ khóa kiểm phiếu trong {hours} giờ sau khi kết thúc"
-    return (Own(b.BallotVoided(ballot=ballot.name, reason=late), cycle.frame.subject),)
+    void_reason = f"Không đủ người giữ khóa kiểm phiếu trong {hours} giờ sau khi kết thúc"
+    return (Own(b.BallotVoided(ballot=ballot.name, reason=void_reason), cycle.frame.subject),)
 
 
 def enough(election: Election) -> bool:
-    """Whether of every group so many have decrypted as are needed."""
+    """Return whether every trustee group has submitted its threshold number of partial decryptions."""
     seats = election.keys.seats
     return all(
         sum(owner in election.decrypted for owner in seat.peers) >= seat.threshold for seat in seats
@@ -78,17 +83,17 @@ def published_result(
     version: int,
 ) -> tuple[Own, ...]:
     """
-    The sums opened, and all that follows from them as in every other mode.
+    Decrypt the tally and return the derived events for the result and the ballot's outcome.
 
-    Raises BallotFaultError when what comes out is no number of votes.
+    Raise BallotFaultError if a decrypted value is not a possible number of votes.
     """
     ballot = cycle.ballots[election.draft.ballot]
-    known, trustees = election_in(fixed.election), trustees_in(election.keys)
-    given = {
-        owner: read_partial_decryption(known, trustees, tally, owner, text)
+    parsed_election, trustees = election_in(fixed.election), trustees_in(election.keys)
+    decryptions = {
+        owner: read_partial_decryption(parsed_election, trustees, tally, owner, text)
         for owner, text in election.decrypted.items()
     }
-    result = open_tally(known, trustees, tally, given)
+    result = open_tally(parsed_election, trustees, tally, decryptions)
     answers = answers_of(election.draft.form, ballot.nominees, result, tally.counted)
     published = b.TallyPublished(
         ballot=ballot.name,
@@ -101,9 +106,9 @@ def published_result(
             unit: b.Answers(yes=yes, no=no, none=none) for unit, (yes, no, none) in answers.items()
         },
     )
-    told = [
+    events = [
         s.ResultPublished(ballot=ballot.name, counted=tally.counted, result=result),
         published,
         *decided(ballot, cycle, seat, published, tally.counted, version=version),
     ]
-    return tuple(Own(data, cycle.frame.subject) for data in told)
+    return tuple(Own(data, cycle.frame.subject) for data in events)

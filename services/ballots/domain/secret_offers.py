@@ -1,4 +1,4 @@
-"""What officers may say of a secret ballot: its draft, and its opening as it was drafted."""
+"""Actions available to officers for drafting a secret ballot and opening it as drafted."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
 _DAY: Final = timedelta(days=1)
-_MEMBERS: Final = 3
-_NEW: Final = "1" * 14
-"""Stands for the name that is drawn for each election."""
+_MEMBER_TRUSTEE_COUNT: Final = 3
+_PLACEHOLDER_UUID: Final = "1" * 14
+"""A placeholder for the random UUID of a new election."""
 
 
-def secret_offers(matter: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
-    """Candidates of who presides over *conference*, or of an officer in writing where there is none."""
-    subject = matter.frame.subject
+def secret_offers(context: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+    """Yield the secret ballot actions of the unit presiding over *conference*, or of an officer if there is none."""
+    subject = context.frame.subject
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:
-            opened = opening_of(election.draft, matter.event.rx + _DAY)
+            opened = opening_of(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), owed=True)
-    rulebook = matter.frame.rulebook
-    members = matter.registry.members(matter.frame.cluster, matter.day)
-    if rulebook is None or len(members) < _MEMBERS:
+    rulebook = context.frame.rulebook
+    members = context.registry.members(context.frame.cluster, context.day)
+    if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:
         return
     question = rulebook.voting.questions[0]
     drafted = s.ElectionDrafted(
@@ -39,23 +39,26 @@ def secret_offers(matter: Matter, cycle: Cycle, conference: str | None) -> Itera
         conference=conference,
         about=question.about,
         nominees=members[:1],
-        for_year=matter.frame.year + 1 if question.about in OFFICES else None,
-        uuid=_NEW,
+        for_year=context.frame.year + 1 if question.about in OFFICES else None,
+        uuid=_PLACEHOLDER_UUID,
         form="list" if question.form == "choose" else "each",
-        trustees=_trustees(matter.registry.authority, members),
+        trustees=_default_trustee_groups(context.registry.authority, members),
         min_ballots=3,
         decrypt_hours=48,
         complaint_days=30,
     )
-    asked = frozenset(s.ElectionDrafted.model_fields) - {"ballot", "conference"}
-    yield Offer(drafted, subject, asked)
+    input_fields = frozenset(s.ElectionDrafted.model_fields) - {"ballot", "conference"}
+    yield Offer(drafted, subject, input_fields)
 
 
-def _trustees(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:
-    """Two offices of the authority, of which one is enough, and three members of which two are."""
+def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:
+    """Return the suggested trustee groups: one of two offices of the authority, and two of three members."""
     source = f"/authorities/{authority}"
     offices = tuple(s.Holder(source=source, office=f"khoa-{number}") for number in (1, 2))
-    units = tuple(s.Holder(source=f"/units/{unit}", office="khoa") for unit in members[-_MEMBERS:])
+    units = tuple(
+        s.Holder(source=f"/units/{unit}", office="khoa")
+        for unit in members[-_MEMBER_TRUSTEE_COUNT:]
+    )
     return (
         s.TrusteeGroup(threshold=1, holders=offices),
         s.TrusteeGroup(threshold=2, holders=units),

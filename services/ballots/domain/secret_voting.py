@@ -1,4 +1,4 @@
-"""Voting in a secret ballot: credentials before the opening, the opening itself, and encrypted votes."""
+"""Rules for a secret ballot's credential registration, opening and encrypted votes."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from thidua.voting.rounds import proof_in
 
 
 def judge_credential_registered(
-    data: s.CredentialRegistered, matter: Matter, cycle: Cycle
+    data: s.CredentialRegistered, context: Matter, cycle: Cycle
 ) -> Judgement:
-    """A member's own credential, proven to be its own; none while the box is open (I2)."""
+    """Validate a member's voting credential and proof of possession; registration ends at the opening (invariant I2)."""
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -35,35 +35,39 @@ def judge_credential_registered(
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     if election.opened is not None:
         return state_fault(s.ElectionOpened.word(), s.ElectionDrafted.word())
-    unit = matter.event.unit or ""
-    taken = {
+    unit = context.event.unit or ""
+    used_credentials = {
         credential
         for name, other in cycle.elections.items()
         for member, credential in other.credentials.items()
         if name != data.ballot or member != unit
     }
-    if data.credential in taken:
+    if data.credential in used_credentials:
         return Refused(Code.KEY_USED, {"kid": data.credential[:16]})
     try:
         public = GROUP.element(data.credential, "credential")
         proof = proof_in(GROUP, data.proof, "credential/proof")
         check_registration(GROUP, election.draft.uuid, unit, public, proof)
-    except BallotFaultError as fault:
-        return ballot_fault(fault)
+    except BallotFaultError as error:
+        return ballot_fault(error)
     return Recorded()
 
 
 def open_election(
-    data: b.BallotOpened, opened: Judgement, matter: Matter, cycle: Cycle
+    data: b.BallotOpened, opened: Judgement, context: Matter, cycle: Cycle
 ) -> Judgement:
     """
-    The box opens on what was drafted and fixed, every share tried, with enough credentials to hide a vote among.
+    Validate the opening of a secret ballot and derive the ``ElectionOpened`` event.
 
-    *opened* is how it is judged as a ballot of any mode. Roll, places and round are still those in the
-    fingerprint (I2); else it is drafted anew.
+    *opened* is the result of the checks common to all voting modes. The ballot must match its draft, every
+    trustee must have passed the decryption drill, and enough credentials must be registered to keep votes
+    secret. If the voter roll, places or round differ from those in the election's fingerprint, a new draft is
+    required (invariant I2).
     """
     follows = () if isinstance(opened, Refused) else opened.follows
-    frozen = next((own.data for own in follows if isinstance(own.data, b.RollFrozen)), None)
+    frozen = next(
+        (derived.data for derived in follows if isinstance(derived.data, b.RollFrozen)), None
+    )
     if frozen is None:
         return opened
     election = cycle.elections.get(data.ballot)
@@ -86,39 +90,40 @@ def open_election(
         )
     if election.keys.destroyed:
         return state_fault(Fact.KEY_SHARE_DESTROYED, s.ElectionDrafted.word())
-    if fault := _still_fixed(fixed, frozen):
-        return fault
-    credentials = _on_roll(election, frozenset(frozen.roll))
+    if refusal := _check_unchanged_since_draft(fixed, frozen):
+        return refusal
+    credentials = _credentials_on_roll(election, frozenset(frozen.roll))
     if len(credentials) < election.draft.min_ballots:
-        few = {"present": len(credentials), "needed": election.draft.min_ballots}
-        return Refused(Code.NO_QUORUM, few)
-    box = s.ElectionOpened(
+        quorum_facts = {"present": len(credentials), "needed": election.draft.min_ballots}
+        return Refused(Code.NO_QUORUM, quorum_facts)
+    election_opened = s.ElectionOpened(
         ballot=data.ballot,
         fingerprint=fixed.fingerprint,
-        credentials=hex_hash(roll_text([int(each) for each in credentials.values()])),
+        credentials=hex_hash(roll_text([int(credential) for credential in credentials.values()])),
         registered=len(credentials),
-        timestamp=int(matter.event.rx.timestamp()),
+        timestamp=int(context.event.rx.timestamp()),
     )
-    subject = matter.frame.subject
-    return Recorded((Own(frozen, subject), Own(box, subject)))
+    subject = context.frame.subject
+    return Recorded((Own(frozen, subject), Own(election_opened, subject)))
 
 
-def judge_secret_vote_cast(data: s.SecretVoteCast, matter: Matter, cycle: Cycle) -> Judgement:
+def judge_secret_vote_cast(data: s.SecretVoteCast, context: Matter, cycle: Cycle) -> Judgement:
     """
-    One encrypted vote under the member's own credential, every proof in it checked.
+    Validate an encrypted vote, including all its proofs and that it uses the member's own credential.
 
-    A member's votes are numbered (I8); the last counts, or the first alone is taken (I1), by the rulebook.
+    Each member's votes are numbered consecutively (invariant I8). Depending on the rulebook, either the last
+    vote counts or only the first is accepted (invariant I1).
     """
     ballot, election = cycle.ballots.get(data.ballot), cycle.elections.get(data.ballot)
     if ballot is None or (ballot.mode == "secret" and election is None):
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    if ballot.state != "open" or (ballot.closes is not None and matter.event.rx >= ballot.closes):
+    if ballot.state != "open" or (ballot.closes is not None and context.event.rx >= ballot.closes):
         when = ballot.closed_at or ballot.closes
         closed = when.isoformat() if when is not None else ""
         return Refused(Code.BALLOT_CLOSED, {"ballot": ballot.name, "closed": closed})
     if election is None or election.fixed is None:
         return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.SECRET})
-    unit = matter.event.unit or ""
+    unit = context.event.unit or ""
     credential = election.credentials.get(unit)
     if unit not in ballot.roll or credential is None:
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
@@ -129,25 +134,25 @@ def judge_secret_vote_cast(data: s.SecretVoteCast, matter: Matter, cycle: Cycle)
         facts = {"path": "/data/sequence", "expected": str(len(earlier) + 1)}
         return Refused(Code.BALLOT_INVALID, {**facts, "given": str(data.sequence)})
     try:
-        _check(data, election.fixed, credential, election)
-    except BallotFaultError as fault:
-        return ballot_fault(fault)
+        _verify_vote(data, election.fixed, credential, election)
+    except BallotFaultError as error:
+        return ballot_fault(error)
     if ballot.question.repeat == "last":
         return Recorded()
     votes = {**election.votes, unit: (data,)}
     after = replace(ballot, votes={**ballot.votes, unit: {}})
-    if not _on_roll(election, ballot.roll).keys() <= votes.keys():
+    if not _credentials_on_roll(election, ballot.roll).keys() <= votes.keys():
         return Recorded()
     return Recorded(close(after, replace(election, votes=votes), cycle, "all-voted"))
 
 
-def judge_tracker_checked(data: s.TrackerChecked, matter: Matter, cycle: Cycle) -> Judgement:
-    """A member's word that it has found its own vote, once for each."""
+def judge_tracker_checked(data: s.TrackerChecked, context: Matter, cycle: Cycle) -> Judgement:
+    """Validate a member's confirmation that it found its own vote's tracker; each tracker is confirmed once."""
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    own = election.votes.get(matter.event.unit or "", ())
-    if all(vote.tracker != data.tracker for vote in own):
+    own_votes = election.votes.get(context.event.unit or "", ())
+    if all(vote.tracker != data.tracker for vote in own_votes):
         facts = {"what": Fact.VOTE_OF_UNIT, "given": data.tracker}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if data.tracker in election.checked:
@@ -157,29 +162,29 @@ def judge_tracker_checked(data: s.TrackerChecked, matter: Matter, cycle: Cycle) 
     return Recorded()
 
 
-def _check(
+def _verify_vote(
     data: s.SecretVoteCast, fixed: s.ElectionFixed, credential: str, election: Election
 ) -> None:
-    """Raise BallotFaultError unless *data* holds a vote of this election that is new; the dearest checks last."""
+    """Raise BallotFaultError unless *data* holds a new, valid vote for this election; expensive checks run last."""
     tracker = short_hash(data.vote)
     if data.tracker != tracker:
         raise BallotFaultError("/data/tracker", tracker, data.tracker)
-    known = [vote for votes in election.votes.values() for vote in votes]
-    if any(vote.tracker == tracker for vote in known):
+    earlier_votes = [vote for votes in election.votes.values() for vote in votes]
+    if any(vote.tracker == tracker for vote in earlier_votes):
         raise BallotFaultError("/data/vote", Shape.VOTE_THAT_IS_NEW, Shape.COPY_OF_AN_EARLIER_ONE)
     if credential_of(fixed.election, data.vote) != credential:
         raise BallotFaultError("ballot/credential", Shape.CREDENTIAL_OF_MEMBER, Shape.ANOTHER_VALUE)
 
 
-def _still_fixed(fixed: s.ElectionFixed, frozen: b.RollFrozen) -> Refused | None:
-    bound = json.loads(fixed.election)
-    stands = {
-        "roll": (bound["x_roll"], list(frozen.roll)),
-        "places": (bound["x_rule"]["seats"], frozen.places),
-        "round": (bound["x_round"], frozen.round),
-        "rulebook": (bound["x_rulebook"], frozen.rulebook),
+def _check_unchanged_since_draft(fixed: s.ElectionFixed, frozen: b.RollFrozen) -> Refused | None:
+    parameters = json.loads(fixed.election)
+    drafted_and_current = {
+        "roll": (parameters["x_roll"], list(frozen.roll)),
+        "places": (parameters["x_rule"]["seats"], frozen.places),
+        "round": (parameters["x_round"], frozen.round),
+        "rulebook": (parameters["x_rulebook"], frozen.rulebook),
     }
-    for name, (drafted, now) in stands.items():
+    for name, (drafted, now) in drafted_and_current.items():
         if drafted != now:
             return state_fault(
                 Fact[f"{name.upper()}_CHANGED_SINCE_THE_DRAFT"], s.ElectionDrafted.word()
@@ -187,5 +192,5 @@ def _still_fixed(fixed: s.ElectionFixed, frozen: b.RollFrozen) -> Refused | None
     return None
 
 
-def _on_roll(election: Election, roll: frozenset[str]) -> dict[str, str]:
-    return {unit: one for unit, one in election.credentials.items() if unit in roll}
+def _credentials_on_roll(election: Election, roll: frozenset[str]) -> dict[str, str]:
+    return {unit: credential for unit, credential in election.credentials.items() if unit in roll}

@@ -1,4 +1,4 @@
-"""A cycle as the ballots service knows it: conferences, ballots, proposals, and what surrounds them."""
+"""The ballots service's state of a cycle: conferences, ballots, proposals and award decisions."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from thidua.deciding.registry import Frame
 
 @dataclass(frozen=True)
 class Conference:
-    """A conference (*hội nghị*): its chair of the day, who is there, and its counting board."""
+    """The state of a conference (*hội nghị*), including its presiding unit, attendees and counting board."""
 
     name: str
     state: Literal["convened", "open", "adjourned", "closed"] = "convened"
@@ -32,12 +32,16 @@ class Conference:
 @dataclass(frozen=True)
 class Ballot:
     """
-    A matter put to the vote, with all that was frozen when it was opened.
+    The state of a ballot, including the rules and voter roll frozen when it was opened.
 
-    ``opened_by`` is the opening event's hash, ``by`` the unit that opened it, ``previous`` the ballot that ordered this round. ``tie`` marks a re-vote among units that had all reached
-    the threshold. ``votes`` and ``written`` are what counts now, one per unit; of a secret vote nothing but
-    that it was cast. ``by_hand`` are the units whose vote the secretary recorded. ``counts`` are those that
-    stand; numbers of ``replaced`` ones are not used again, so that no old signature falls under a new count.
+    - ``opened_by`` is the opening event's hash, and ``by`` the unit that opened the ballot.
+    - ``previous`` is the ballot that ordered this round.
+    - ``tie`` marks a re-vote among units that had all reached the threshold.
+    - ``votes`` and ``written`` hold each unit's counted vote or written opinion. A secret vote is stored
+      without marks.
+    - ``by_hand`` lists the units whose vote the secretary recorded from a show of hands.
+    - ``counts`` holds the current paper counts. The numbers in ``replaced`` are never reused, so that an old
+      signature cannot apply to a new count.
     """
 
     name: str
@@ -75,29 +79,29 @@ class Ballot:
 
     @property
     def quorum(self) -> int:
-        """How many of the roll must take part."""
+        """The number of units on the voter roll that must take part."""
         return self.rules.quorum.needed(len(self.roll))
 
     @property
     def running(self) -> bool:
-        """Whether its matter is still being decided: open, or a secret count that waits for its trustees."""
+        """Whether the ballot is in progress: open, or closed and waiting for trustees to decrypt the tally."""
         counting = self.mode == "secret" and self.state == "closed" and self.outcome is None
         return self.state == "open" or counting
 
     @property
     def equal(self) -> tuple[str, ...]:
-        """The nominees that votes and ranking left equal, while nobody has decided between them."""
+        """The nominees in an unresolved tie, equal in both votes and ranking."""
         return self.tied.among if self.tied is not None and self.settled is None else ()
 
     @property
-    def matter(self) -> tuple[str, int | None]:
-        """What is decided: the office and its year, or the title, whose year is the cycle's."""
+    def question_key(self) -> tuple[str, int | None]:
+        """The key of the ballot's question: (office, year) for an office, or (title, ``None``) for a title."""
         return self.about, self.for_year if self.about in OFFICES else None
 
 
 @dataclass(frozen=True)
 class Proposal:
-    """A unit proposed for a title, in the strict order of the proposals for it."""
+    """A unit proposed for a title, with its position among the proposals for that title."""
 
     title: str
     unit: str
@@ -107,7 +111,7 @@ class Proposal:
 
 @dataclass(frozen=True)
 class Cycle:
-    """The service's state of one cycle."""
+    """The ballots service's state of one cycle."""
 
     frame: Frame
     considered: Considered = field(default_factory=Considered)
@@ -120,25 +124,25 @@ class Cycle:
 
     @property
     def proposed(self) -> frozenset[UnitTitle]:
-        """Every unit proposed, with the title."""
+        """The (unit, title) pairs of all award proposals."""
         return frozenset((proposal.unit, proposal.title) for proposal in self.proposals)
 
     def standing_for(self, title: str) -> frozenset[str]:
-        """Units proposed for *title* or still in the running: in an open ballot, a round to come or an open tie."""
-        known = [one for one in self.ballots.values() if one.about == title]
-        followed = {one.previous for one in known if one.state != "voided"}
-        found = {proposal.unit for proposal in self.proposals if proposal.title == title}
-        for one in known:
-            if one.running:
-                found.update(one.nominees)
-            elif one.ordered is not None and one.name not in followed:
-                found.update(one.ordered.among)
-            found.update(one.equal)
-        return frozenset(found)
+        """Return the units proposed for *title* or still competing in a running ballot, pending round or unresolved tie."""
+        title_ballots = [ballot for ballot in self.ballots.values() if ballot.about == title]
+        followed = {ballot.previous for ballot in title_ballots if ballot.state != "voided"}
+        units = {proposal.unit for proposal in self.proposals if proposal.title == title}
+        for ballot in title_ballots:
+            if ballot.running:
+                units.update(ballot.nominees)
+            elif ballot.ordered is not None and ballot.name not in followed:
+                units.update(ballot.ordered.among)
+            units.update(ballot.equal)
+        return frozenset(units)
 
     @property
     def boards(self) -> frozenset[str]:
-        """The units of counting boards of conferences that are not over."""
+        """The units on the counting board of any conference that is not closed."""
         return frozenset(
             member.unit
             for conference in self.conferences.values()
@@ -148,5 +152,5 @@ class Cycle:
 
 
 def start(subject: str) -> Cycle:
-    """A cycle of which nothing stands in the log."""
+    """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))

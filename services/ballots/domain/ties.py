@@ -1,4 +1,4 @@
-"""A tie that votes and ranking leave: the conference, or its chair and deputy, decide it, and say how."""
+"""Rules for resolving a tie in both votes and ranking, by the conference or by the chair or a deputy."""
 
 from __future__ import annotations
 
@@ -15,48 +15,54 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_tie_decided(data: b.TieDecided, matter: Matter, cycle: Cycle, seat: Seat) -> Judgement:
-    """Once for each tie that the rulebook leaves to the conference; whom it names has passed."""
+def judge_tie_decided(data: b.TieDecided, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+    """Validate the one-time resolution of a tie and derive the events that elect or propose the chosen units."""
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TIE_LEFT_OPEN, "given": data.ballot})
-    if ballot.settled is not None or _voted_anew(ballot, cycle):
+    if ballot.settled is not None or _is_superseded(ballot, cycle):
         return Refused(Code.ALREADY_DONE, {"what": Fact.TIE_OF(ballot.name)})
-    fault = (
-        _who_decides(data, ballot.tied, matter, cycle)
-        or _whom(data, ballot, ballot.tied, matter)
-        or _office(data, ballot, seat)
-        or _title(data, ballot, matter)
+    refusal = (
+        _check_may_resolve(data, ballot.tied, context, cycle)
+        or _check_chosen_units(data, ballot, ballot.tied, context)
+        or _check_office_available(data, ballot, seat)
+        or _check_title_eligibility(data, ballot, context)
     )
-    if fault is not None:
-        return fault
-    told = chosen(ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes)
-    return Recorded(tuple(Own(one, cycle.frame.subject) for one in told))
+    if refusal is not None:
+        return refusal
+    events = chosen(ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes)
+    return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
 
 
-def _voted_anew(ballot: Ballot, cycle: Cycle) -> bool:
-    """Whether members were asked again about the same office: then that ballot decides."""
-    known = [one for one in cycle.ballots.values() if one.matter == ballot.matter]
-    return any(one.state != "voided" for one in known[known.index(ballot) + 1 :])
+def _is_superseded(ballot: Ballot, cycle: Cycle) -> bool:
+    """Return whether a later ballot, not voided, was opened on the same question and so supersedes this one."""
+    same_question = [
+        other for other in cycle.ballots.values() if other.question_key == ballot.question_key
+    ]
+    return any(
+        other.state != "voided" for other in same_question[same_question.index(ballot) + 1 :]
+    )
 
 
-def _who_decides(
-    data: b.TieDecided, tied: b.TieLeftOpen, matter: Matter, cycle: Cycle
+def _check_may_resolve(
+    data: b.TieDecided, tied: b.TieLeftOpen, context: Matter, cycle: Cycle
 ) -> Refused | None:
     if tied.left_to is None:
         return state_fault(Fact.NOBODY_DECIDES_A_TIE, Fact.CONFERENCE_AS_TIE_STEP)
     if data.conference is None:
-        if not {Role.CHAIR, Role.DEPUTY} & matter.roles:
-            return _role(matter, Fact.CHAIR, Fact.DEPUTY)
+        if not {Role.CHAIR, Role.DEPUTY} & context.roles:
+            return _role_refusal(context, Fact.CHAIR, Fact.DEPUTY)
         if tied.left_to == "lots":
             return state_fault(Fact.LOTS_ARE_DRAWN, Fact.DECISION_OF_THE_CONFERENCE)
         officers = [officer for officer in (cycle.frame.chair, cycle.frame.deputy) if officer]
-        deputies = more_deputies(matter.registry, cycle.frame, matter.day)
-        leading = (*(officer.unit for officer in officers), *deputies, matter.acting)
-        own = next((unit for unit in leading if unit in tied.among), None)
-        if own is None:
+        deputies = more_deputies(context.registry, cycle.frame, context.day)
+        leading = (*(officer.unit for officer in officers), *deputies, context.acting)
+        tied_officer = next((unit for unit in leading if unit in tied.among), None)
+        if tied_officer is None:
             return None
-        return state_fault(Fact.AMONG_THE_EQUAL_UNITS(own), Fact.DECISION_OF_THE_CONFERENCE)
+        return state_fault(
+            Fact.AMONG_THE_EQUAL_UNITS(tied_officer), Fact.DECISION_OF_THE_CONFERENCE
+        )
     conference = cycle.conferences.get(data.conference)
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
@@ -64,16 +70,20 @@ def _who_decides(
         return state_fault(
             Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
         )
-    return None if matter.event.unit == conference.presiding else _role(matter, Fact.PRESIDING)
+    return (
+        None
+        if context.event.unit == conference.presiding
+        else _role_refusal(context, Fact.PRESIDING)
+    )
 
 
-def _whom(
-    data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, matter: Matter
+def _check_chosen_units(
+    data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, context: Matter
 ) -> Refused | None:
     """
-    Only units that were left equal, each once, and no more than there are places.
+    Check that the chosen units are distinct, were in the tie, and do not outnumber the places.
 
-    One that has merged may still get its title, which its heir receives, but no office.
+    A merged unit may still win a title, which its successor receives, but not an office.
     """
     if len(set(data.chosen)) != len(data.chosen):
         return Refused(Code.OVERLAP, {"what": Fact.CHOSEN})
@@ -81,17 +91,17 @@ def _whom(
         if unit not in tied.among:
             expected = ", ".join(tied.among)
             return Refused(Code.NOT_A_NOMINEE, {"given": unit, "expected": expected})
-        received = ballot.about not in OFFICES and heirs(matter.registry, unit, matter.day)
-        if not received and (fault := member_fault(matter, unit)):
-            return fault
+        received = ballot.about not in OFFICES and heirs(context.registry, unit, context.day)
+        if not received and (refusal := member_fault(context, unit)):
+            return refusal
     if len(data.chosen) > tied.places:
         facts = {"allowed": tied.places, "given": len(data.chosen)}
         return Refused(Code.TOO_MANY_CHOICES, facts)
     return None
 
 
-def _office(data: b.TieDecided, ballot: Ballot, seat: Seat) -> Refused | None:
-    """The office may have been filled meanwhile, or the unit have come into the other one."""
+def _check_office_available(data: b.TieDecided, ballot: Ballot, seat: Seat) -> Refused | None:
+    """Check that the office is still vacant and that no chosen unit has since taken the other office."""
     if (holder := seat.taken(len(data.chosen))) is not None:
         what = Fact.OFFICE_OF_YEAR(ballot.about, ballot.for_year, holder)
         return Refused(Code.ALREADY_DONE, {"what": what})
@@ -101,13 +111,13 @@ def _office(data: b.TieDecided, ballot: Ballot, seat: Seat) -> Refused | None:
     return None
 
 
-def _title(data: b.TieDecided, ballot: Ballot, matter: Matter) -> Refused | None:
+def _check_title_eligibility(data: b.TieDecided, ballot: Ballot, context: Matter) -> Refused | None:
     if ballot.about in OFFICES:
         return None
-    faults = (eligibility_fault(unit, ballot.about, matter) for unit in data.chosen)
-    return next((fault for fault in faults if fault is not None), None)
+    refusals = (eligibility_fault(unit, ballot.about, context) for unit in data.chosen)
+    return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def _role(matter: Matter, *required: str) -> Refused:
-    facts = {"required": list(required), "held": sorted(matter.roles)}
+def _role_refusal(context: Matter, *required: str) -> Refused:
+    facts = {"required": list(required), "held": sorted(context.roles)}
     return Refused(Code.ROLE_REQUIRED, facts)

@@ -1,4 +1,4 @@
-"""Trustees of a secret ballot: the rounds of their keys, the drill, their part in the count, the end of their shares."""
+"""Rules for a secret ballot's trustees: key generation, the decryption drill, decryption and key share destruction."""
 
 from __future__ import annotations
 
@@ -34,45 +34,50 @@ _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.
 
 
 def judge_trustee_event(
-    data: s.TrusteeEvent, matter: Matter, cycle: Cycle, seat: Seat
+    data: s.TrusteeEvent, context: Matter, cycle: Cycle, seat: Seat
 ) -> Judgement:
-    """What a trustee says, if it holds that share; every proof is checked before it stands."""
+    """Validate a trustee's event: the publisher must hold the key share, and every proof must verify."""
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     place = election.holder(data.owner)
-    if place is None or place.source != matter.event.source:
+    if place is None or place.source != context.event.source:
         holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
-        return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [matter.event.source]})
+        return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
     if isinstance(data, s.KeyShareDestroyed):
-        return _destroyed(data, matter, cycle, election)
+        return _judge_share_destruction(data, context, cycle, election)
     if election.voided:
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     try:
         match data:
             case s.TrusteeDrillPassed():
-                return _drill(data, election)
+                return _judge_drill(data, election)
             case s.PartiallyDecrypted():
-                return _decrypted(data, matter, cycle, election, seat)
+                return _judge_partial_decryption(data, context, cycle, election, seat)
             case _:
-                return _generated(data, place, matter, cycle, election, seat)
-    except BallotFaultError as fault:
-        return ballot_fault(fault)
+                return _judge_key_generation(data, place, context, cycle, election, seat)
+    except BallotFaultError as error:
+        return ballot_fault(error)
 
 
-def _generated(
+def _judge_key_generation(
     data: _KeyEvent,
     place: Place,
-    matter: Matter,
+    context: Matter,
     cycle: Cycle,
     election: Election,
     seat: Seat,
 ) -> Judgement:
-    """One message of each round from each; a round begins when all trustees have ended the one before."""
+    """
+    Validate a key generation message.
+
+    Each trustee sends one message per round, and a round starts when all trustees have finished the previous
+    one.
+    """
     keys = election.keys
     if election.draft.keys_of is not None:
         return state_fault(Fact.KEYS_OF(election.draft.keys_of), s.ElectionDrafted.word())
-    said, before, needed = {
+    submitted, previous_round, needed = {
         s.TrusteeCommitted: (keys.committed.keys(), None, ""),
         s.TrusteePublished: (
             keys.published.keys(),
@@ -90,36 +95,36 @@ def _generated(
             s.TrusteeSharesSealed.word(),
         ),
     }[type(data)]
-    if data.owner in said:
-        return _once(data)
-    if before is not None and len(before) < len(keys.seats):
-        return state_fault(f"{len(before)} / {len(keys.seats)}", needed)
+    if data.owner in submitted:
+        return _duplicate_refusal(data)
+    if previous_round is not None and len(previous_round) < len(keys.seats):
+        return state_fault(f"{len(previous_round)} / {len(keys.seats)}", needed)
     match data:
         case s.TrusteeCommitted():
             pass
         case s.TrusteePublished():
             check_published(GROUP, place, keys.committed[data.owner], data)
         case s.TrusteeSharesSealed():
-            check_shares(GROUP, place, _peers(place, election), data)
+            check_shares(GROUP, place, _peer_public_keys(place, election), data)
         case s.TrusteeKeyConfirmed():
-            check_confirmed(GROUP, place, _peers(place, election), data)
+            check_confirmed(GROUP, place, _peer_public_keys(place, election), data)
             complete = replace(keys, confirmed={**keys.confirmed, data.owner: data})
             if complete.complete:
-                return fixing(replace(election, keys=complete), matter, cycle, seat)
+                return fixing(replace(election, keys=complete), context, cycle, seat)
     return Recorded()
 
 
-def _peers(place: Place, election: Election) -> list[Published]:
+def _peer_public_keys(place: Place, election: Election) -> list[Published]:
     return [published(election.keys.published[owner], GROUP) for owner in place.peers]
 
 
-def _drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
-    """The share exists, and its holder has seen the election that is to be opened."""
+def _judge_drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
+    """Validate a decryption drill, which proves that the trustee has its key share and has seen the fixed election."""
     fixed = election.fixed
     if fixed is None:
         return state_fault(Fact.KEYS_INCOMPLETE, s.ElectionFixed.word())
     if data.owner in election.drilled:
-        return _once(data)
+        return _duplicate_refusal(data)
     if data.fingerprint != fixed.fingerprint:
         path = f"trustee {data.owner}/fingerprint"
         raise BallotFaultError(path, fixed.fingerprint, data.fingerprint)
@@ -128,56 +133,57 @@ def _drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
     return Recorded()
 
 
-def _decrypted(
-    data: s.PartiallyDecrypted, matter: Matter, cycle: Cycle, election: Election, seat: Seat
+def _judge_partial_decryption(
+    data: s.PartiallyDecrypted, context: Matter, cycle: Cycle, election: Election, seat: Seat
 ) -> Judgement:
     """
-    One decryption of the one tally by each trustee; with the last that is needed comes the result.
+    Validate a trustee's single partial decryption, and derive the result once there are enough.
 
-    Nothing is decrypted while the box is open (I4), and nothing more once the result stands (I5).
+    Decryption is refused while the ballot is open (invariant I4) and after the result is published (invariant
+    I5).
     """
-    fixed, added = election.fixed, election.tally
-    if fixed is None or added is None:
+    fixed, encrypted = election.fixed, election.tally
+    if fixed is None or encrypted is None:
         return state_fault(Fact.BALLOT_NOT_CLOSED, s.TallyEncrypted.word())
     if election.result is not None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RESULT_OF(data.ballot)})
     if data.owner in election.decrypted:
-        return _once(data)
-    tally = tally_in(added.tally, added.counted)
-    known, trustees = election_in(fixed.election), trustees_in(election.keys)
-    read_partial_decryption(known, trustees, tally, data.owner, data.decryption)
-    given = {**election.decrypted, data.owner: data.decryption}
-    after = replace(election, decrypted=given)
+        return _duplicate_refusal(data)
+    tally = tally_in(encrypted.tally, encrypted.counted)
+    parsed_election, trustees = election_in(fixed.election), trustees_in(election.keys)
+    read_partial_decryption(parsed_election, trustees, tally, data.owner, data.decryption)
+    decryptions = {**election.decrypted, data.owner: data.decryption}
+    after = replace(election, decrypted=decryptions)
     if not enough(after):
         return Recorded()
-    told = published_result(after, fixed, tally, cycle, seat, version=matter.version)
-    return Recorded(told)
+    events = published_result(after, fixed, tally, cycle, seat, version=context.version)
+    return Recorded(events)
 
 
-def _destroyed(
-    data: s.KeyShareDestroyed, matter: Matter, cycle: Cycle, election: Election
+def _judge_share_destruction(
+    data: s.KeyShareDestroyed, context: Matter, cycle: Cycle, election: Election
 ) -> Judgement:
-    """Not before the minutes and the time for complaints of every ballot that its share was used for."""
+    """Allow a key share's destruction only after the complaint period of every ballot that used it has ended."""
     keys = election.keys
     if data.owner in keys.destroyed:
-        return _once(data)
+        return _duplicate_refusal(data)
     if data.owner not in keys.confirmed:
         return state_fault(Fact.NO_KEY, s.TrusteeKeyConfirmed.word())
     for name, other in cycle.elections.items():
         if other.keys.uuid != keys.uuid:
             continue
-        since = _over_since(name, other, cycle)
+        since = _complaint_period_start(name, other, cycle)
         if since is None:
             return state_fault(Fact.BALLOT_NOT_MINUTED(name), b.MinutesIssued.word())
         ends = since + timedelta(days=other.draft.complaint_days)
-        if matter.event.rx < ends:
-            facts = {"earliest": str(local_day(ends)), "received": str(matter.day)}
+        if context.event.rx < ends:
+            facts = {"earliest": str(local_day(ends)), "received": str(context.day)}
             return Refused(Code.TOO_EARLY, facts)
     return Recorded()
 
 
-def _over_since(name: str, election: Election, cycle: Cycle) -> datetime | None:
-    """When complaints could begin: with the minutes of its conference, or with the end where there is none."""
+def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> datetime | None:
+    """Return the start of a ballot's complaint period: the conference's minutes or, without one, the ballot's end."""
     ballot = cycle.ballots.get(name)
     if ballot is None:
         return election.voided_at
@@ -187,5 +193,5 @@ def _over_since(name: str, election: Election, cycle: Cycle) -> datetime | None:
     return ballot.closed_at if conference is None else conference.minuted_at
 
 
-def _once(data: s.TrusteeEvent) -> Refused:
+def _duplicate_refusal(data: s.TrusteeEvent) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": Fact.EVENT_OF_TRUSTEE(data.word(), data.owner)})

@@ -1,4 +1,4 @@
-"""Voting in an open ballot: roll call (*biểu quyết*) and written opinions."""
+"""Rules for roll-call votes (*biểu quyết*) and written opinions, and for extending or voiding a ballot."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_ballot_extended(data: b.BallotExtended, matter: Matter, cycle: Cycle) -> Judgement:
+def judge_ballot_extended(data: b.BallotExtended, context: Matter, cycle: Cycle) -> Judgement:
     """
-    The closing is put off while it lies ahead, at most as often as the rulebook allows.
+    Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
 
-    Not once the quorum has voted: nobody may wait until the count suits.
+    An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
     """
-    ballot = presided(data.ballot, matter, cycle)
+    ballot = presided(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
@@ -36,16 +36,16 @@ def judge_ballot_extended(data: b.BallotExtended, matter: Matter, cycle: Cycle) 
     if participants(ballot) >= ballot.quorum:
         return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED)
     if data.closes <= ballot.closes:
-        return _date("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
+        return _invalid_date_refusal("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
     return Recorded()
 
 
-def judge_ballot_voided(data: b.BallotVoided, matter: Matter, cycle: Cycle) -> Judgement:
+def judge_ballot_voided(data: b.BallotVoided, context: Matter, cycle: Cycle) -> Judgement:
     """
-    Whoever presides may void an open ballot, or a secret one at any time before its result, with a reason.
+    Validate the voiding of an open ballot, or of a secret ballot without a result, by the presiding unit.
 
-    From version 2 on not one that another officer opened, once the votes are in: it ends by itself, and who
-    has taken over may not wait whether the count suits.
+    From judge version 2, a ballot opened by another officer cannot be voided once the votes are in, so that
+    an officer who takes over cannot discard an unfavourable count.
     """
     election = cycle.elections.get(data.ballot)
     if election is not None:
@@ -53,48 +53,52 @@ def judge_ballot_voided(data: b.BallotVoided, matter: Matter, cycle: Cycle) -> J
             return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
         opened = cycle.ballots.get(data.ballot)
         return (
-            presiding_fault(election.draft.conference, matter, cycle)
-            or (None if opened is None else _anothers_votes(opened, matter, cycle))
+            presiding_fault(election.draft.conference, context, cycle)
+            or (None if opened is None else _check_may_void(opened, context, cycle))
             or Recorded()
         )
-    ballot = presided(data.ballot, matter, cycle)
+    ballot = presided(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    return _anothers_votes(ballot, matter, cycle) or Recorded()
+    return _check_may_void(ballot, context, cycle) or Recorded()
 
 
-def _anothers_votes(ballot: Ballot, matter: Matter, cycle: Cycle) -> Refused | None:
-    """The refusal to void what another unit opened, as long as that one is there and the ballot can end."""
-    registry, day = matter.registry, matter.day
-    members = registry.members(matter.frame.cluster, day)
-    if matter.version == 1 or ballot.by == matter.event.unit or ballot.by not in members:
+def _check_may_void(ballot: Ballot, context: Matter, cycle: Cycle) -> Refused | None:
+    """Refuse to void a ballot that another current member opened, if it has enough votes to conclude."""
+    registry, day = context.registry, context.day
+    members = registry.members(context.frame.cluster, day)
+    if context.version == 1 or ballot.by == context.event.unit or ballot.by not in members:
         return None
     if ballot.mode == "paper":
         board = cycle.conferences[ballot.conference or ""].board
-        able = all(member.unit in heirs(registry, member.unit, day) for member in board)
-        late = able and bool(ballot.counts)
+        board_intact = all(member.unit in heirs(registry, member.unit, day) for member in board)
+        too_late = board_intact and bool(ballot.counts)
     else:
-        late = participants(ballot) >= ballot.quorum
-    return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if late else None
+        too_late = participants(ballot) >= ballot.quorum
+    return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
 
 
 def judge_vote_cast(
-    data: b.VoteCast | b.VoteCorrected, matter: Matter, cycle: Cycle, seat: Seat
+    data: b.VoteCast | b.VoteCorrected, context: Matter, cycle: Cycle, seat: Seat
 ) -> Judgement:
-    """One counted vote per member of the roll who is there: the first or the last, by the rulebook."""
+    """
+    Validate a roll-call vote by an attending member on the voter roll.
+
+    The rulebook determines whether a member's first or last vote counts.
+    """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/marks"})
-    ballot = _open(data.ballot, cycle)
+    ballot = _find_open_ballot(data.ballot, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if fault := roll_call_fault(ballot, matter):
-        return fault
-    unit = matter.event.unit or ""
+    if refusal := roll_call_fault(ballot, context):
+        return refusal
+    unit = context.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
-    if fault := marks_fault(data.marks, unit, ballot):
-        return fault
+    if refusal := marks_fault(data.marks, unit, ballot):
+        return refusal
     if isinstance(data, b.VoteCorrected):
         if unit not in ballot.votes:
             return state_fault(Fact.NO_VOTE_TO_CORRECT, b.VoteCast.word())
@@ -102,24 +106,24 @@ def judge_vote_cast(
         return Refused(Code.ALREADY_COUNTED, {"unit": unit})
     if ballot.question.repeat == "first" and isinstance(data, b.VoteCast):
         after = replace(ballot, votes={**ballot.votes, unit: data.marks})
-        return Recorded(_when_all_voted(after, cycle, seat, matter.version))
+        return Recorded(_close_if_all_voted(after, cycle, seat, context.version))
     return Recorded()
 
 
 def judge_written_opinion(
-    data: b.WrittenOpinionReceived, matter: Matter, cycle: Cycle, seat: Seat
+    data: b.WrittenOpinionReceived, context: Matter, cycle: Cycle, seat: Seat
 ) -> Judgement:
-    """An absent member's opinion: recorded whenever it comes, counted only in time."""
+    """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/marks"})
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.state == "voided":
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     officers = {Role.PRESIDING, Role.CHAIR, Role.DEPUTY}
-    if not officers & matter.roles and matter.event.unit != data.member:
+    if not officers & context.roles and context.event.unit != data.member:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.PRESIDING, data.member], "held": sorted(matter.roles)},
+            {"required": [Fact.PRESIDING, data.member], "held": sorted(context.roles)},
         )
     if data.member not in ballot.roll:
         return Refused(Code.NOT_ON_ROLL, {"unit": data.member})
@@ -128,25 +132,25 @@ def judge_written_opinion(
         return state_fault(Fact.UNIT_ATTENDS(data.member), Fact.ABSENT)
     if data.member in {*ballot.written, *ballot.votes, *(ballot.issued or ())}:
         return Refused(Code.ALREADY_COUNTED, {"unit": data.member})
-    if fault := marks_fault(data.marks, data.member, ballot):
-        return fault
+    if refusal := marks_fault(data.marks, data.member, ballot):
+        return refusal
     if opinion_counts(ballot) and ballot.mode == "roll-call" and ballot.question.repeat == "first":
         after = replace(ballot, written={**ballot.written, data.member: data.marks})
-        return Recorded(_when_all_voted(after, cycle, seat, matter.version))
+        return Recorded(_close_if_all_voted(after, cycle, seat, context.version))
     return Recorded()
 
 
-def roll_call_fault(ballot: Ballot, matter: Matter) -> Refused | None:
-    """Why an open ballot takes no open votes: it has another mode, or its time is over."""
+def roll_call_fault(ballot: Ballot, context: Matter) -> Refused | None:
+    """Refuse a roll-call vote if the ballot uses another mode or its closing time has passed."""
     if ballot.mode != "roll-call":
         return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
-    if ballot.closes is not None and matter.event.rx >= ballot.closes:
+    if ballot.closes is not None and context.event.rx >= ballot.closes:
         return closed_fault(ballot, ballot.closes)
     return None
 
 
 def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
-    """Why these marks are no valid vote, if they are not."""
+    """Refuse a vote that marks a non-nominee, makes a forbidden self-vote, or chooses too many nominees."""
     for nominee in marks:
         if nominee not in ballot.nominees:
             return Refused(Code.NOT_A_NOMINEE, {"given": nominee})
@@ -158,11 +162,12 @@ def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
     return None
 
 
-def _when_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) -> tuple[Own, ...]:
+def _close_if_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) -> tuple[Own, ...]:
     """
-    Nothing can change any more once all who may vote have, where the first vote counts.
+    Return the events that close a first-vote-counts ballot early if every eligible voter has voted.
 
-    What a secretary recorded for a member stays open to that member until the closing time.
+    A ballot with a recorded show of hands stays open until its closing time, so that members can correct the
+    record.
     """
     conference = cycle.conferences.get(ballot.conference or "")
     expected = ballot.roll if conference is None else ballot.roll & conference.attending
@@ -171,17 +176,19 @@ def _when_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) -> t
     return conclude(ballot, cycle, seat, "all-voted", version=version)
 
 
-def presided(name: str, matter: Matter, cycle: Cycle) -> Ballot | Refused:
-    """The open ballot when the publisher presides over it: chair or deputy where there is no conference."""
-    ballot = _open(name, cycle)
+def presided(name: str, context: Matter, cycle: Cycle) -> Ballot | Refused:
+    """Return the named open ballot, or a refusal if it belongs to a conference that the publisher does not preside over."""
+    ballot = _find_open_ballot(name, cycle)
     if isinstance(ballot, Refused) or ballot.conference is None:
         return ballot
-    if matter.event.unit == cycle.conferences[ballot.conference].presiding:
+    if context.event.unit == cycle.conferences[ballot.conference].presiding:
         return ballot
-    return Refused(Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(matter.roles)})
+    return Refused(
+        Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
+    )
 
 
-def _open(name: str, cycle: Cycle) -> Ballot | Refused:
+def _find_open_ballot(name: str, cycle: Cycle) -> Ballot | Refused:
     ballot = cycle.ballots.get(name)
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": name})
@@ -191,11 +198,11 @@ def _open(name: str, cycle: Cycle) -> Ballot | Refused:
 
 
 def closed_fault(ballot: Ballot, when: datetime | None) -> Refused:
-    """The refusal of what comes after *ballot* has closed."""
+    """Return the refusal for an event that arrives after *ballot* has closed."""
     facts = {"ballot": ballot.name, "closed": when.isoformat() if when is not None else ""}
     return Refused(Code.BALLOT_CLOSED, facts)
 
 
-def _date(path: str, given: datetime | None, expected: str) -> Refused:
+def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> Refused:
     text = given.isoformat() if given is not None else ""
     return Refused(Code.DATE_INVALID, {"path": path, "given": text, "expected": expected})

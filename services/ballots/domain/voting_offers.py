@@ -1,4 +1,4 @@
-"""What a member may say in a ballot: its vote by call or in secret, a written opinion, and if it presides a show of hands."""
+"""Voting actions available to a member: roll-call and secret votes, written opinions, and recording a show of hands."""
 
 from __future__ import annotations
 
@@ -16,34 +16,36 @@ if TYPE_CHECKING:
     from services.ballots.domain.event_context import Matter
     from services.ballots.domain.state import Ballot, Cycle
 
-_DIGEST: Final = "A" * 43
-_PROOF: Final = s.Proof(challenge="0", response="0")
+_PLACEHOLDER_DIGEST: Final = "A" * 43
+_PLACEHOLDER_PROOF: Final = s.Proof(challenge="0", response="0")
 
 
-def voting_offers(matter: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """Candidates of *unit* in every ballot that is prepared, open or counted."""
-    subject = matter.frame.subject
+def voting_offers(context: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
+    """Yield the candidate voting actions of *unit* in every drafted, open or counted ballot."""
+    subject = context.frame.subject
     for ballot in cycle.ballots.values():
         if ballot.state == "open" and ballot.name not in cycle.elections:
-            yield from _call(ballot, subject, unit)
-            yield from _hands(ballot, cycle, subject, unit)
-            yield from _opinions(ballot, cycle, subject, unit)
+            yield from _roll_call_offers(ballot, subject, unit)
+            yield from _show_of_hands_offers(ballot, cycle, subject, unit)
+            yield from _written_opinion_offers(ballot, cycle, subject, unit)
     for election in cycle.elections.values():
-        yield from _secret(election, cycle.ballots.get(election.draft.ballot), subject, unit)
+        yield from _secret_ballot_offers(
+            election, cycle.ballots.get(election.draft.ballot), subject, unit
+        )
 
 
-def _call(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
-    """A vote, with the one that stands filled in; where the last one counts it may be cast again."""
-    stands = ballot.votes.get(unit)
-    marks = _unmarked(ballot) | (stands or {})
+def _roll_call_offers(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
+    """Yield actions to cast or correct a roll-call vote, prefilled with the unit's current vote."""
+    current_vote = ballot.votes.get(unit)
+    marks = _blank_marks(ballot) | (current_vote or {})
     cast = b.VoteCast(ballot=ballot.name, marks=marks)
-    yield Offer(cast, subject, frozenset({"marks"}), ballot.closes, owed=stands is None)
+    yield Offer(cast, subject, frozenset({"marks"}), ballot.closes, owed=current_vote is None)
     corrected = b.VoteCorrected(ballot=ballot.name, marks=marks, reason=TEXT)
     yield Offer(corrected, subject, frozenset({"marks", "reason"}), ballot.closes)
 
 
-def _hands(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:
-    """The hands of all who may raise one, with those that stand filled in."""
+def _show_of_hands_offers(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:
+    """Yield the presiding unit's action to record a show of hands, prefilled with the current record."""
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is None or conference.presiding != unit:
         return
@@ -51,15 +53,15 @@ def _hands(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Of
         recorded = b.HandsRecorded(
             ballot=ballot.name,
             voters=tuple(sorted(voters)),
-            yes=_raised(ballot, "yes"),
-            no=_raised(ballot, "no"),
+            yes=_recorded_hands(ballot, "yes"),
+            no=_recorded_hands(ballot, "no"),
             reason=TEXT if ballot.by_hand else None,
         )
-        asked = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
-        yield Offer(recorded, subject, frozenset(asked), ballot.closes)
+        input_fields = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
+        yield Offer(recorded, subject, frozenset(input_fields), ballot.closes)
 
 
-def _raised(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
+def _recorded_hands(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
     voters = sorted(ballot.by_hand)
     return {
         nominee: tuple(unit for unit in voters if ballot.votes[unit].get(nominee) == answer)
@@ -67,34 +69,44 @@ def _raised(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
     }
 
 
-def _opinions(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:
-    """An absent member's opinion, its own or one that came to whoever presides."""
+def _written_opinion_offers(
+    ballot: Ballot, cycle: Cycle, subject: str, unit: str
+) -> Iterator[Offer]:
+    """Yield actions to record an absent member's written opinion, by that member or by the presiding unit."""
     conference = cycle.conferences.get(ballot.conference or "")
-    there = frozenset() if conference is None else conference.attending
-    absent = sorted(ballot.roll - there - ballot.written.keys() - ballot.votes.keys())
+    attending = frozenset() if conference is None else conference.attending
+    absent = sorted(ballot.roll - attending - ballot.written.keys() - ballot.votes.keys())
     for member in absent:
         opinion = b.WrittenOpinionReceived(
-            ballot=ballot.name, member=member, document=HASH, marks=_unmarked(ballot)
+            ballot=ballot.name, member=member, document=HASH, marks=_blank_marks(ballot)
         )
-        asked = {"document", "marks"} if member == unit else {"document", "marks", "member"}
-        yield Offer(opinion, subject, frozenset(asked), ballot.closes)
+        input_fields = {"document", "marks"} if member == unit else {"document", "marks", "member"}
+        yield Offer(opinion, subject, frozenset(input_fields), ballot.closes)
 
 
-def _unmarked(ballot: Ballot) -> b.Marks:
+def _blank_marks(ballot: Ballot) -> b.Marks:
     return dict.fromkeys(ballot.nominees, "none")
 
 
-def _secret(election: Election, ballot: Ballot | None, subject: str, unit: str) -> Iterator[Offer]:
-    """Credential, vote and confirmation, in this order; only the member's own client can make their proofs."""
+def _secret_ballot_offers(
+    election: Election, ballot: Ballot | None, subject: str, unit: str
+) -> Iterator[Offer]:
+    """
+    Yield actions to register a credential, cast a secret vote and confirm its tracker, in that order.
+
+    The actions carry placeholders, because only the member's own client can generate the proofs.
+    """
     name = election.draft.ballot
     if ballot is None:
-        registered = s.CredentialRegistered(ballot=name, credential="1", proof=_PROOF)
-        asked = frozenset({"credential", "proof"})
-        yield Offer(registered, subject, asked, owed=unit not in election.credentials)
+        registered = s.CredentialRegistered(ballot=name, credential="1", proof=_PLACEHOLDER_PROOF)
+        input_fields = frozenset({"credential", "proof"})
+        yield Offer(registered, subject, input_fields, owed=unit not in election.credentials)
         return
     votes = election.votes.get(unit, ())
     if ballot.state == "open":
-        cast = s.SecretVoteCast(ballot=name, vote="{}", tracker=_DIGEST, sequence=len(votes) + 1)
+        cast = s.SecretVoteCast(
+            ballot=name, vote="{}", tracker=_PLACEHOLDER_DIGEST, sequence=len(votes) + 1
+        )
         yield Offer(cast, subject, frozenset({"vote", "tracker"}), ballot.closes, owed=not votes)
     for vote in votes[-1:]:
         yield Offer(s.TrackerChecked(ballot=name, tracker=vote.tracker), subject)
