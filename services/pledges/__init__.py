@@ -1,1 +1,1 @@
-"""Pledges: movements, the pledge and its targets."""
+"""The pledges service: emulation movements (campaigns), a cluster's pledge and its targets."""

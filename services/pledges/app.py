@@ -1,4 +1,4 @@
-"""Composition root of the pledges service: its judge behind the inbox."""
+"""Composition root of the pledges service: connects its judge (decider) to the event inbox."""
 
 from __future__ import annotations
 
@@ -12,5 +12,5 @@ if TYPE_CHECKING:
 
 
 def create_app(settings: ServiceSettings | None = None) -> AsgiFastStream:
-    """The service's app; without *settings* they are read from the environment."""
+    """Create the ASGI application; *settings* default to those in the environment."""
     return deciding_app(JUDGE, settings or ServiceSettings.from_environment())

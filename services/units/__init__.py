@@ -1,1 +1,1 @@
-"""Units: the registry, the year and its frame, reports, scores and the ranking."""
+"""The units service: the registry of units and keys, yearly rules, reports, scores and the ranking."""

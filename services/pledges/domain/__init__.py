@@ -1,4 +1,4 @@
-"""How pledges are decided: pure, the same history and the same event give the same answer everywhere."""
+"""Pure domain logic of the pledges service: the same history and event always produce the same decision."""
 
 from services.pledges.domain.judge import JUDGE
 from services.pledges.domain.state import Cycle

@@ -1,4 +1,4 @@
-"""The judge of the pledges service: the rules of movements and pledges, and which events the service itself must add."""
+"""The judge (decider) of the pledges service: rules for movements and pledges, and the events derived from them."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Final, assert_never, cast
 
 from services.pledges.domain import movement
 from services.pledges.domain.offers import offers
-from services.pledges.domain.state import BELIEVED, Cycle, evolve, pledged, start
+from services.pledges.domain.state import TRACKED_EVENTS, Cycle, cycle_with_targets, evolve, start
 from thidua.clock import start_of_local_day
 from thidua.contracts import Event
 from thidua.contracts import pledges as p
@@ -33,37 +33,38 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """The judgement on an event; every event in every state gets one."""
+    """Decide whether to record or refuse *event*; every event gets a result in every state."""
     registry = view.registry(event.subject)
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):
-        held = roles_held(event.source, registry, None, None, local_day(rx))
-        return role_fault(event, held, None) or _movement_approved(data, registry, rx, view.version)
-    cycle = pledged(view, event.subject)
+        roles = roles_held(event.source, registry, None, None, local_day(rx))
+        return role_fault(event, roles, None) or _judge_movement_approval(
+            data, registry, rx, view.version
+        )
+    cycle = cycle_with_targets(view, event.subject)
     if not cycle.frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
     if cycle.frame.closed:
         facts = {"given": event.subject, "date": str(cycle.frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
     before, day, version = view.cycle(cycle.frame.before).frame, local_day(rx), view.version
-    held = roles_held(event.source, registry, cycle.frame, before, day, version)
+    roles = roles_held(event.source, registry, cycle.frame, before, day, version)
     judgement = (
         merged_fault(event, registry, day)
-        or role_fault(event, held, cycle.frame.year)
-        or _own_name(event)
-        or _cycle_event(data, cycle, registry, rx, view.version)
+        or role_fault(event, roles, cycle.frame.year)
+        or _check_own_unit(event)
+        or _judge_cycle_event(data, cycle, registry, rx, view.version)
     )
     return naming_officers(judgement, registry, cycle.frame, before, day, version)
 
 
 def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     """
-    A drafted pledge is opened once the year has a chair; an open one is concluded when nobody can answer any more.
+    Return the derived events that are due: continuing, opening or concluding the pledge.
 
-    One over several years goes on as soon as a further year is opened.
-
-    The chair is elected at a conference or carried over; both stand in the log of ballots. Nobody is
-    left to answer when those who did not have merged, ended or left the cluster.
+    A multi-year pledge continues as soon as a further year is opened. A draft is opened for signing once the
+    year has a chair, whether elected at a conference or carried over; the ballots service records both. An
+    open pledge is concluded when every unit that has not answered has merged, ended or left the cluster.
     """
     cycle = view.cycle(subject)
     if not cycle.frame.opened or cycle.frame.closed:
@@ -71,16 +72,16 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     registry, day = view.registry(subject), local_day(rx)
     if cycle.opened is None:
         before = view.cycle(cycle.frame.before)
-        return _continuing(cycle, before, registry, day) or _opening(
+        return _continuation_events(cycle, before, registry, day) or _opening_events(
             cycle, before.frame, registry, day, view.version
         )
-    if cycle.concluded or not cycle.answered or _waiting(cycle, registry, day):
+    if cycle.concluded or not cycle.answered or _units_yet_to_answer(cycle, registry, day):
         return ()
-    return (Own(_concluded(cycle.opened, cycle.signed, cycle.declined), subject, cycle.opened_by),)
+    return (Own(_conclusion(cycle.opened, cycle.signed, cycle.declined), subject, cycle.opened_by),)
 
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
-    """When the last of those who have not answered the pledge will be no member any more."""
+    """Return when the last unit that has not answered the pledge stops being a member, or ``None``."""
     cycle = view.cycle(subject)
     if cycle.frame.closed or cycle.opened is None or cycle.concluded or not cycle.answered:
         return None
@@ -89,13 +90,17 @@ def alarm(view: View[Cycle], subject: str) -> datetime | None:
     last_days = {m.last_day for m in registry.memberships if m.unit in waiting and m.last_day}
     ends = {day + timedelta(days=1) for day in last_days}
     ends |= {unit.ended for unit in registry.units.values() if unit.code in waiting and unit.ended}
-    gone = (day for day in sorted(ends) if not _waiting(cycle, registry, day))
-    first = next(gone, None)
+    days_without_waiting = (
+        day for day in sorted(ends) if not _units_yet_to_answer(cycle, registry, day)
+    )
+    first = next(days_without_waiting, None)
     return None if first is None else start_of_local_day(first)
 
 
-def _continuing(cycle: Cycle, before: Cycle, registry: Registry, day: date) -> tuple[Own, ...]:
-    """The pledge of the year before, where its term lasts; whoever has not signed it may sign now."""
+def _continuation_events(
+    cycle: Cycle, before: Cycle, registry: Registry, day: date
+) -> tuple[Own, ...]:
+    """Return the event that continues last year's pledge if its term covers this year; new signatures stay possible."""
     frame, opened, (first, until) = cycle.frame, before.opened, before.term
     members = registry.members(frame.cluster, day)
     if opened is None or until < frame.year or not before.in_force or not members:
@@ -111,7 +116,7 @@ def _continuing(cycle: Cycle, before: Cycle, registry: Registry, day: date) -> t
     return (Own(continued, frame.subject, before.opened_by),)
 
 
-def _opening(
+def _opening_events(
     cycle: Cycle, before: Frame, registry: Registry, day: date, version: int
 ) -> tuple[Own, ...]:
     frame, draft, officer = cycle.frame, cycle.draft, cycle.frame.chair
@@ -129,47 +134,47 @@ def _opening(
     return (Own(opened, frame.subject, draft.event),)
 
 
-def _waiting(cycle: Cycle, registry: Registry, day: date) -> frozenset[str]:
-    """Who may still answer the opened pledge on *day*: on its roll, a member then, and silent so far."""
+def _units_yet_to_answer(cycle: Cycle, registry: Registry, day: date) -> frozenset[str]:
+    """Return the units that may still answer the pledge on *day*: on its roll, still members, and without an answer."""
     roll = cycle.opened.members if cycle.opened is not None else ()
     members = registry.members(cycle.frame.cluster, day)
     return frozenset(roll).intersection(members) - cycle.answered
 
 
-def _concluded(
+def _conclusion(
     opened: p.PledgeOpened | p.PledgeContinued, signed: tuple[str, ...], declined: tuple[str, ...]
 ) -> p.PledgeConcluded:
     return p.PledgeConcluded(version=opened.version, signed=signed, declined=declined)
 
 
-def _movement_approved(
+def _judge_movement_approval(
     data: p.MovementApproved, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     if data.year in registry.movements:
         return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
     return (
-        _day_fault(data.decided_on, rx)
+        _check_not_future(data.decided_on, rx)
         or stale_fault(data.decided_on, data.year, version)
         or Recorded()
     )
 
 
-def _cycle_event(  # noqa: PLR0911 - one line per event
+def _judge_cycle_event(  # noqa: PLR0911 - one line per event
     data: p.PledgesCycleEvent, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     match data:
         case p.MovementLaunched():
-            return _done(Fact.MOVEMENT) if cycle.launched else Recorded()
+            return _already_done_refusal(Fact.MOVEMENT) if cycle.launched else Recorded()
         case p.PledgeDraftedV2():
-            return _drafted(data, cycle, registry, rx)
+            return _judge_draft(data, cycle, registry, rx)
         case p.PledgeSigned() | p.PledgeDeclined():
-            return _answered(data, cycle, registry, rx)
+            return _judge_answer(data, cycle, registry, rx)
         case p.PledgeSent():
-            return _sent(data, cycle, registry, rx, version)
+            return _judge_submission(data, cycle, registry, rx, version)
         case p.TargetRevisedV2():
-            return _revised(data, cycle, registry, rx)
+            return _judge_target_revision(data, cycle, registry, rx)
         case p.TargetResultReportedV2():
-            return _result(data, cycle, rx, version)
+            return _judge_target_result(data, cycle, rx, version)
         case p.ExampleReported():
             return movement.example_reported(data, cycle)
         case p.ExampleFollowed() | p.ExampleAdopted():
@@ -180,15 +185,17 @@ def _cycle_event(  # noqa: PLR0911 - one line per event
         case p.InspectionRecorded():
             return movement.inspection_recorded(data, cycle, local_day(rx))
         case p.ShortcomingMended():
-            return movement.shortcoming_mended(data, cycle)
+            return movement.shortcoming_fixed(data, cycle)
         case OwnEvent():
             return role_required(data.ROLES, frozenset())
         case _:
             assert_never(data)
 
 
-def _drafted(data: p.PledgeDraftedV2, cycle: Cycle, registry: Registry, rx: datetime) -> Judgement:
-    """A draft may be replaced by its next version until it is opened for signing."""
+def _judge_draft(
+    data: p.PledgeDraftedV2, cycle: Cycle, registry: Registry, rx: datetime
+) -> Judgement:
+    """Validate a pledge draft; the next version may replace it until the pledge is opened for signing."""
     if cycle.opened is not None:
         return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
     current = cycle.draft.data.version if cycle.draft is not None else 0
@@ -208,10 +215,10 @@ def _drafted(data: p.PledgeDraftedV2, cycle: Cycle, registry: Registry, rx: date
     return Recorded()
 
 
-def _answered(
+def _judge_answer(
     data: p.PledgeSigned | p.PledgeDeclined, cycle: Cycle, registry: Registry, rx: datetime
 ) -> Judgement:
-    """Each member on the roll signs or declines once; the last one concludes the pledge."""
+    """Validate a signature or a decline: each member on the roll answers once, and the last answer concludes the pledge."""
     opened = cycle.opened
     if opened is None or cycle.concluded:
         return Refused(
@@ -226,21 +233,22 @@ def _answered(
         return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
     if data.unit in cycle.answered:
         return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
-    if _waiting(cycle, registry, local_day(rx)) - {data.unit}:
+    if _units_yet_to_answer(cycle, registry, local_day(rx)) - {data.unit}:
         return Recorded()
     signs = isinstance(data, p.PledgeSigned)
     signed = (*cycle.signed, data.unit) if signs else cycle.signed
     declined = cycle.declined if signs else (*cycle.declined, data.unit)
-    return Recorded((Own(_concluded(opened, signed, declined), cycle.frame.subject),))
+    return Recorded((Own(_conclusion(opened, signed, declined), cycle.frame.subject),))
 
 
-def _sent(
+def _judge_submission(
     data: p.PledgeSent, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     """
-    The concluded pledge goes to the authority before the year's deadline.
+    Validate the submission of the concluded pledge to the authority before the year's deadline.
 
-    From version 2 on it waits for nobody on the last day; who is silent may still sign.
+    From judge version 2, the pledge may be submitted on the last day without every answer; the remaining
+    members may still sign.
     """
     regulation = registry.regulations.get(cycle.frame.year)
     deadline = regulation.deadlines.pledge_sent if regulation is not None else None
@@ -249,7 +257,7 @@ def _sent(
     if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):
         return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
     if cycle.sent:
-        return _done(p.PledgeSent.word())
+        return _already_done_refusal(p.PledgeSent.word())
     if data.version != cycle.opened.version:
         return Refused(
             Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": cycle.opened.version}
@@ -259,15 +267,17 @@ def _sent(
     return Recorded()
 
 
-def _revised(data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime) -> Judgement:
-    """A target of the pledge in force changes only with the notice of every signatory that is still a member."""
+def _judge_target_revision(
+    data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime
+) -> Judgement:
+    """Validate a revised target of the pledge in force: every signatory that is still a member must have been notified."""
     if not cycle.in_force:
         return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
     if data.target not in cycle.targets:
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
-    strangers = sorted(set(data.noticed) - set(cycle.signed))
-    if strangers:
-        return Refused(Code.NOT_ON_ROLL, {"unit": ", ".join(strangers)})
+    non_signatories = sorted(set(data.noticed) - set(cycle.signed))
+    if non_signatories:
+        return Refused(Code.NOT_ON_ROLL, {"unit": ", ".join(non_signatories)})
     members = registry.members(cycle.frame.cluster, local_day(rx))
     missing = sorted(set(cycle.signed).intersection(members) - set(data.noticed))
     if missing:
@@ -275,8 +285,10 @@ def _revised(data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: date
     return Recorded()
 
 
-def _result(data: p.TargetResultReportedV2, cycle: Cycle, rx: datetime, version: int) -> Judgement:
-    """A signatory reports on a target it answers for, as of a day of the year that has come."""
+def _judge_target_result(
+    data: p.TargetResultReportedV2, cycle: Cycle, rx: datetime, version: int
+) -> Judgement:
+    """Validate a target result: a signatory reports on a target that applies to it, for a date that is not in the future."""
     if not cycle.in_force:
         return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
     target = cycle.targets.get(data.target)
@@ -284,22 +296,26 @@ def _result(data: p.TargetResultReportedV2, cycle: Cycle, rx: datetime, version:
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
     if data.unit not in cycle.signed:
         return state_fault(Fact.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())
-    return _day_fault(data.as_of, rx) or _outdated(data, cycle, version) or Recorded()
-
-
-def _outdated(data: p.TargetResultReportedV2, cycle: Cycle, version: int) -> Refused | None:
-    """The refusal of a result from before the year, or from before the day of the result that stands."""
-    # The first version let any earlier day replace a newer result.
-    first = cycle.results.get((data.unit, data.target), date(cycle.frame.year, 1, 1))
-    if version == 1 or data.as_of >= first:
-        return None
-    return Refused(
-        Code.DATE_INVALID, {"given": str(data.as_of), "expected": Fact.DAY_OR_LATER(first)}
+    return (
+        _check_not_future(data.as_of, rx) or _check_result_date(data, cycle, version) or Recorded()
     )
 
 
-def _own_name(event: Event) -> Refused | None:
-    """A member speaks for itself alone."""
+def _check_result_date(
+    data: p.TargetResultReportedV2, cycle: Cycle, version: int
+) -> Refused | None:
+    """Refuse a result dated before the cycle's year or before the currently recorded result."""
+    # Judge version 1 let a result with any earlier date replace a newer one.
+    earliest = cycle.results.get((data.unit, data.target), date(cycle.frame.year, 1, 1))
+    if version == 1 or data.as_of >= earliest:
+        return None
+    return Refused(
+        Code.DATE_INVALID, {"given": str(data.as_of), "expected": Fact.DAY_OR_LATER(earliest)}
+    )
+
+
+def _check_own_unit(event: Event) -> Refused | None:
+    """Refuse an event that a member publishes on behalf of another unit."""
     unit = getattr(event.data, "unit", None)
     if unit is None or unit == event.unit:
         return None
@@ -308,22 +324,24 @@ def _own_name(event: Event) -> Refused | None:
     )
 
 
-def _day_fault(day: date, rx: datetime) -> Refused | None:
-    """The refusal of a day that has not come when it is said to be past."""
+def _check_not_future(day: date, rx: datetime) -> Refused | None:
+    """Refuse a date that lies in the future."""
     today = local_day(rx)
     if day <= today:
         return None
     return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(today)})
 
 
-def _done(what: str) -> Refused:
+def _already_done_refusal(what: str) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": what})
 
 
 def over(cycle: Cycle) -> bool:
-    """Whether the authority has closed the year."""
+    """Return whether the authority has closed the cycle."""
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge("pledges", NEWEST, start, judge, evolve, due, alarm, BELIEVED, offers, over)
-"""The pledges service's pure half."""
+JUDGE: Final = Judge(
+    "pledges", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, over
+)
+"""The pure decision logic of the pledges service."""

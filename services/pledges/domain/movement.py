@@ -1,4 +1,4 @@
-"""The movement between pledge and conference: good examples that spread, and inspections with what they led to."""
+"""Rules for an emulation movement's activities during the year: good examples, inspections and corrective actions."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ if TYPE_CHECKING:
 
 
 def example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
-    """Only the unit that reported an example tells it anew."""
-    known = cycle.examples.get(data.example)
-    if known is not None and known.unit != data.unit:
+    """Validate a reported good example; only the unit that first reported it may update it."""
+    example = cycle.examples.get(data.example)
+    if example is not None and example.unit != data.unit:
         return Refused(Code.OVERLAP, {"what": Fact.GOOD_EXAMPLE})
     return Recorded()
 
 
 def example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -> Judgement:
-    """What is followed or taken over was reported this year; nobody takes over its own."""
-    known = cycle.examples.get(data.example)
-    if known is None:
-        return _unknown(Fact.GOOD_EXAMPLE, data.example)
-    if isinstance(data, p.ExampleAdopted) and data.unit == known.unit:
+    """Validate the follow-up or adoption of a good example reported this year; no unit may adopt its own."""
+    example = cycle.examples.get(data.example)
+    if example is None:
+        return _unknown_reference_refusal(Fact.GOOD_EXAMPLE, data.example)
+    if isinstance(data, p.ExampleAdopted) and data.unit == example.unit:
         return state_fault(Fact.OWN_EXAMPLE, Fact.EXAMPLE_OF_ANOTHER)
     return Recorded()
 
@@ -35,48 +35,64 @@ def example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -
 def inspection_planned(
     data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
 ) -> Judgement:
-    """Members visit members, and nobody itself; a later plan replaces an earlier one until its result is told."""
-    known = cycle.inspections.get(data.inspection)
-    if known is not None and known.record is not None:
+    """
+    Validate an inspection plan: members inspect other members, never themselves.
+
+    A later plan replaces an earlier one until the result is recorded.
+    """
+    inspection = cycle.inspections.get(data.inspection)
+    if inspection is not None and inspection.record is not None:
         return Refused(Code.ALREADY_DONE, {"what": p.InspectionRecorded.word()})
     for unit in (data.lead, *data.members, *data.inspected):
         if unit not in members:
             return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
     if data.lead not in data.members:
-        return _unknown(Fact.MEMBER_OF_TEAM(data.inspection), data.lead)
-    if own := sorted(set(data.members).intersection(data.inspected)):
-        return Refused(Code.TEAM_OVERLAP, {"unit": own[0]})
+        return _unknown_reference_refusal(Fact.MEMBER_OF_TEAM(data.inspection), data.lead)
+    if self_inspecting := sorted(set(data.members).intersection(data.inspected)):
+        return Refused(Code.TEAM_OVERLAP, {"unit": self_inspecting[0]})
     return Recorded()
 
 
 def inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: date) -> Judgement:
-    """By a member of the team, from the planned day on, about the units that were visited."""
-    known = cycle.inspections.get(data.inspection)
-    if known is None or data.unit not in known.plan.members:
-        return _unknown(Fact.INSPECTION_OF_TEAM, data.inspection)
-    if known.mended:
+    """Validate an inspection's result: from a team member, not before the planned date, about inspected units only."""
+    inspection = cycle.inspections.get(data.inspection)
+    if inspection is None or data.unit not in inspection.plan.members:
+        return _unknown_reference_refusal(Fact.INSPECTION_OF_TEAM, data.inspection)
+    if inspection.mended:
         return Refused(Code.ALREADY_DONE, {"what": p.ShortcomingMended.word()})
     if data.held_on > today:
         expected = Fact.DAY_OR_EARLIER(today)
         return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
-    if data.held_on < known.plan.starts:
-        expected = Fact.DAY_OR_LATER(known.plan.starts)
+    if data.held_on < inspection.plan.starts:
+        expected = Fact.DAY_OR_LATER(inspection.plan.starts)
         return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
-    names = [one.shortcoming for one in data.shortcomings]
+    names = [item.shortcoming for item in data.shortcomings]
     if len(set(names)) != len(names):
         return Refused(Code.OVERLAP, {"what": Fact.SHORTCOMING})
-    strangers = [one.of for one in data.shortcomings if one.of not in known.plan.inspected]
-    return _unknown(Fact.INSPECTED_UNIT, strangers[0]) if strangers else Recorded()
+    not_inspected = [
+        item.of for item in data.shortcomings if item.of not in inspection.plan.inspected
+    ]
+    return (
+        _unknown_reference_refusal(Fact.INSPECTED_UNIT, not_inspected[0])
+        if not_inspected
+        else Recorded()
+    )
 
 
-def shortcoming_mended(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
-    """By the unit in which it was found; told again, it is replaced."""
-    known = cycle.inspections.get(data.inspection)
-    found = known.record.shortcomings if known is not None and known.record is not None else ()
-    if not any((one.shortcoming, one.of) == (data.shortcoming, data.unit) for one in found):
-        return _unknown(Fact.SHORTCOMING, data.shortcoming)
+def shortcoming_fixed(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
+    """Validate the fix of a shortcoming, reported by the unit where it was found; a later report replaces it."""
+    inspection = cycle.inspections.get(data.inspection)
+    shortcomings = (
+        inspection.record.shortcomings
+        if inspection is not None and inspection.record is not None
+        else ()
+    )
+    if not any(
+        (item.shortcoming, item.of) == (data.shortcoming, data.unit) for item in shortcomings
+    ):
+        return _unknown_reference_refusal(Fact.SHORTCOMING, data.shortcoming)
     return Recorded()
 
 
-def _unknown(what: str, given: str) -> Refused:
+def _unknown_reference_refusal(what: str, given: str) -> Refused:
     return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": given})

@@ -1,4 +1,4 @@
-"""What somebody might say to the pledges service now: candidates, of which the judge keeps those that it would record."""
+"""Candidate actions for the pledges service; those that its judge (decider) would record are shown to the user."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from services.pledges.domain.state import pledged
+from services.pledges.domain.state import cycle_with_targets
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
@@ -21,30 +21,30 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
-    """Candidates of *source* under *subject*."""
+    """Yield the candidate actions of the publisher *source* for *subject*."""
     today = local_day(rx)
     if "/" not in subject:
-        yield from _movements(subject, today)
+        yield from _movement_offers(subject, today)
         return
-    cycle = pledged(view, subject)
+    cycle = cycle_with_targets(view, subject)
     if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
         return
     regulation = view.registry(subject).regulations.get(cycle.frame.year)
     until = None if regulation is None else regulation.deadlines.pledge_sent
     unit = source.removeprefix("/units/")
-    yield from _answers(cycle, unit, until)
-    yield from _results(cycle, unit, today)
-    yield from _examples(cycle, unit)
-    yield from _inspections(cycle, unit, today)
+    yield from _answer_offers(cycle, unit, until)
+    yield from _result_offers(cycle, unit, today)
+    yield from _example_offers(cycle, unit)
+    yield from _inspection_offers(cycle, unit, today)
     registry, before = view.registry(subject), view.cycle(cycle.frame.before)
     chair = acting_chair(registry, cycle.frame, before.frame, today, view.version)
     members = registry.members(cycle.frame.cluster, today)
-    leading = _leading(cycle, before, members, until, today)
-    yield from leading if unit == chair else may_too(leading)
+    chair_offers = _chair_offers(cycle, before, members, until, today)
+    yield from chair_offers if unit == chair else may_too(chair_offers)
 
 
-def _movements(authority: str, today: date) -> Iterator[Offer]:
-    """The authority's movement of this year or the next."""
+def _movement_offers(authority: str, today: date) -> Iterator[Offer]:
+    """Yield the authority's actions that approve the emulation movement for this year and the next."""
     for year in (today.year, today.year + 1):
         approved = p.MovementApproved(
             year=year, theme=TEXT, contents=(), basis=TEXT, decided_on=today
@@ -52,8 +52,8 @@ def _movements(authority: str, today: date) -> Iterator[Offer]:
         yield Offer(approved, authority, frozenset({"theme", "contents", "basis", "decided_on"}))
 
 
-def _answers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
-    """A pledge is signed before the chair has to send it; whoever does not sign declines."""
+def _answer_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
+    """Yield the actions that sign or decline the pledge, due by the chair's deadline for submitting it."""
     if cycle.opened is None:
         return
     subject, version = cycle.frame.subject, cycle.opened.version
@@ -63,57 +63,61 @@ def _answers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]
     yield Offer(declined, subject, frozenset({"reason"}), until)
 
 
-def _results(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
+def _result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
     for target in cycle.targets.values():
         result = p.TargetResultReportedV2(
             unit=unit, target=target.target, value=target.value, as_of=today
         )
-        asked = frozenset({"value", "as_of", "note", "evidence"})
-        yield Offer(result, cycle.frame.subject, asked)
+        input_fields = frozenset({"value", "as_of", "note", "evidence"})
+        yield Offer(result, cycle.frame.subject, input_fields)
 
 
-def _examples(cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """A new good example, those of the unit to be told anew, and those of others to take over."""
+def _example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
+    """Yield the actions that report a new good example, update the unit's own, or adopt another unit's."""
     subject = cycle.frame.subject
-    asked = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
+    input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
     name = free_name(unit.lower(), cycle.examples)
     new = p.ExampleReported(
         unit=unit, example=name, name_vi=TEXT, field=TEXT, place=TEXT, who=TEXT, done=TEXT, result=TEXT
     )  # fmt: skip
-    yield Offer(new, subject, asked)
-    for name, known in cycle.examples.items():
-        if known.unit == unit:
-            yield Offer(known, subject, asked)
+    yield Offer(new, subject, input_fields)
+    for name, example in cycle.examples.items():
+        if example.unit == unit:
+            yield Offer(example, subject, input_fields)
             continue
         adopted = p.ExampleAdopted(unit=unit, example=name, done=TEXT)
         yield Offer(adopted, subject, frozenset({"done", "result", "figures", "evidence"}))
 
 
-def _inspections(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
-    """What the team found, from the planned day on; and what an inspected unit did about it, until the day it was given."""
+def _inspection_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
+    """Yield the actions that record a team's inspection result or report the fix of a shortcoming by its deadline."""
     subject = cycle.frame.subject
-    for name, known in cycle.inspections.items():
-        if unit in known.plan.members:
-            recorded = known.record or p.InspectionRecorded(
+    for name, inspection in cycle.inspections.items():
+        if unit in inspection.plan.members:
+            recorded = inspection.record or p.InspectionRecorded(
                 unit=unit, inspection=name, held_on=today, result=TEXT
             )
-            asked = frozenset({"held_on", "result", "shortcomings", "document"})
-            told = recorded.model_copy(update={"unit": unit})
-            yield Offer(told, subject, asked, owed=known.record is None)
-        for one in known.record.shortcomings if known.record is not None else ():
-            if one.of != unit:
+            input_fields = frozenset({"held_on", "result", "shortcomings", "document"})
+            prefilled = recorded.model_copy(update={"unit": unit})
+            yield Offer(prefilled, subject, input_fields, owed=inspection.record is None)
+        for shortcoming in inspection.record.shortcomings if inspection.record is not None else ():
+            if shortcoming.of != unit:
                 continue
-            mended = p.ShortcomingMended(
-                unit=unit, inspection=name, shortcoming=one.shortcoming, done=TEXT
+            fix = p.ShortcomingMended(
+                unit=unit, inspection=name, shortcoming=shortcoming.shortcoming, done=TEXT
             )
-            until = None if one.until is None else Deadline(date=one.until, kind="at-latest")
-            owed = one.shortcoming not in known.mended
-            yield Offer(mended, subject, frozenset({"done", "evidence"}), until, owed=owed)
+            until = (
+                None
+                if shortcoming.until is None
+                else Deadline(date=shortcoming.until, kind="at-latest")
+            )
+            owed = shortcoming.shortcoming not in inspection.mended
+            yield Offer(fix, subject, frozenset({"done", "evidence"}), until, owed=owed)
 
 
-def _visit(cycle: Cycle, members: tuple[str, ...], today: date) -> Iterator[Offer]:
-    """The next inspection: one member visits another, until the chair says who and whom."""
-    asked = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
+def _inspection_plan_offers(cycle: Cycle, members: tuple[str, ...], today: date) -> Iterator[Offer]:
+    """Yield the action that plans the next inspection, prefilled with one member inspecting another."""
+    input_fields = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
     for lead, other in pairwise(members[:2]):
         yield Offer(
             p.InspectionPlanned(
@@ -125,19 +129,19 @@ def _visit(cycle: Cycle, members: tuple[str, ...], today: date) -> Iterator[Offe
                 place=TEXT,
             ),
             cycle.frame.subject,
-            asked,
+            input_fields,
         )
 
 
-def _leading(
+def _chair_offers(
     cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None, today: date
 ) -> Iterator[Offer]:
-    """What the chair does for the cluster: movement, draft, sending the pledge, changes of its targets, inspections."""
+    """Yield the chair's actions: launch the movement, draft and submit the pledge, revise targets, plan inspections."""
     subject = cycle.frame.subject
     launched = p.MovementLaunched(theme=TEXT, contents=())
     yield Offer(launched, subject, frozenset({"theme", "contents", "waves", "place"}))
-    yield _draft(cycle, before, members, until)
-    yield from _visit(cycle, members, today)
+    yield _draft_offer(cycle, before, members, until)
+    yield from _inspection_plan_offers(cycle, members, today)
     for name in cycle.examples:
         followed = p.ExampleFollowed(example=name, stage="noted", note=TEXT)
         yield Offer(followed, subject, frozenset({"stage", "note"}))
@@ -153,23 +157,27 @@ def _leading(
         yield Offer(revised, subject, frozenset({"value", "reason"}))
 
 
-def _draft(cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None) -> Offer:
-    """The next version of the draft that stands, else what was drafted the year before."""
-    asked = frozenset({"theme", "text", "targets", "until"})
-    stands = cycle.draft or before.draft
+def _draft_offer(
+    cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None
+) -> Offer:
+    """Return the action that drafts the next pledge version, based on the current draft or else last year's."""
+    input_fields = frozenset({"theme", "text", "targets", "until"})
+    base = cycle.draft or before.draft
     version = 1 if cycle.draft is None else cycle.draft.data.version + 1
-    if stands is None:
+    if base is None:
         target = p.TargetV2(
             target="chi-tieu-1", name_vi=TEXT, measure=TEXT, value=Decimal(0), sense="at-least"
         )
         draft = p.PledgeDraftedV2(version=version, theme=TEXT, text=TEXT, targets=(target,))
     else:
         targets = tuple(
-            one.model_copy(update={"of": tuple(unit for unit in one.of if unit in members)})
-            for one in stands.data.targets
+            base_target.model_copy(
+                update={"of": tuple(unit for unit in base_target.of if unit in members)}
+            )
+            for base_target in base.data.targets
         )
         changed: dict[str, object] = {"version": version, "targets": targets}
         if cycle.draft is None:
             changed["until"] = None
-        draft = stands.data.model_copy(update=changed)
-    return Offer(draft, cycle.frame.subject, asked, until, owed=cycle.draft is None)
+        draft = base.data.model_copy(update=changed)
+    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.draft is None)

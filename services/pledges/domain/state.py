@@ -1,4 +1,4 @@
-"""A cycle as the pledges service knows it: the pledge (*giao ước thi đua*), its targets and results."""
+"""The pledges service's state of one cycle: the pledge (*giao ước thi đua*), its targets and their results."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from thidua.deciding.registry import Frame
 if TYPE_CHECKING:
     from thidua.deciding import View
 
-BELIEVED: Final[frozenset[type[EventData]]] = frozenset(get_args(p.PledgesEvent))
-"""The events whose data changes what is remembered, beside those of every service's frame."""
+TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(get_args(p.PledgesEvent))
+"""Event types whose data changes this service's state, in addition to those that every service tracks."""
 
 
 @dataclass(frozen=True)
 class Draft:
-    """A draft of the pledge and the hash of the event it came in."""
+    """A draft of the pledge, with the hash of the event that submitted it."""
 
     data: p.PledgeDraftedV2
     event: str
@@ -31,7 +31,7 @@ class Draft:
 
 @dataclass(frozen=True)
 class Inspection:
-    """An inspection of the movement: its plan, what was found, and the shortcomings that were mended."""
+    """The state of an inspection: its plan, its recorded result, and the shortcomings that have been fixed."""
 
     plan: p.InspectionPlanned
     record: p.InspectionRecorded | None = None
@@ -41,11 +41,12 @@ class Inspection:
 @dataclass(frozen=True)
 class Cycle:
     """
-    The service's state of one cycle.
+    The pledges service's state of one cluster's year.
 
-    ``opened`` is the version put to signature with its roll, this year or the first of its term, ``opened_by`` the hash
-    of the event that did so; ``concluded`` whether everyone who could has signed or declined. ``results`` are the days of which the
-    results that stand speak, by unit and target; ``examples`` the good examples by name.
+    ``opened`` is the event that opened the pledge for signing (or continued a multi-year pledge), with its
+    roll; ``opened_by`` is that event's hash. ``concluded`` is true once every unit that could answer has
+    signed or declined. ``results`` holds the date of the current result by unit and target, and ``examples``
+    the good examples by name.
     """
 
     frame: Frame
@@ -64,12 +65,12 @@ class Cycle:
 
     @property
     def in_force(self) -> bool:
-        """Whether everybody has answered, or it went to the authority with the signatures there were."""
+        """Whether the pledge is in force: every member has answered, or it was submitted to the authority."""
         return self.concluded or self.sent
 
     @property
     def term(self) -> tuple[int, int]:
-        """The first and the last year of the pledge that was opened."""
+        """The first and the last year covered by the opened pledge."""
         if isinstance(self.opened, p.PledgeContinued):
             return self.opened.first, self.opened.until
         year = self.frame.year
@@ -77,17 +78,17 @@ class Cycle:
 
     @property
     def answered(self) -> frozenset[str]:
-        """Who has signed or declined."""
+        """The units that have signed or declined the pledge."""
         return frozenset((*self.signed, *self.declined))
 
 
 def start(subject: str) -> Cycle:
-    """A cycle of which nothing stands in the log."""
+    """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))
 
 
-def pledged(view: View[Cycle], subject: str) -> Cycle:
-    """A cycle with the targets that hold in it: those of a pledge over several years stand in its first."""
+def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
+    """Return the cycle with the targets that apply to it; a multi-year pledge stores them in its first year."""
     cycle = view.cycle(subject)
     if not isinstance(cycle.opened, p.PledgeContinued):
         return cycle
@@ -97,7 +98,7 @@ def pledged(view: View[Cycle], subject: str) -> Cycle:
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - one line per event
-    """The state of *cycle* after *event*; it believes."""
+    """Return the state of *cycle* after applying the recorded *event*, without validating it again."""
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
         cycle = replace(cycle, frame=frame)
@@ -118,7 +119,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - one li
                 targets={target.target: target for target in targets},
             )
         case p.PledgeContinued(signed=signed):
-            # It went to the authority in its first year.
+            # A continued pledge was already submitted to the authority in its first year.
             return replace(cycle, opened=data, opened_by=event.hash, signed=signed, sent=True)
         case p.PledgeSigned(unit=unit):
             return replace(cycle, signed=(*cycle.signed, unit))
@@ -135,14 +136,16 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - one li
         case p.InspectionPlanned(inspection=name):
             return replace(cycle, inspections={**cycle.inspections, name: Inspection(data)})
         case p.InspectionRecorded() | p.ShortcomingMended() if data.inspection in cycle.inspections:
-            inspections = {**cycle.inspections, data.inspection: _gone_on(cycle, data)}
+            inspections = {**cycle.inspections, data.inspection: _updated_inspection(cycle, data)}
             return replace(cycle, inspections=inspections)
         case _:
             return cycle
 
 
-def _gone_on(cycle: Cycle, data: p.InspectionRecorded | p.ShortcomingMended) -> Inspection:
-    known = cycle.inspections[data.inspection]
+def _updated_inspection(
+    cycle: Cycle, data: p.InspectionRecorded | p.ShortcomingMended
+) -> Inspection:
+    inspection = cycle.inspections[data.inspection]
     if isinstance(data, p.InspectionRecorded):
-        return replace(known, record=data)
-    return replace(known, mended=known.mended | {data.shortcoming})
+        return replace(inspection, record=data)
+    return replace(inspection, mended=inspection.mended | {data.shortcoming})

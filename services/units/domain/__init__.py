@@ -1,4 +1,4 @@
-"""The units service's pure half: registry, the year's frame, reports, scores, ranking."""
+"""Pure domain logic of the units service: registry, yearly rules, reports, scores and ranking."""
 
 from services.units.domain.judge import JUDGE
 from services.units.domain.state import Cycle

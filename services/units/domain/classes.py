@@ -1,4 +1,4 @@
-"""The classes of a year (*xếp loại*): what they are, who may say so, and into which a unit is put."""
+"""Rules for performance classes (*xếp loại*): defining a year's classes and assigning units to them."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import (
-    CycleCase,
-    duplicate,
-    held_roles,
-    member_fault,
-    publisher_fault,
+    CycleContext,
+    check_membership,
+    check_publisher,
+    first_duplicate,
+    publisher_roles,
 )
-from services.units.domain.verified import own_unit_fault
+from services.units.domain.verified import check_not_own_unit
 from thidua.contracts import classes as c
 from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
@@ -24,86 +24,95 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from decimal import Decimal
 
-_ENTITLED: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
+_DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
 
 
-def classes_adopted(data: c.ClassesAdopted, case: CycleCase) -> Judgement:
-    """By whoever decides over those that stand; what takes points is fixed before anybody has scored itself."""
-    if fault := publisher_fault(case, data) or _entitled_fault(case):
-        return fault
-    known = case.cycle.classes
-    if known == data:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(case.frame.year)})
-    if case.cycle.sheets and _by_points(known) != _by_points(data):
+def classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
+    """
+    Validate the adoption of a year's performance classes.
+
+    Only whoever decides on the current classes may replace them. Point thresholds cannot change once a unit
+    has submitted a score sheet.
+    """
+    if refusal := check_publisher(context, data) or _check_deciding_role(context):
+        return refusal
+    current = context.cycle.classes
+    if current == data:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.frame.year)})
+    if context.cycle.sheets and _point_thresholds(current) != _point_thresholds(data):
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
-    fault_ = _fault(data, case)
-    return Refused(Code.RULEBOOK_INVALID, {"fault": fault_}) if fault_ else Recorded()
+    error = _find_classes_error(data, context)
+    return Refused(Code.RULEBOOK_INVALID, {"fault": error}) if error else Recorded()
 
 
-def unit_classed(data: c.UnitClassed, case: CycleCase) -> Judgement:
-    """Into a class of the year, and nobody its own unit."""
+def unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
+    """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
-        fault := publisher_fault(case, data, data.unit)
-        or _entitled_fault(case)
-        or member_fault(case, data.unit)
-        or own_unit_fault(case, data.unit)
+        refusal := check_publisher(context, data, data.unit)
+        or _check_deciding_role(context)
+        or check_membership(context, data.unit)
+        or check_not_own_unit(context, data.unit)
     ):
-        return fault
-    if data.unit_class not in _names(case.cycle.classes):
+        return refusal
+    if data.unit_class not in _class_names(context.cycle.classes):
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLASS, "given": data.unit_class})
-    if case.cycle.classed.get(data.unit) == data.unit_class:
+    if context.cycle.classed.get(data.unit) == data.unit_class:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLASS_OF(data.unit)})
     return Recorded()
 
 
-def class_offers(case: CycleCase, chair: str | None) -> Iterator[Offer]:
-    """The classes of the year, a class for any unit, and for each unit that has none once it is ranked."""
-    subject, adopted, speaker = case.frame.subject, case.cycle.classes, case.event.unit
-    first = c.ClassesAdopted(basis=TEXT, classes=(c.UnitClass(name_vi=TEXT),))
-    stands = first if adopted is None else adopted.model_copy(update={"basis": TEXT})
-    yield Offer(stands, subject, frozenset(c.ClassesAdopted.model_fields))
+def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+    """Yield the actions that define performance classes or assign one; a ranked unit without a class is a task."""
+    subject, adopted, publisher = context.frame.subject, context.cycle.classes, context.event.unit
+    initial = c.ClassesAdopted(basis=TEXT, classes=(c.UnitClass(name_vi=TEXT),))
+    proposed = initial if adopted is None else adopted.model_copy(update={"basis": TEXT})
+    yield Offer(proposed, subject, frozenset(c.ClassesAdopted.model_fields))
     if adopted is None:
         return
-    ranking = case.cycle.ranking
+    ranking = context.cycle.ranking
     totals = {} if ranking is None else {row.unit: row.total for row in ranking.rows}
-    for unit in case.members:
-        decided = case.cycle.classed.get(unit)
-        for name in _names(adopted):
+    for unit in context.members:
+        decided = context.cycle.classed.get(unit)
+        for name in _class_names(adopted):
             if name != decided:
                 classed = c.UnitClassed(unit=unit, unit_class=name, reason=TEXT)
                 yield Offer(classed, subject, frozenset(c.UnitClassed.model_fields))
                 if decided is None and unit in totals and adopted.reached(totals[unit]) is None:
-                    # The deputy decides over the chair's own unit.
-                    owed = speaker is None or (unit == chair) != (speaker == chair)
+                    # The deputy classifies the chair's own unit.
+                    owed = publisher is None or (unit == chair) != (publisher == chair)
                     yield Offer(classed, subject, frozenset({"unit_class", "reason"}), owed=owed)
                 break
 
 
-def _entitled_fault(case: CycleCase) -> Refused | None:
-    """The refusal of an officer where the authority decides over the classes, or the other way round."""
-    if case.cycle.classes is None:
+def _check_deciding_role(context: CycleContext) -> Refused | None:
+    """Refuse a publisher whose role (cluster officer or authority) does not decide on performance classes."""
+    if context.cycle.classes is None:
         return None
-    entitled, held = _ENTITLED[case.cycle.classes.decided_by], held_roles(case)
+    entitled, held = _DECIDING_ROLES[context.cycle.classes.decided_by], publisher_roles(context)
     return None if held.intersection(entitled) else role_required(entitled, held)
 
 
-def _fault(data: c.ClassesAdopted, case: CycleCase) -> str | None:
-    names = _names(data)
-    if twice := duplicate(names):
+def _find_classes_error(data: c.ClassesAdopted, context: CycleContext) -> str | None:
+    names = _class_names(data)
+    if twice := first_duplicate(names):
         return Fact.CLASS_STANDS_TWICE(twice)
-    for (_, above), (name, below) in pairwise(_by_points(data)):
+    for (_, above), (name, below) in pairwise(_point_thresholds(data)):
         if below >= above:
             return Fact.CLASS_TAKES_NO_LESS(name)
-    if gone := sorted(set(case.cycle.classed.values()) - set(names)):
-        return Fact.CLASS_IN_USE(gone[0])
+    if removed := sorted(set(context.cycle.classed.values()) - set(names)):
+        return Fact.CLASS_IN_USE(removed[0])
     return None
 
 
-def _names(adopted: c.ClassesAdopted | None) -> tuple[str, ...]:
-    return () if adopted is None else tuple(one.name_vi for one in adopted.classes)
+def _class_names(adopted: c.ClassesAdopted | None) -> tuple[str, ...]:
+    return () if adopted is None else tuple(unit_class.name_vi for unit_class in adopted.classes)
 
 
-def _by_points(adopted: c.ClassesAdopted | None) -> tuple[tuple[str, Decimal], ...]:
-    """The classes that points give, with the least total of each."""
+def _point_thresholds(adopted: c.ClassesAdopted | None) -> tuple[tuple[str, Decimal], ...]:
+    """Return the name and minimum total of each performance class that is awarded by points."""
     classes = () if adopted is None else adopted.classes
-    return tuple((one.name_vi, one.least) for one in classes if one.least is not None)
+    return tuple(
+        (unit_class.name_vi, unit_class.least)
+        for unit_class in classes
+        if unit_class.least is not None
+    )

@@ -1,73 +1,73 @@
-"""Clusters and who belongs to them, day by day."""
+"""Rules for forming clusters and for starting and ending their memberships."""
 
 from __future__ import annotations
 
 from typing import Final
 
-from services.units.domain.departments import standing_fault
-from services.units.domain.event_context import RegistryCase, unit_fault
+from services.units.domain.departments import check_unit_changeable
+from services.units.domain.event_context import RegistryContext, check_unit_exists
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 MOST_MEMBERS: Final = 64
-"""A ranking of all members, with its reasons, must fit one entry of the log."""
+"""Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
 
 
-def cluster_formed(data: u.ClusterFormed, case: RegistryCase) -> Judgement:
-    """A cluster's code is used once under its authority."""
-    if data.cluster in case.registry.clusters:
+def cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
+    """Validate a new cluster: its code must be unique under its authority."""
+    if data.cluster in context.registry.clusters:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_NAMED(data.cluster)})
     return Recorded()
 
 
-def cluster_organised(data: u.ClusterOrganised, case: RegistryCase) -> Judgement:
-    """Of a cluster that was formed; said again for the same year, it replaces what stood."""
-    if data.cluster not in case.registry.clusters:
+def cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Judgement:
+    """Validate an existing cluster's organisation for a year; a later event for that year replaces it."""
+    if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
-    if case.registry.organisations.get((data.cluster, data.year)) == data.organisation:
+    if context.registry.organisations.get((data.cluster, data.year)) == data.organisation:
         return Refused(Code.ALREADY_DONE, {"what": Fact.ORGANISATION_OF(data.cluster, data.year)})
     return Recorded()
 
 
-def membership_started(data: u.MembershipStarted, case: RegistryCase) -> Judgement:
-    """A unit that exists from that day on joins; it is not twice a member of one cluster."""
-    if data.cluster not in case.registry.clusters:
+def membership_started(data: u.MembershipStarted, context: RegistryContext) -> Judgement:
+    """Validate a new membership: the unit must exist on the start date and not already belong to the cluster."""
+    if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
-    if fault := unit_fault(case.registry, data.unit, data.valid_from) or standing_fault(
-        case.registry, data.unit, data.valid_from
-    ):
-        return fault
-    later = [
+    if refusal := check_unit_exists(
+        context.registry, data.unit, data.valid_from
+    ) or check_unit_changeable(context.registry, data.unit, data.valid_from):
+        return refusal
+    overlapping = [
         membership
-        for membership in case.registry.memberships
+        for membership in context.registry.memberships
         if membership.cluster == data.cluster
         and (membership.last_day is None or membership.last_day >= data.valid_from)
     ]
-    if any(membership.unit == data.unit for membership in later):
+    if any(membership.unit == data.unit for membership in overlapping):
         return Refused(Code.OVERLAP, {"what": Fact.MEMBERSHIP_IN(data.cluster), "given": data.unit})
-    if len({membership.unit for membership in later}) >= MOST_MEMBERS:
+    if len({membership.unit for membership in overlapping}) >= MOST_MEMBERS:
         return state_fault(Fact.MEMBER_COUNT(MOST_MEMBERS), Fact.FEWER_MEMBERS_THAN(MOST_MEMBERS))
     return Recorded()
 
 
-def membership_ended(data: u.MembershipEnded, case: RegistryCase) -> Judgement:
-    """A membership that lasts ends, not before it began."""
-    lasting = [
+def membership_ended(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
+    """Validate the end of an open-ended membership: it cannot end before it started."""
+    open_ended = [
         membership
-        for membership in case.registry.memberships
+        for membership in context.registry.memberships
         if (membership.cluster, membership.unit, membership.last_day)
         == (data.cluster, data.unit, None)
     ]
-    if not lasting:
+    if not open_ended:
         return Refused(
             Code.REFERENCE_UNKNOWN,
             {"what": Fact.LASTING_MEMBERSHIP_IN(data.cluster), "given": data.unit},
         )
-    begun = lasting[0].valid_from
-    if data.last_day < begun:
+    start = open_ended[0].valid_from
+    if data.last_day < start:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.last_day), "expected": Fact.FROM_DAY(begun)}
+            Code.DATE_INVALID, {"given": str(data.last_day), "expected": Fact.FROM_DAY(start)}
         )
     return Recorded()

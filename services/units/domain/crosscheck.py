@@ -1,4 +1,4 @@
-"""The cross-check: teams that check the other group, and what they find."""
+"""Rules for the cross-check, in which teams of member units verify other units' self-scores."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from decimal import Decimal
 from itertools import chain
 
 from services.units.domain.event_context import (
-    CycleCase,
-    duplicate,
-    member_fault,
-    publisher_fault,
-    unit_fault,
+    CycleContext,
+    check_membership,
+    check_publisher,
+    check_unit_exists,
+    first_duplicate,
 )
-from services.units.domain.table import points_fault
+from services.units.domain.table import check_points_range
 from services.units.domain.verified import (
-    fixed_fault,
-    measured_fault,
-    own_unit_fault,
-    scoring_fault,
+    check_measured_points,
+    check_not_own_unit,
+    check_prescribed_points,
+    check_scorable,
 )
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
@@ -26,44 +26,46 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def cross_check_planned(data: u.CrossCheckPlanned, case: CycleCase) -> Judgement:
+def cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) -> Judgement:
     """
-    Every registered unit is checked by exactly one team, and none by its own.
+    Validate a cross-check plan: exactly one team checks each registered unit, and never the unit's own team.
 
-    A later plan replaces an earlier one; who was checked already stays with the team that did it.
+    A later plan replaces an earlier one, but a unit that was already checked must keep the same team.
     """
-    if fault := publisher_fault(case, data):
-        return fault
-    if case.frame.rulebook is None:
+    if refusal := check_publisher(context, data):
+        return refusal
+    if context.frame.rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
     if data.ends < data.starts:
         return Refused(
             Code.DATE_INVALID, {"given": str(data.ends), "expected": Fact.FROM_DAY(data.starts)}
         )
-    if twice := duplicate(tuple(team.team for team in data.teams)):
+    if twice := first_duplicate(tuple(team.team for team in data.teams)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_TEAM, "given": twice})
     for team in data.teams:
-        if fault := _team_fault(team, case):
-            return fault
+        if refusal := _check_team(team, context):
+            return refusal
     for units in ([team.members for team in data.teams], [team.checks for team in data.teams]):
-        if unit := duplicate(tuple(chain.from_iterable(units))):
+        if unit := first_duplicate(tuple(chain.from_iterable(units))):
             return Refused(Code.TEAM_OVERLAP, {"unit": unit})
-    return _coverage_fault(data, case) or Recorded()
+    return _check_coverage(data, context) or Recorded()
 
 
-def _coverage_fault(data: u.CrossCheckPlanned, case: CycleCase) -> Refused | None:
+def _check_coverage(data: u.CrossCheckPlanned, context: CycleContext) -> Refused | None:
     checked_by = {unit: team.team for team in data.teams for unit in team.checks}
-    for unit, checked in sorted(case.cycle.checks.items()):
-        if unit in case.members and checked_by.get(unit) != checked.team:
+    for unit, checked in sorted(context.cycle.checks.items()):
+        if unit in context.members and checked_by.get(unit) != checked.team:
             return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_BY(unit, checked.team)})
-    missing = [unit for unit in case.considered if unit not in checked_by]
+    missing = [unit for unit in context.considered if unit not in checked_by]
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
 
 
-def _team_fault(team: u.Team, case: CycleCase) -> Refused | None:
+def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     for unit in (team.lead, *team.members, *team.checks):
-        if fault := unit_fault(case.registry, unit, case.day) or member_fault(case, unit):
-            return fault
+        if refusal := check_unit_exists(context.registry, unit, context.day) or check_membership(
+            context, unit
+        ):
+            return refusal
     if team.lead not in team.members:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.MEMBER_OF_TEAM(team.team), "given": team.lead}
@@ -71,33 +73,33 @@ def _team_fault(team: u.Team, case: CycleCase) -> Refused | None:
     for unit in team.checks:
         if unit in team.members:
             return Refused(Code.SELF_SCORING, {"unit": unit})
-        if fault := scoring_fault(case, unit):
-            return fault
+        if refusal := check_scorable(context, unit):
+            return refusal
     return None
 
 
-def cross_check_recorded(data: u.CrossCheckRecordedV2, case: CycleCase) -> Judgement:
-    """A member of the team that the plan sends to the unit says what it found, when it is time."""
+def cross_check_recorded(data: u.CrossCheckRecordedV2, context: CycleContext) -> Judgement:
+    """Validate cross-check findings: a member of the assigned team submits them once the check has started."""
     if (
-        fault := publisher_fault(case, data, data.unit)
-        or scoring_fault(case, data.unit)
-        or own_unit_fault(case, data.unit)
+        refusal := check_publisher(context, data, data.unit)
+        or check_scorable(context, data.unit)
+        or check_not_own_unit(context, data.unit)
     ):
-        return fault
-    if fault := _sent_fault(data, case):
-        return fault
-    if data.unit in case.cycle.checks:
+        return refusal
+    if refusal := _check_assignment(data, context):
+        return refusal
+    if data.unit in context.cycle.checks:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_OF(data.unit)})
-    return _findings_fault(data, case) or Recorded()
+    return _check_findings(data, context) or Recorded()
 
 
-def _sent_fault(data: u.CrossCheckRecordedV2, case: CycleCase) -> Refused | None:
-    plan = case.cycle.plan
+def _check_assignment(data: u.CrossCheckRecordedV2, context: CycleContext) -> Refused | None:
+    plan = context.cycle.plan
     teams = () if plan is None else plan.teams
     team = next((team for team in teams if team.team == data.team), None)
     if plan is None or team is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TEAM, "given": data.team})
-    if case.event.unit not in team.members:
+    if context.event.unit not in team.members:
         return role_required((Role.TEAM,), frozenset({Role.MEMBER}))
     if data.unit in team.members:
         return Refused(Code.SELF_SCORING, {"unit": data.unit})
@@ -105,22 +107,22 @@ def _sent_fault(data: u.CrossCheckRecordedV2, case: CycleCase) -> Refused | None
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_CHECKED_BY(data.team), "given": data.unit}
         )
-    if case.day < plan.starts:
+    if context.day < plan.starts:
         facts = {
             "earliest": f"{plan.starts} 00:00",
             "opens": str(plan.starts),
-            "received": str(case.day),
+            "received": str(context.day),
         }
         return Refused(Code.TOO_EARLY, facts)
     return None
 
 
-def _findings_fault(data: u.CrossCheckRecordedV2, case: CycleCase) -> Refused | None:
-    rulebook, sheet = case.frame.rulebook, case.cycle.sheets.get(data.unit)
+def _check_findings(data: u.CrossCheckRecordedV2, context: CycleContext) -> Refused | None:
+    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(data.unit)
     if rulebook is None or sheet is None:
         needed = Fact.SCORE_SHEET_OF(data.unit)
         return state_fault(Fact.NO_SCORE_SHEET_OF(data.unit), needed)
-    if twice := duplicate(tuple(finding.criterion for finding in data.findings)):
+    if twice := first_duplicate(tuple(finding.criterion for finding in data.findings)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_FINDING, "given": twice})
     table = rulebook.scoring.lines
     points: dict[str, Decimal] = {code: mark.points for code, mark in sheet.items()}
@@ -129,8 +131,8 @@ def _findings_fault(data: u.CrossCheckRecordedV2, case: CycleCase) -> Refused | 
         criterion = table.get(finding.criterion)
         if criterion is None:
             return Refused(Code.CRITERION_UNKNOWN, {"criterion": finding.criterion})
-        if fault := points_fault(criterion, finding.points, rulebook.scoring.step):
-            return fault
+        if refusal := check_points_range(criterion, finding.points, rulebook.scoring.step):
+            return refusal
         if finding.points != points.get(finding.criterion) and finding.reason is None:
             return Refused(Code.REASON_REQUIRED, {"criterion": finding.criterion})
         points[finding.criterion] = finding.points
@@ -141,8 +143,8 @@ def _findings_fault(data: u.CrossCheckRecordedV2, case: CycleCase) -> Refused | 
         verified = points.get(code)
         if verified is None:
             return Refused(Code.SCORES_INCOMPLETE, {"missing": [code]})
-        if fault := fixed_fault(case, data.unit, criterion, verified) or measured_fault(
-            criterion, verified, values.get(code)
-        ):
-            return fault
+        if refusal := check_prescribed_points(
+            context, data.unit, criterion, verified
+        ) or check_measured_points(criterion, verified, values.get(code)):
+            return refusal
     return None

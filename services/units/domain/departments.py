@@ -1,10 +1,10 @@
-"""Departments: they enter, are renamed, merge, split and end; an identity never returns."""
+"""Rules for registering, renaming, merging, splitting and dissolving units; a unit code is never reused."""
 
 from __future__ import annotations
 
 from datetime import date
 
-from services.units.domain.event_context import RegistryCase, duplicate, unit_fault
+from services.units.domain.event_context import RegistryContext, check_unit_exists, first_duplicate
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.registry import Registry
@@ -12,85 +12,92 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def unit_registered(data: u.UnitRegisteredV2, case: RegistryCase) -> Judgement:
-    """A code is used once in the whole log, since it names who signs."""
-    if any(data.unit in registry.units for registry in case.all):
+def unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
+    """Validate a new unit: its code identifies a signer, so it must be unique in the whole log."""
+    if any(data.unit in registry.units for registry in context.all):
         return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.unit)})
     return Recorded()
 
 
-def unit_renamed(data: u.UnitRenamedV2, case: RegistryCase) -> Judgement:
-    """Another name from a day on which the unit exists."""
-    if fault := standing_fault(case.registry, data.unit, data.valid_from):
-        return fault
-    given = (data.name_vi, data.short_vi, data.name_en, data.valid_from)
-    names = case.registry.units[data.unit].names
-    if any((name.name_vi, name.short_vi, name.name_en, name.valid_from) == given for name in names):
+def unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
+    """Validate a unit's new name: the unit must exist on the date the name takes effect."""
+    if refusal := check_unit_changeable(context.registry, data.unit, data.valid_from):
+        return refusal
+    new_name = (data.name_vi, data.short_vi, data.name_en, data.valid_from)
+    names = context.registry.units[data.unit].names
+    if any(
+        (name.name_vi, name.short_vi, name.name_en, name.valid_from) == new_name for name in names
+    ):
         return Refused(Code.ALREADY_DONE, {"what": Fact.NAME_FROM(data.unit, data.valid_from)})
     return Recorded()
 
 
-def letterhead_set(data: u.LetterheadSet, case: RegistryCase) -> Judgement:
-    """Of a unit that exists, by itself or by the authority."""
-    if fault := unit_fault(case.registry, data.unit, case.day):
-        return fault
-    if case.event.unit not in (None, data.unit):
-        may = [f"/authorities/{case.registry.authority}", f"/units/{data.unit}"]
-        return Refused(Code.ROLE_REQUIRED, {"required": may, "held": [case.event.source]})
+def letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
+    """Validate a letterhead: the unit must exist, and only the unit itself or the authority may set it."""
+    if refusal := check_unit_exists(context.registry, data.unit, context.day):
+        return refusal
+    if context.event.unit not in (None, data.unit):
+        may = [f"/authorities/{context.registry.authority}", f"/units/{data.unit}"]
+        return Refused(Code.ROLE_REQUIRED, {"required": may, "held": [context.event.source]})
     return Recorded()
 
 
-def unit_merged(data: u.UnitMerged, case: RegistryCase) -> Judgement:
-    """Each of the units ends on that day and goes over into another that exists then."""
-    return _change_fault(case.registry, data.units, (data.into,), data.on) or Recorded()
+def unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
+    """Validate a merger: the merged units end on the given date, and the receiving unit must exist then."""
+    return _check_restructuring(context.registry, data.units, (data.into,), data.on) or Recorded()
 
 
-def unit_split(data: u.UnitSplit, case: RegistryCase) -> Judgement:
-    """The units that come of it were registered before and exist on that day."""
+def unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
+    """Validate a split: the resulting units must already be registered and exist on the given date."""
     ending = () if data.continues else (data.unit,)
-    return _change_fault(case.registry, ending, data.into, data.on, parent=data.unit) or Recorded()
+    return (
+        _check_restructuring(context.registry, ending, data.into, data.on, parent=data.unit)
+        or Recorded()
+    )
 
 
-def unit_dissolved(data: u.UnitDissolved, case: RegistryCase) -> Judgement:
-    """The unit ends; who receives its tasks is another unit that exists then."""
+def unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
+    """Validate a dissolution: a unit that inherits the tasks must be a different one that exists on that date."""
     receiving = () if data.receiving is None else (data.receiving,)
-    return _change_fault(case.registry, (data.unit,), receiving, data.on) or Recorded()
+    return _check_restructuring(context.registry, (data.unit,), receiving, data.on) or Recorded()
 
 
-def standing_fault(registry: Registry, unit: str, day: date) -> Refused | None:
-    """Why *unit* can take no change on *day*: unknown, ended for good, or not begun by then."""
-    found = registry.units.get(unit)
-    if found is None:
-        return unit_fault(registry, unit, day)
-    if found.ended is not None:
-        return unit_fault(registry, unit, max(found.ended, found.valid_from))
-    if day < found.valid_from:
+def check_unit_changeable(registry: Registry, unit: str, day: date) -> Refused | None:
+    """Refuse a change to *unit* on *day* if the unit is unknown, has ended or has not started yet."""
+    record = registry.units.get(unit)
+    if record is None:
+        return check_unit_exists(registry, unit, day)
+    if record.ended is not None:
+        return check_unit_exists(registry, unit, max(record.ended, record.valid_from))
+    if day < record.valid_from:
         return Refused(
             Code.DATE_INVALID,
-            {"given": str(day), "expected": Fact.FROM_DAY_UNIT_BEGINS(found.valid_from, unit)},
+            {"given": str(day), "expected": Fact.FROM_DAY_UNIT_BEGINS(record.valid_from, unit)},
         )
     return None
 
 
-def _change_fault(
+def _check_restructuring(
     registry: Registry,
     ending: tuple[str, ...],
-    heirs: tuple[str, ...],
+    successors: tuple[str, ...],
     day: date,
     *,
     parent: str | None = None,
 ) -> Refused | None:
-    involved = (*ending, *heirs) if parent is None or parent in ending else (parent, *heirs)
-    if twice := duplicate(involved):
+    involved = (
+        (*ending, *successors) if parent is None or parent in ending else (parent, *successors)
+    )
+    if twice := first_duplicate(involved):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_UNITS_OF_THIS_CHANGE, "given": twice})
     for unit in involved:
-        if fault := standing_fault(registry, unit, day):
-            return fault
+        if refusal := check_unit_changeable(registry, unit, day):
+            return refusal
     for unit in ending:
-        begun = registry.units[unit].valid_from
-        if day <= begun:
+        start = registry.units[unit].valid_from
+        if day <= start:
             return Refused(
                 Code.DATE_INVALID,
-                {"given": str(day), "expected": Fact.AFTER_DAY_UNIT_BEGINS(begun, unit)},
+                {"given": str(day), "expected": Fact.AFTER_DAY_UNIT_BEGINS(start, unit)},
             )
     return None

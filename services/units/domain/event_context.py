@@ -1,4 +1,4 @@
-"""The case: an event with what it is judged on, and the questions asked of every event first."""
+"""The context in which the units service validates an event, and the checks common to all its events."""
 
 from __future__ import annotations
 
@@ -17,8 +17,13 @@ from thidua.refusals.fact_steps import Fact
 T = TypeVar("T")
 
 
-class RegistryCase(NamedTuple):
-    """An event of the registry; ``root`` is the log's first registry, ``all`` are everybody's; see CycleCase."""
+class RegistryContext(NamedTuple):
+    """
+    A registry event with the state needed to validate it.
+
+    ``root`` is the registry of the authority that initialised the log; ``all`` lists every authority's
+    registry.
+    """
 
     event: Event
     registry: Registry
@@ -30,12 +35,12 @@ class RegistryCase(NamedTuple):
 
     @property
     def by_genesis(self) -> bool:
-        """Whether the subject is the authority that founded the log."""
+        """Whether the event's subject is the authority that initialised the log."""
         return self.registry.authority == self.root.authority
 
 
-class CycleCase(NamedTuple):
-    """An event of a cycle, with the registry, the frame of the year before, and the judge version that decides."""
+class CycleContext(NamedTuple):
+    """A cycle event with the state needed to validate it: registry, cycle, previous year and judge version."""
 
     event: Event
     registry: Registry
@@ -47,76 +52,79 @@ class CycleCase(NamedTuple):
 
     @property
     def frame(self) -> Frame:
-        """The cycle's frame."""
+        """The cycle state that all services share: status, rulebook and officers."""
         return self.cycle.frame
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The cluster's members today."""
+        """The codes of the cluster's members on the day the event was received."""
         return self.registry.members(self.frame.cluster, self.day)
 
     @property
     def considered(self) -> tuple[str, ...]:
-        """The members that take part in scoring."""
+        """The codes of the cluster members that take part in scoring."""
         return self.cycle.considered(self.members)
 
 
-def registry_case(event: Event, view: View[Cycle], rx: datetime) -> RegistryCase:
-    """The case of a registry event; all registries are read, since codes and keys are used once."""
+def registry_context(event: Event, view: View[Cycle], rx: datetime) -> RegistryContext:
+    """Build the context of a registry event; read every registry, because unit codes and keys are globally unique."""
     registry = view.registry(event.subject)
     root = view.registry(registry.genesis) if registry.genesis else registry
     others = sorted(set(root.authorities) - {registry.authority, root.authority})
-    every = {
+    registries = {
         item.authority: item for item in (registry, root, *(view.registry(code) for code in others))
     }
-    return RegistryCase(
-        event, registry, root, tuple(every.values()), rx, local_day(rx), view.version
+    return RegistryContext(
+        event, registry, root, tuple(registries.values()), rx, local_day(rx), view.version
     )
 
 
-def cycle_case(event: Event, view: View[Cycle], rx: datetime) -> CycleCase:
-    """The case of a cycle's event."""
+def cycle_context(event: Event, view: View[Cycle], rx: datetime) -> CycleContext:
+    """Build the context for validating a cycle event."""
     cycle = view.cycle(event.subject)
     before = view.cycle(cycle.frame.before).frame
     registry = view.registry(event.subject)
-    return CycleCase(event, registry, cycle, before, rx, local_day(rx), view.version)
+    return CycleContext(event, registry, cycle, before, rx, local_day(rx), view.version)
 
 
-def unit_fault(registry: Registry, unit: str, day: date) -> Refused | None:
-    """Why *unit* does not exist on *day*: never registered, not yet, or gone over into another."""
-    found = registry.units.get(unit)
-    if found is not None and found.exists(day):
+def check_unit_exists(registry: Registry, unit: str, day: date) -> Refused | None:
+    """Refuse *unit* if it does not exist on *day*: not registered, not started, or merged into another unit."""
+    record = registry.units.get(unit)
+    if record is not None and record.exists(day):
         return None
-    if found is None or found.ended is None or day < found.valid_from or not found.into:
+    if record is None or record.ended is None or day < record.valid_from or not record.into:
         return Refused(Code.UNIT_UNKNOWN, {"given": unit, "date": str(day)})
-    into = ", ".join(found.into)
-    return Refused(Code.UNIT_MERGED, {"given": unit, "into": into, "date": str(found.ended)})
+    into = ", ".join(record.into)
+    return Refused(Code.UNIT_MERGED, {"given": unit, "into": into, "date": str(record.ended)})
 
 
-def registry_fault(case: RegistryCase) -> Refused | None:
-    """What is wrong with a registry event's publisher, before its own rules are asked."""
-    if case.event.unit is not None and (
-        fault := unit_fault(case.registry, case.event.unit, case.day)
+def check_registry_publisher(context: RegistryContext) -> Refused | None:
+    """Check that a registry event's publisher exists and has a required role."""
+    if context.event.unit is not None and (
+        refusal := check_unit_exists(context.registry, context.event.unit, context.day)
     ):
-        return fault
+        return refusal
     return role_fault(
-        case.event, roles_held(case.event.source, case.registry, None, None, case.day), None
+        context.event,
+        roles_held(context.event.source, context.registry, None, None, context.day),
+        None,
     )
 
 
-def genesis_fault(case: RegistryCase) -> Refused | None:
-    """The refusal of what only the authority that founded the log may say."""
-    if case.by_genesis:
+def check_genesis_authority(context: RegistryContext) -> Refused | None:
+    """Refuse the event unless it belongs to the authority that initialised the log."""
+    if context.by_genesis:
         return None
     held = [str(Role.AUTHORITY)]
     return Refused(
-        Code.ROLE_REQUIRED, {"required": [Fact.AUTHORITY_NAMED(case.root.authority)], "held": held}
+        Code.ROLE_REQUIRED,
+        {"required": [Fact.AUTHORITY_NAMED(context.root.authority)], "held": held},
     )
 
 
-def cycle_fault(case: CycleCase) -> Refused | None:
-    """Whether the cycle takes events: it was opened and is not closed."""
-    frame = case.frame
+def check_cycle_open(context: CycleContext) -> Refused | None:
+    """Refuse the event unless its cycle has been opened and is not closed."""
+    frame = context.frame
     subject = frame.subject
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": subject, "subject": subject})
@@ -125,79 +133,86 @@ def cycle_fault(case: CycleCase) -> Refused | None:
     return None
 
 
-def publisher_fault(case: CycleCase, data: EventData, *units: str) -> Refused | None:
+def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refused | None:
     """
-    What is wrong with a cycle event before its own rules are asked.
+    Run the checks that precede a cycle event's specific rules.
 
-    The cycle takes events, the publisher's unit and *units* exist, and the publisher holds a role
-    the event asks for. A member speaks for its own unit alone.
+    The cycle must be open, the publisher's unit and *units* must exist, and the publisher must have a role
+    that the event requires. A member may act only for its own unit.
     """
-    if fault := cycle_fault(case):
-        return fault
-    publisher = case.event.unit
+    if refusal := check_cycle_open(context):
+        return refusal
+    publisher = context.event.unit
     source = () if publisher is None else (publisher,)
     for unit in source if units == source else (*source, *units):
-        if fault := unit_fault(case.registry, unit, case.day):
-            return fault
-    # A member needs no look at who acts as chair or deputy.
-    speaks_as_member = Role.MEMBER in data.ROLES and publisher in case.members
-    if not speaks_as_member and (
-        fault := role_fault(case.event, held_roles(case), case.frame.year)
+        if refusal := check_unit_exists(context.registry, unit, context.day):
+            return refusal
+    # For a member, skip the lookup of the acting chair and deputy.
+    acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
+    if not acts_as_member and (
+        refusal := role_fault(context.event, publisher_roles(context), context.frame.year)
     ):
-        return fault
+        return refusal
     if data.ROLES == (Role.MEMBER,) and units != source:
         return Refused(
             Code.ROLE_REQUIRED,
             {
                 "required": [f"{Role.MEMBER} {unit}" for unit in units],
-                "held": sorted(map(str, held_roles(case))),
+                "held": sorted(map(str, publisher_roles(context))),
             },
         )
     return None
 
 
-def held_roles(case: CycleCase) -> frozenset[Role]:
-    """The publisher's roles; whoever is in a team of the cross-check plan holds that role too."""
-    held = roles_held(
-        case.event.source, case.registry, case.frame, case.before, case.day, case.version
+def publisher_roles(context: CycleContext) -> frozenset[Role]:
+    """Return the publisher's roles, including the team role if the cross-check plan lists it in a team."""
+    roles = roles_held(
+        context.event.source,
+        context.registry,
+        context.frame,
+        context.before,
+        context.day,
+        context.version,
     )
-    plan = case.cycle.plan
+    plan = context.cycle.plan
     if (
         plan is not None
-        and Role.MEMBER in held
-        and any(case.event.unit in team.members for team in plan.teams)
+        and Role.MEMBER in roles
+        and any(context.event.unit in team.members for team in plan.teams)
     ):
-        held |= {Role.TEAM}
-    return held
+        roles |= {Role.TEAM}
+    return roles
 
 
-def member_fault(case: CycleCase, unit: str) -> Refused | None:
-    """The refusal of a unit that is not a member of the cluster today."""
-    if unit in case.members:
+def check_membership(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a unit that is not a member of the cluster on the day of the event."""
+    if unit in context.members:
         return None
-    facts = {"unit": unit, "cycle": case.frame.subject, "year": case.frame.year}
+    facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}
     return Refused(Code.NOT_MEMBER, facts)
 
 
-def considered_fault(case: CycleCase, unit: str) -> Refused | None:
-    """The refusal of a unit that did not register and was not excepted."""
-    return None if case.cycle.is_considered(unit) else Refused(Code.NOT_REGISTERED, {"unit": unit})
+def check_participation(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a unit that has neither registered for the year nor been exempted from registering."""
+    return (
+        None if context.cycle.is_considered(unit) else Refused(Code.NOT_REGISTERED, {"unit": unit})
+    )
 
 
-def deadline_fault(deadline: Deadline | None, rx: datetime) -> Refused | None:
-    """The refusal of what arrived after *deadline*, with the rule that was applied."""
+def check_deadline(deadline: Deadline | None, rx: datetime) -> Refused | None:
+    """Refuse an event received after *deadline*; the refusal states the rule that was applied."""
     if deadline is None or not deadline.days_late(local_day(rx)):
         return None
-    return Refused(Code.DEADLINE_PASSED, deadline.passed(local_text(rx)))
+    return Refused(Code.DEADLINE_PASSED, deadline.passed(format_local_time(rx)))
 
 
-def local_text(moment: datetime) -> str:
-    """A moment as people in Vietnam read it: ``2020-03-25 00:10:00``."""
+def format_local_time(moment: datetime) -> str:
+    """Format *moment* in Vietnamese local time, such as ``2020-03-25 00:10:00``."""
     return moment.astimezone(LOCAL).replace(tzinfo=None).isoformat(" ", "seconds")
 
 
-def duplicate(items: tuple[T, ...]) -> T | None:
-    """The first item that stands twice."""
+def first_duplicate(items: tuple[T, ...]) -> T | None:
+    """Return the first item that occurs twice, or ``None``."""
     if len(set(items)) == len(items):
         return None
     seen: set[T] = set()

@@ -1,4 +1,4 @@
-"""The judge of the units service: calls the one function that decides about each type of event."""
+"""The judge (decider) of the units service: dispatches each event type to the function that validates it."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from services.units.domain import (
     year,
 )
 from services.units.domain.event_context import (
-    CycleCase,
-    RegistryCase,
-    cycle_case,
-    registry_case,
-    registry_fault,
+    CycleContext,
+    RegistryContext,
+    check_registry_publisher,
+    cycle_context,
+    registry_context,
 )
 from services.units.domain.offers import offers
-from services.units.domain.state import BELIEVED, Cycle, evolve, start
+from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve, start
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
@@ -44,156 +44,158 @@ if TYPE_CHECKING:
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """The judgement on an event; every event in every state gets one."""
+    """Decide whether to record or refuse *event*; every event gets a result in every state."""
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
-        case = registry_case(event, view, rx)
-        return registry_fault(case) or _registry(data, case, view)
-    year_case = cycle_case(event, view, rx)
-    judgement = _cycle(data, year_case, view)
+        context = registry_context(event, view, rx)
+        return check_registry_publisher(context) or _judge_registry_event(data, context, view)
+    year_context = cycle_context(event, view, rx)
+    judgement = _judge_cycle_event(data, year_context, view)
     if isinstance(judgement, Recorded):
         return judgement
     return naming_officers(
         judgement,
-        year_case.registry,
-        year_case.frame,
-        year_case.before,
-        year_case.day,
+        year_context.registry,
+        year_context.frame,
+        year_context.before,
+        year_context.day,
         view.version,
     )
 
 
-def _registry(  # noqa: C901, PLR0911, PLR0912 - one line per event
-    data: u.UnitsRegistryEvent, case: RegistryCase, view: View[Cycle]
+def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
+    data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     match data:
         case u.LogOpened():
-            return log.log_opened(data, case)
+            return log.log_opened(data, context)
         case u.LogRestored():
-            return log.log_restored(data, case)
+            return log.log_restored(data, context)
         case u.JudgeActivatedV2():
-            return log.judge_activated(data, case)
+            return log.judge_activated(data, context)
         case u.ClockAdvanced():
-            return log.clock_advanced(data, case)
+            return log.clock_advanced(data, context)
         case u.ClockCorrected():
-            return log.clock_corrected(case)
+            return log.clock_corrected(context)
         case u.AuthorityEstablished():
-            return log.authority_established(data, case)
+            return log.authority_established(data, context)
         case u.CalendarPublishedV2():
-            return regulation.calendar_published(data, case)
+            return regulation.calendar_published(data, context)
         case u.BaseSalarySet():
-            return regulation.base_salary_set(data, case)
+            return regulation.base_salary_set(data, context)
         case u.RegulationIssuedV2():
-            return regulation.regulation_issued(data, case, view)
+            return regulation.regulation_issued(data, context, view)
         case u.DossierRequirementsSet():
-            return regulation.dossier_requirements_set(data, case)
+            return regulation.dossier_requirements_set(data, context)
         case u.UnitRegisteredV2():
-            return departments.unit_registered(data, case)
+            return departments.unit_registered(data, context)
         case u.UnitRenamedV2():
-            return departments.unit_renamed(data, case)
+            return departments.unit_renamed(data, context)
         case u.LetterheadSet():
-            return departments.letterhead_set(data, case)
+            return departments.letterhead_set(data, context)
         case u.UnitMerged():
-            return departments.unit_merged(data, case)
+            return departments.unit_merged(data, context)
         case u.UnitSplit():
-            return departments.unit_split(data, case)
+            return departments.unit_split(data, context)
         case u.UnitDissolved():
-            return departments.unit_dissolved(data, case)
+            return departments.unit_dissolved(data, context)
         case u.KeyRegisteredV2():
-            return keys.key_registered(data, case)
+            return keys.key_registered(data, context)
         case u.KeyRotated():
-            return keys.key_rotated(data, case)
+            return keys.key_rotated(data, context)
         case u.KeyRevoked():
-            return keys.key_revoked(data, case)
+            return keys.key_revoked(data, context)
         case u.DelegateAppointed():
-            return keys.delegate_appointed(data, case)
+            return keys.delegate_appointed(data, context)
         case u.PersonalDataErased():
-            return persons.personal_data_erased(data, case, view)
+            return persons.personal_data_erased(data, context, view)
         case u.AccessGranted():
-            return keys.access_granted(data, case)
+            return keys.access_granted(data, context)
         case u.AccessRevoked():
-            return keys.access_revoked(data, case)
+            return keys.access_revoked(data, context)
         case u.ClusterFormed():
-            return clusters.cluster_formed(data, case)
+            return clusters.cluster_formed(data, context)
         case u.ClusterOrganised():
-            return clusters.cluster_organised(data, case)
+            return clusters.cluster_organised(data, context)
         case u.MembershipStarted():
-            return clusters.membership_started(data, case)
+            return clusters.membership_started(data, context)
         case u.MembershipEnded():
-            return clusters.membership_ended(data, case)
+            return clusters.membership_ended(data, context)
         case _:
             assert_never(data)
 
 
-def _cycle(  # noqa: C901, PLR0911, PLR0912 - one line per event
-    data: u.UnitsCycleEvent, case: CycleCase, view: View[Cycle]
+def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
+    data: u.UnitsCycleEvent, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     match data:
         case u.CycleOpened():
-            return year.cycle_opened(case)
+            return year.cycle_opened(context)
         case u.CycleClosed():
-            return year.cycle_closed(case)
+            return year.cycle_closed(context)
         case u.RulebookAdoptedV2():
-            return rulebook.rulebook_adopted(data, case)
+            return rulebook.rulebook_adopted(data, context)
         case u.ExceptionGranted():
-            return year.exception_granted(data, case)
+            return year.exception_granted(data, context)
         case u.UnitSuspended():
-            return year.unit_suspended(data, case)
+            return year.unit_suspended(data, context)
         case u.SuspensionLifted():
-            return year.suspension_lifted(data, case)
+            return year.suspension_lifted(data, context)
         case u.ParticipationRegistered():
-            return year.participation_registered(data, case)
+            return year.participation_registered(data, context)
         case u.ReportSubmittedV2():
-            return reports.report_submitted(data, case)
+            return reports.report_submitted(data, context)
         case u.ReportWithdrawn():
-            return reports.report_withdrawn(data, case)
+            return reports.report_withdrawn(data, context)
         case u.PeriodReported():
-            return periods.period_reported(data, case)
+            return periods.period_reported(data, context)
         case u.EvidenceStoredV2():
-            return reports.evidence_stored(data, case)
+            return reports.evidence_stored(data, context)
         case u.ScoreSheetSubmittedV2():
-            return sheets.score_sheet_submitted(data, case)
+            return sheets.score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():
-            return crosscheck.cross_check_planned(data, case)
+            return crosscheck.cross_check_planned(data, context)
         case u.CrossCheckRecordedV2():
-            return crosscheck.cross_check_recorded(data, case)
+            return crosscheck.cross_check_recorded(data, context)
         case u.PointsAdjusted():
-            return sheets.points_adjusted(data, case)
+            return sheets.points_adjusted(data, context)
         case u.ScoreProtestedV2():
-            return protests.score_protested(data, case)
+            return protests.score_protested(data, context)
         case u.ProtestResolved():
-            return protests.protest_resolved(data, case)
+            return protests.protest_resolved(data, context)
         case u.ScoringClosed():
-            return ranking.scoring_closed(data, case, view)
+            return ranking.scoring_closed(data, context, view)
         case OwnEvent():
             return role_required(data.ROLES, frozenset())
         case u.ScoreCorrectedV2():
-            return ranking.score_corrected(data, case, view)
+            return ranking.score_corrected(data, context, view)
         case u.MidYearReviewHeld():
-            return year.mid_year_review_held(data, case)
+            return year.mid_year_review_held(data, context)
         case u.PaperAttached():
-            return papers.paper_attached(data, case)
+            return papers.paper_attached(data, context)
         case c.ClassesAdopted():
-            return classes.classes_adopted(data, case)
+            return classes.classes_adopted(data, context)
         case c.UnitClassed():
-            return classes.unit_classed(data, case)
+            return classes.unit_classed(data, context)
         case _:
             assert_never(data)
 
 
 def due(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
-    """Always empty: deadlines only refuse late events, and the ranking is recorded together with the end of scoring."""
+    """Return no derived events: deadlines only refuse late events, and the ranking is recorded when scoring closes."""
     return ()
 
 
 def alarm(_view: View[Cycle], _subject: str) -> datetime | None:
-    """Always ``None``: nothing becomes due by time alone."""
+    """Return ``None``: the units service has no time-triggered events."""
     return None
 
 
 def over(cycle: Cycle) -> bool:
-    """Whether the authority has closed the year."""
+    """Return whether the authority has closed the cycle."""
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge("units", NEWEST, start, judge, evolve, due, alarm, BELIEVED, offers, over)
+JUDGE: Final = Judge(
+    "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, over
+)

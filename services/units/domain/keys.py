@@ -1,10 +1,14 @@
-"""Keys, delegates and ways in: who may sign for whom, and who may write into Redis. A key is used once, ever."""
+"""Rules for signing keys, delegates and direct Redis access. A key can never be registered twice."""
 
 from __future__ import annotations
 
 from typing import Final
 
-from services.units.domain.event_context import RegistryCase, genesis_fault, unit_fault
+from services.units.domain.event_context import (
+    RegistryContext,
+    check_genesis_authority,
+    check_unit_exists,
+)
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
@@ -18,52 +22,53 @@ from thidua.signing.keys import VerifyingKey
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
 
 
-def key_registered(data: u.KeyRegisteredV2, case: RegistryCase) -> Judgement:
+def key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
     """
-    The authority registers a new key of an owner that exists, with the key's own proof.
+    Validate a new key: its owner must exist, and the event must prove possession of the private key.
 
-    In its second version an owner says it too, of further keys of its own; their names begin with its code.
+    The authority registers keys. From version 2 of the event, an owner may also register further keys for
+    itself; their ids must start with the owner's code.
     """
-    if fault := _speaker_fault(data, case) or _owner_fault(data.owner, case):
-        return fault
-    return _new_key_fault(case, data.kid, data.alg, data.spki, data.proof) or Recorded()
+    if refusal := _check_key_publisher(data, context) or _check_key_owner(data.owner, context):
+        return refusal
+    return _check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def key_rotated(data: u.KeyRotated, case: RegistryCase) -> Judgement:
-    """The key that goes signs for the one that comes."""
-    key = case.registry.keys.get(data.kid)
+def key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
+    """Validate a key rotation: the event must be signed with the active key that is being replaced."""
+    key = context.registry.keys.get(data.kid)
     if key is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.KEY, "given": data.kid})
-    if case.event.kid != data.kid or case.event.source != key.owner:
+    if context.event.kid != data.kid or context.event.source != key.owner:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.SIGNATURE_OF(data.kid)], "held": [case.event.kid]},
+            {"required": [Fact.SIGNATURE_OF(data.kid)], "held": [context.event.kid]},
         )
     if key.status != "active":
         return state_fault(Fact.KEY_WITH_STATUS(data.kid, key.status), Fact.ACTIVE)
-    return _new_key_fault(case, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
+    return _check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def key_revoked(data: u.KeyRevoked, case: RegistryCase) -> Judgement:
-    """The owner or the authority ends a key; the authority keeps at least one."""
-    key = case.registry.keys.get(data.kid)
+def key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
+    """Validate a key revocation by the owner or the authority; an authority must keep one active signing key."""
+    key = context.registry.keys.get(data.kid)
     if key is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.KEY, "given": data.kid})
-    authority = Fact.AUTHORITY_SOURCE(case.registry.authority)
-    if case.event.source not in {authority, key.owner}:
+    authority = Fact.AUTHORITY_SOURCE(context.registry.authority)
+    if context.event.source not in {authority, key.owner}:
         return Refused(
-            Code.ROLE_REQUIRED, {"required": [authority, key.owner], "held": [case.event.source]}
+            Code.ROLE_REQUIRED, {"required": [authority, key.owner], "held": [context.event.source]}
         )
     if key.status != "active":
         return Refused(Code.ALREADY_DONE, {"what": Fact.KEY_WITH_STATUS(data.kid, key.status)})
-    signing = [
-        held.owner
-        for registry in case.all
-        for held in registry.keys.values()
-        if (held.status, held.use) == ("active", "sign")
+    signing_key_owners = [
+        other_key.owner
+        for registry in context.all
+        for other_key in registry.keys.values()
+        if (other_key.status, other_key.use) == ("active", "sign")
     ]
     is_of_authority = key.owner.startswith("/authorities/") and key.use == "sign"
-    if is_of_authority and signing.count(key.owner) == 1:
+    if is_of_authority and signing_key_owners.count(key.owner) == 1:
         facts = {
             "state": Fact.LAST_KEY_OF(data.kid, key.owner),
             "needed": Fact.ANOTHER_ACTIVE_KEY,
@@ -72,14 +77,14 @@ def key_revoked(data: u.KeyRevoked, case: RegistryCase) -> Judgement:
     return Recorded()
 
 
-def delegate_appointed(data: u.DelegateAppointed, case: RegistryCase) -> Judgement:
-    """A unit names its own delegate, once by that name."""
-    if case.event.unit != data.unit:
+def delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> Judgement:
+    """Validate a delegate's appointment: a unit appoints only its own delegates, each under a unique name."""
+    if context.event.unit != data.unit:
         return Refused(
             Code.ROLE_REQUIRED,
-            {"required": [Fact.UNIT_SOURCE(data.unit)], "held": [case.event.source]},
+            {"required": [Fact.UNIT_SOURCE(data.unit)], "held": [context.event.source]},
         )
-    if (data.unit, data.delegate) in case.registry.delegates:
+    if (data.unit, data.delegate) in context.registry.delegates:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DELEGATE_OF(data.delegate, data.unit)})
     if data.valid_to is not None and data.valid_to < data.valid_from:
         return Refused(
@@ -89,64 +94,66 @@ def delegate_appointed(data: u.DelegateAppointed, case: RegistryCase) -> Judgeme
     return Recorded()
 
 
-def access_granted(data: u.AccessGranted, case: RegistryCase) -> Judgement:
-    """A unit that exists and cannot publish straight into Redis yet."""
-    if fault := unit_fault(case.registry, data.unit, case.day):
-        return fault
-    if data.unit in case.registry.direct:
+def access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement:
+    """Validate a grant of direct Redis access: the unit must exist and not have access yet."""
+    if refusal := check_unit_exists(context.registry, data.unit, context.day):
+        return refusal
+    if data.unit in context.registry.direct:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REDIS_ACCESS_OF(data.unit)})
     return Recorded()
 
 
-def access_revoked(data: u.AccessRevoked, case: RegistryCase) -> Judgement:
-    """What was granted, also of a unit that has ended since."""
-    if data.unit not in case.registry.direct:
+def access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
+    """Validate the revocation of direct Redis access that was granted, even if the unit has since ended."""
+    if data.unit not in context.registry.direct:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REDIS_ACCESS, "given": data.unit})
     return Recorded()
 
 
-def _speaker_fault(data: u.KeyRegisteredV2, case: RegistryCase) -> Refused | None:
-    source = case.event.source
-    held = roles_held(source, case.registry, None, None, case.day)
-    if Role.AUTHORITY in held:
+def _check_key_publisher(data: u.KeyRegisteredV2, context: RegistryContext) -> Refused | None:
+    source = context.event.source
+    roles = roles_held(source, context.registry, None, None, context.day)
+    if Role.AUTHORITY in roles:
         return None
-    if case.event.since == 1 or data.owner != source:
-        return role_required((Role.AUTHORITY,), held)
-    own = source.rpartition("/")[2]
-    if data.kid.startswith(f"{own}/"):
+    if context.event.since == 1 or data.owner != source:
+        return role_required((Role.AUTHORITY,), roles)
+    owner_code = source.rpartition("/")[2]
+    if data.kid.startswith(f"{owner_code}/"):
         return None
-    facts = {"kid": data.kid, "given": data.kid, "expected": f"{own}/…"}
+    facts = {"kid": data.kid, "given": data.kid, "expected": f"{owner_code}/…"}
     return Refused(Code.KEY_INVALID, facts)
 
 
-def _owner_fault(owner: str, case: RegistryCase) -> Refused | None:
+def _check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
     _, kind, code = owner.split("/")
     if kind == "services":
-        known = (
+        unknown_service = (
             None
             if code in _SERVICES_WITH_KEYS
             else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": code})
         )
-        return genesis_fault(case) or known
+        return check_genesis_authority(context) or unknown_service
     if kind == "authorities":
-        if code == case.registry.authority:
+        if code == context.registry.authority:
             return None
-        established = code in case.root.authorities
+        established = code in context.root.authorities
         unknown = (
             None
             if established
             else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.AUTHORITY, "given": code})
         )
-        return genesis_fault(case) or unknown
-    unit = case.registry.units.get(code)
-    if unit is not None and case.day < unit.valid_from:
-        # A unit prepares itself before its first day; it holds no role until then.
+        return check_genesis_authority(context) or unknown
+    unit = context.registry.units.get(code)
+    if unit is not None and context.day < unit.valid_from:
+        # A unit may get keys before its start date; it has no role until then.
         return None
-    return unit_fault(case.registry, code, case.day)
+    return check_unit_exists(context.registry, code, context.day)
 
 
-def _new_key_fault(case: RegistryCase, kid: str, alg: str, spki: str, proof: str) -> Refused | None:
-    keys = [key for registry in case.all for key in registry.keys.values()]
+def _check_new_key(
+    context: RegistryContext, kid: str, alg: str, spki: str, proof: str
+) -> Refused | None:
+    keys = [key for registry in context.all for key in registry.keys.values()]
     if any(kid == key.kid or spki == key.spki for key in keys):
         return Refused(Code.KEY_USED, {"kid": kid})
     try:
@@ -156,7 +163,7 @@ def _new_key_fault(case: RegistryCase, kid: str, alg: str, spki: str, proof: str
             Code.KEY_INVALID, {"kid": kid, "expected": error.expected, "given": error.given}
         )
     try:
-        check_possession(proof, key, case.root.origin, kid)
+        check_possession(proof, key, context.root.origin, kid)
     except SignatureError:
         return Refused(Code.POSSESSION_UNPROVEN, {"kid": kid})
     return None

@@ -1,10 +1,10 @@
-"""The log itself: its opening, restoring, judges, the sandbox's clock, and further authorities."""
+"""Rules for log administration: opening, restoring, judge versions, the clock and additional authorities."""
 
 from __future__ import annotations
 
 from datetime import timedelta
 
-from services.units.domain.event_context import RegistryCase, genesis_fault
+from services.units.domain.event_context import RegistryContext, check_genesis_authority
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -13,23 +13,23 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def log_opened(_data: u.LogOpened, case: RegistryCase) -> Judgement:
-    """Never again: the log was opened by its founding, before anything was judged."""
-    return Refused(Code.ALREADY_DONE, {"what": Fact.LOG_NAMED(case.root.origin)})
+def log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
+    """Refuse the event: a log is opened only once, by its genesis entry."""
+    return Refused(Code.ALREADY_DONE, {"what": Fact.LOG_NAMED(context.root.origin)})
 
 
-def log_restored(_data: u.LogRestored, case: RegistryCase) -> Judgement:
-    """Said by the authority that founded the log."""
-    return genesis_fault(case) or Recorded()
+def log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
+    """Record a log restore if the authority that initialised the log reports it."""
+    return check_genesis_authority(context) or Recorded()
 
 
-def judge_activated(data: u.JudgeActivatedV2, case: RegistryCase) -> Judgement:
-    """A deciding service's next judge version, one by one."""
-    if fault := genesis_fault(case):
-        return fault
+def judge_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
+    """Validate the activation of a service's next judge version; versions cannot be skipped."""
+    if refusal := check_genesis_authority(context):
+        return refusal
     if data.service not in SERVICES:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": data.service})
-    current = case.registry.judges.get(data.service, 0)
+    current = context.registry.judges.get(data.service, 0)
     if data.version <= current:
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.JUDGE_VERSION(f"{data.service}/{data.version}")}
@@ -43,11 +43,11 @@ def judge_activated(data: u.JudgeActivatedV2, case: RegistryCase) -> Judgement:
     return Recorded()
 
 
-def clock_advanced(data: u.ClockAdvanced, case: RegistryCase) -> Judgement:
-    """In a sandbox only, and never backwards."""
-    if not case.root.sandbox:
+def clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
+    """Validate a move of the log's clock: only in a sandbox, and never backwards."""
+    if not context.root.sandbox:
         return state_fault(Fact.REAL_LOG, Fact.SANDBOX)
-    earliest = max(case.rx, case.registry.clock or case.rx)
+    earliest = max(context.rx, context.registry.clock or context.rx)
     if data.to.tzinfo is None or data.to < earliest:
         facts = {
             "given": data.to.isoformat(),
@@ -57,26 +57,31 @@ def clock_advanced(data: u.ClockAdvanced, case: RegistryCase) -> Judgement:
     return Recorded()
 
 
-def clock_corrected(case: RegistryCase) -> Judgement:
-    """Said by the authority that founded a real log, once the log's clock is far ahead of what it says."""
-    if fault := genesis_fault(case):
-        return fault
-    if case.root.sandbox:
+def clock_corrected(context: RegistryContext) -> Judgement:
+    """
+    Validate a correction of a production log's clock.
+
+    Only the authority that initialised the log may publish it, and only if the clock is far ahead of the
+    event's time.
+    """
+    if refusal := check_genesis_authority(context):
+        return refusal
+    if context.root.sandbox:
         return state_fault(Fact.SANDBOX, Fact.REAL_LOG)
-    latest = case.rx - timedelta(milliseconds=AHEAD_MS)
-    if case.event.time > latest:
+    latest = context.rx - timedelta(milliseconds=AHEAD_MS)
+    if context.event.time > latest:
         facts = {
-            "given": case.event.time.isoformat(),
+            "given": context.event.time.isoformat(),
             "expected": Fact.MOMENT_OR_EARLIER(latest.isoformat()),
         }
         return Refused(Code.DATE_INVALID, facts)
     return Recorded()
 
 
-def authority_established(data: u.AuthorityEstablished, case: RegistryCase) -> Judgement:
-    """A further authority, once, by the one that founded the log."""
-    if fault := genesis_fault(case):
-        return fault
-    if data.authority in case.registry.authorities:
+def authority_established(data: u.AuthorityEstablished, context: RegistryContext) -> Judgement:
+    """Validate an additional authority: its code must be new, and only the log's first authority may add it."""
+    if refusal := check_genesis_authority(context):
+        return refusal
+    if data.authority in context.registry.authorities:
         return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.authority)})
     return Recorded()

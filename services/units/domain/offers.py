@@ -1,14 +1,14 @@
-"""What somebody might say to the units service now: candidates, of which the judge keeps those that it would record."""
+"""Candidate actions for the units service; those that its judge (decider) would record are shown to the user."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
 from services.units.domain.authority_offers import authority_offers
-from services.units.domain.event_context import cycle_case, registry_case
+from services.units.domain.event_context import cycle_context, registry_context
 from services.units.domain.member_offers import member_offers
 from services.units.domain.officer_offers import officer_offers
-from services.units.domain.registry_offers import erasure, registry_offers
+from services.units.domain.registry_offers import erasure_offer, registry_offers
 from thidua.deciding.offers import NOTHING, said
 from thidua.deciding.registry import acting_chair
 
@@ -22,19 +22,23 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
-    """Candidates of *source* under *subject*."""
+    """Yield the candidate actions of the publisher *source* for *subject*."""
     event = said(source, subject, rx, NOTHING)
     if "/" not in subject:
-        yield from registry_offers(registry_case(event, view, rx))
+        yield from registry_offers(registry_context(event, view, rx))
         return
-    case = cycle_case(event, view, rx)
-    for unit, commitment in sorted(case.cycle.persons(case.version) - case.registry.erased):
-        yield erasure(case.registry.authority, unit, commitment, subject)
-    if not case.frame.opened or case.frame.closed:
+    context = cycle_context(event, view, rx)
+    for unit, commitment in sorted(
+        context.cycle.persons(context.version) - context.registry.erased
+    ):
+        yield erasure_offer(context.registry.authority, unit, commitment, subject)
+    if not context.frame.opened or context.frame.closed:
         return
     if event.unit is None:
-        yield from authority_offers(case)
+        yield from authority_offers(context)
     else:
-        yield from member_offers(case, event.unit)
-        chair = acting_chair(case.registry, case.frame, case.before, case.day, case.version)
-        yield from officer_offers(case, chair)
+        yield from member_offers(context, event.unit)
+        chair = acting_chair(
+            context.registry, context.frame, context.before, context.day, context.version
+        )
+        yield from officer_offers(context, chair)

@@ -1,4 +1,4 @@
-"""What chair and deputy may say of their cluster's scoring: rulebook, cross-check, adjustments, protests, closing."""
+"""Actions available to a cluster's chair and deputy: rulebook, cross-check, adjustments, protests, closing scoring."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.units.domain.classes import class_offers
-from services.units.domain.member_offers import signed_papers
+from services.units.domain.member_offers import signed_document_offers
 from services.units.domain.table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
@@ -22,143 +22,151 @@ from thidua.deciding.offers import TEXT, Offer, free_name, may_too
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.units.domain.event_context import CycleCase
+    from services.units.domain.event_context import CycleContext
     from thidua.contracts.base import Deadline
 
-_ALL: Final = Decimal(100)
-_HALF: Final = Share(num=1, den=2, op="more-than")
-_SHORTEST: Final = {
+_TOTAL_POINTS: Final = Decimal(100)
+_MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
+_MINIMAL_RULEBOOK: Final = {
     "basis": TEXT,
     "scoring": ScoringTableV2(
-        total=_ALL,
+        total=_TOTAL_POINTS,
         step=Decimal("0.5"),
-        criteria=(CriterionV2(code="I", group="I", name_vi=TEXT, maximum=_ALL),),
+        criteria=(CriterionV2(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
     ),
     "ties": (),
     "voting": VotingRules(
-        quorum=_HALF,
+        quorum=_MORE_THAN_HALF,
         self_vote=True,
         written_opinions=True,
         suspended_vote=True,
         questions=(
-            Question(about="chair", form="agree", threshold=_HALF, base="members", places=1),
+            Question(
+                about="chair", form="agree", threshold=_MORE_THAN_HALF, base="members", places=1
+            ),
         ),
     ),
     "requirements": Requirements(),
 }
-"""The shortest rulebook that can be adopted, for a cluster that never had one."""
+"""Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
-def officer_offers(case: CycleCase, chair: str | None) -> Iterator[Offer]:
-    """Candidates of an officer: the *chair* owes them, and the deputy answers to the chair's own protests."""
-    leading = _leading(case)
-    yield from leading if case.event.unit == chair else may_too(leading)
-    yield from _answers(case, chair)
-    yield from class_offers(case, chair)
-    yield from signed_papers(case, None)
+def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+    """Yield an officer's candidate actions; they are tasks for *chair*, except that the deputy resolves its protests."""
+    chair_offers = _chair_offers(context)
+    yield from chair_offers if context.event.unit == chair else may_too(chair_offers)
+    yield from _protest_resolution_offers(context, chair)
+    yield from class_offers(context, chair)
+    yield from signed_document_offers(context, None)
 
 
-def _leading(case: CycleCase) -> Iterator[Offer]:
-    """What leads through the year; a step that a dated one waits for is owed by the same date."""
-    regulation = case.registry.regulations.get(case.frame.year)
+def _chair_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield the chair's actions for the year; a prerequisite of a step with a deadline gets the same deadline."""
+    regulation = context.registry.regulations.get(context.frame.year)
     pledge = None if regulation is None else regulation.deadlines.pledge_sent
     report = None if regulation is None else regulation.deadlines.cluster_report
-    yield from _rulebooks(case, pledge)
-    yield from _reviews(case)
-    yield from _plans(case)
-    yield from _adjustments(case)
-    subject = case.frame.subject
+    yield from _rulebook_offers(context, pledge)
+    yield from _review_offers(context)
+    yield from _cross_check_plan_offers(context)
+    yield from _adjustment_offers(context)
+    subject = context.frame.subject
     yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, owed=True)
-    yield from _corrections(case)
+    yield from _correction_offers(context)
 
 
-def _rulebooks(case: CycleCase, until: Deadline | None) -> Iterator[Offer]:
-    """The next version: what stands, else the year before, else the shortest."""
-    stands = case.frame.rulebook
-    version = 1 if stands is None else stands.version + 1
-    said = {"version": version, "adopted_on": case.day}
-    asked = frozenset(u.RulebookAdoptedV2.model_fields) - {"version"}
-    for known in (stands, case.before.rulebook):
-        if known is not None:
-            adopted = known.model_copy(update=said)
-            yield Offer(adopted, case.frame.subject, asked, until, owed=stands is None)
-    shortest = u.RulebookAdoptedV2.model_validate({**_SHORTEST, **said})
-    yield Offer(shortest, case.frame.subject, asked, until, owed=stands is None)
+def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[Offer]:
+    """Yield drafts of the next rulebook version, based on the current one, last year's, or the minimal rulebook."""
+    current = context.frame.rulebook
+    version = 1 if current is None else current.version + 1
+    new_fields = {"version": version, "adopted_on": context.day}
+    input_fields = frozenset(u.RulebookAdoptedV2.model_fields) - {"version"}
+    for base in (current, context.before.rulebook):
+        if base is not None:
+            adopted = base.model_copy(update=new_fields)
+            yield Offer(adopted, context.frame.subject, input_fields, until, owed=current is None)
+    minimal = u.RulebookAdoptedV2.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
+    yield Offer(minimal, context.frame.subject, input_fields, until, owed=current is None)
 
 
-def _reviews(case: CycleCase) -> Iterator[Offer]:
-    if case.members:
-        reported = (case.cycle.reported(unit, "half-year", case.version) for unit in case.members)
-        held = u.MidYearReviewHeld(
-            held_on=case.day,
+def _review_offers(context: CycleContext) -> Iterator[Offer]:
+    if context.members:
+        reported = (
+            context.cycle.reported(unit, "half-year", context.version) for unit in context.members
+        )
+        review = u.MidYearReviewHeld(
+            held_on=context.day,
             place=TEXT,
-            present=case.members,
+            present=context.members,
             reports=sum(report is not None for report in reported),
         )
-        yield Offer(held, case.frame.subject, frozenset(u.MidYearReviewHeld.model_fields))
+        yield Offer(review, context.frame.subject, frozenset(u.MidYearReviewHeld.model_fields))
 
 
-def _plans(case: CycleCase) -> Iterator[Offer]:
-    """The plan that stands, else two teams that check each other's units."""
-    plan, members, asked = (
-        case.cycle.plan,
-        case.members,
+def _cross_check_plan_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield the current cross-check plan, if any, and a default plan of two teams that check each other's units."""
+    plan, members, input_fields = (
+        context.cycle.plan,
+        context.members,
         frozenset(u.CrossCheckPlanned.model_fields),
     )
     if plan is not None:
-        yield Offer(plan, case.frame.subject, asked)
+        yield Offer(plan, context.frame.subject, input_fields)
     half = len(members) // 2
     first, second = members[:half], members[half:]
     teams = tuple(
         u.Team(team=f"doan-{number}", lead=team[0], members=team, checks=checks)
         for number, (team, units) in enumerate(((first, second), (second, first)), 1)
-        if team and (checks := tuple(unit for unit in units if case.cycle.is_considered(unit)))
+        if team and (checks := tuple(unit for unit in units if context.cycle.is_considered(unit)))
     )
     if teams:
-        planned = u.CrossCheckPlanned(teams=teams, starts=case.day, ends=case.day)
-        yield Offer(planned, case.frame.subject, asked, owed=plan is None)
+        planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
+        yield Offer(planned, context.frame.subject, input_fields, owed=plan is None)
 
 
-def _adjustments(case: CycleCase) -> Iterator[Offer]:
-    """Bonus and minus, each under a name that no unit has yet."""
-    rulebook = case.frame.rulebook
+def _adjustment_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield a bonus and a penalty adjustment, each with a name that no unit uses yet."""
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return
-    taken = {name for _, name in case.cycle.adjustments}
-    asked = frozenset({"unit", "points", "reason", "evidence"})
-    for unit in case.considered[:1]:
+    used_names = {name for _, name in context.cycle.adjustments}
+    input_fields = frozenset({"unit", "points", "reason", "evidence"})
+    for unit in context.considered[:1]:
         for kind, stem in (("bonus", "thuong"), ("minus", "tru")):
-            said = {"unit": unit, "adjustment": free_name(stem, taken), "kind": kind}
+            fields = {"unit": unit, "adjustment": free_name(stem, used_names), "kind": kind}
             adjusted = u.PointsAdjusted.model_validate(
-                {**said, "points": rulebook.scoring.step, "reason": TEXT}
+                {**fields, "points": rulebook.scoring.step, "reason": TEXT}
             )
-            yield Offer(adjusted, case.frame.subject, asked)
+            yield Offer(adjusted, context.frame.subject, input_fields)
 
 
-def _answers(case: CycleCase, chair: str | None) -> Iterator[Offer]:
-    """Every protest that is open waits for an answer."""
-    for (unit, name), protest in case.cycle.protests.items():
+def _protest_resolution_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+    """Yield an action to resolve each open protest."""
+    for (unit, name), protest in context.cycle.protests.items():
         if protest.open:
             rejected = u.ProtestResolved(unit=unit, protest=name, outcome="rejected", reason=TEXT)
-            asked = frozenset({"outcome", "points", "reason"})
-            owed = (unit == chair) != (case.event.unit == chair)
-            yield Offer(rejected, case.frame.subject, asked, owed=owed)
+            input_fields = frozenset({"outcome", "points", "reason"})
+            owed = (unit == chair) != (context.event.unit == chair)
+            yield Offer(rejected, context.frame.subject, input_fields, owed=owed)
 
 
-def _corrections(case: CycleCase) -> Iterator[Offer]:
-    """A ranking may be corrected in whatever line: the first of another unit that people judge."""
-    ranking = case.cycle.ranking
-    rulebook = None if ranking is None else case.frame.rulebooks.get(ranking.rulebook)
+def _correction_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield an action to correct a ranked score, prefilled with another unit's first manually scored criterion."""
+    ranking = context.cycle.ranking
+    rulebook = None if ranking is None else context.frame.rulebooks.get(ranking.rulebook)
     if ranking is None or rulebook is None:
         return
-    judged = (one for one in rulebook.scoring.lines.values() if not one.ladder and not one.bands)
-    others = (row.unit for row in ranking.rows if row.unit != case.event.unit)
-    line, unit = next(judged, None), next(others, None)
-    checked = case.cycle.checks.get(unit or "")
+    manually_scored = (
+        criterion
+        for criterion in rulebook.scoring.lines.values()
+        if not criterion.ladder and not criterion.bands
+    )
+    others = (row.unit for row in ranking.rows if row.unit != context.event.unit)
+    line, unit = next(manually_scored, None), next(others, None)
+    checked = context.cycle.checks.get(unit or "")
     if line is None or unit is None or checked is None:
         return
     points = ZERO if checked.points.get(line.code) else line.maximum
     corrected = u.ScoreCorrectedV2(
         unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
     )
-    yield Offer(corrected, case.frame.subject, frozenset(u.ScoreCorrectedV2.model_fields))
+    yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV2.model_fields))

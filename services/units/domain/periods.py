@@ -1,21 +1,21 @@
-"""Reports of the periods that a cluster has beside the half-year and the year, such as its quarters."""
+"""Rules for reports on a cluster's additional reporting periods, such as quarters."""
 
 from __future__ import annotations
 
-from services.units.domain.event_context import CycleCase, duplicate, publisher_fault
+from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def period_reported(data: u.PeriodReported, case: CycleCase) -> Judgement:
-    """Of a period that the cluster's organisation names; a later one replaces it as long as the year is open."""
-    if fault := publisher_fault(case, data, data.unit):
-        return fault
-    periods = case.registry.organised(case.frame.cluster, case.frame.year).periods
-    if data.period not in {one.code for one in periods}:
+def period_reported(data: u.PeriodReported, context: CycleContext) -> Judgement:
+    """Validate a report on a period that the cluster defines; a later report replaces it while the cycle is open."""
+    if refusal := check_publisher(context, data, data.unit):
+        return refusal
+    periods = context.registry.organised(context.frame.cluster, context.frame.year).periods
+    if data.period not in {period.code for period in periods}:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_PERIOD, "given": data.period})
-    if twice := duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
+    if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
     return Recorded()

@@ -1,8 +1,8 @@
-"""Persons stand in the log as commitments alone: what opens one may be erased, and that is said once."""
+"""Rules for erasing personal data. The log stores only hash commitments to names; the data behind one can be erased."""
 
 from __future__ import annotations
 
-from services.units.domain.event_context import RegistryCase
+from services.units.domain.event_context import RegistryContext
 from services.units.domain.state import Cycle
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, View
@@ -11,19 +11,23 @@ from thidua.refusals.fact_steps import Fact
 
 
 def personal_data_erased(
-    data: u.PersonalDataErased, case: RegistryCase, view: View[Cycle]
+    data: u.PersonalDataErased, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
-    """The unit that made the commitment says it, or the authority; of one that stands, once."""
-    may = (f"/authorities/{case.registry.authority}", f"/units/{data.unit}")
-    if case.event.source not in may:
-        return Refused(Code.ROLE_REQUIRED, {"required": list(may), "held": [case.event.source]})
-    if data.cycle is not None and data.cycle.split("/", 1)[0] != case.registry.authority:
+    """Validate an erasure: the commitment's unit or the authority erases a recorded commitment once."""
+    allowed_sources = (f"/authorities/{context.registry.authority}", f"/units/{data.unit}")
+    if context.event.source not in allowed_sources:
+        return Refused(
+            Code.ROLE_REQUIRED, {"required": list(allowed_sources), "held": [context.event.source]}
+        )
+    if data.cycle is not None and data.cycle.split("/", 1)[0] != context.registry.authority:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CYCLE, "given": data.cycle})
-    made = (data.unit, data.commitment)
-    delegates = {(unit, committed) for (unit, _), committed in case.registry.delegates.items()}
-    named = delegates if data.cycle is None else view.cycle(data.cycle).persons(case.version)
-    if made not in named:
+    erased = (data.unit, data.commitment)
+    delegates = {(unit, committed) for (unit, _), committed in context.registry.delegates.items()}
+    commitments = (
+        delegates if data.cycle is None else view.cycle(data.cycle).persons(context.version)
+    )
+    if erased not in commitments:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.COMMITMENT, "given": data.commitment})
-    if made in case.registry.erased:
+    if erased in context.registry.erased:
         return Refused(Code.ALREADY_DONE, {"what": Fact.ERASURE_OF(data.commitment)})
     return Recorded()

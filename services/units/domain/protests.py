@@ -1,41 +1,50 @@
-"""Protests against verified points, and their resolution by somebody else."""
+"""Rules for protests against cross-checked points and for their resolution by another unit."""
 
 from __future__ import annotations
 
-from services.units.domain.event_context import CycleCase, publisher_fault
-from services.units.domain.verified import fixed_fault, line_fault, own_unit_fault, scoring_fault
+from services.units.domain.event_context import CycleContext, check_publisher
+from services.units.domain.verified import (
+    check_criterion_points,
+    check_not_own_unit,
+    check_prescribed_points,
+    check_scorable,
+)
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def score_protested(data: u.ScoreProtestedV2, case: CycleCase) -> Judgement:
-    """A cross-checked unit protests, once at a time on a criterion, until scoring is closed."""
-    if fault := publisher_fault(case, data, data.unit) or scoring_fault(case, data.unit):
-        return fault
-    rulebook = case.frame.rulebook
-    if data.unit not in case.cycle.checks or rulebook is None:
+def score_protested(data: u.ScoreProtestedV2, context: CycleContext) -> Judgement:
+    """Validate a protest: a cross-checked unit may have one open protest per criterion until scoring closes."""
+    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
+        return refusal
+    rulebook = context.frame.rulebook
+    if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
-    if (data.unit, data.protest) in case.cycle.protests:
+    if (data.unit, data.protest) in context.cycle.protests:
         return Refused(Code.ALREADY_DONE, {"what": Fact.PROTEST_NAMED(data.protest, data.unit)})
-    if fault := line_fault(rulebook.scoring, data.criterion, data.claimed):
-        return fault
-    for (unit, name), protest in case.cycle.protests.items():
+    if refusal := check_criterion_points(rulebook.scoring, data.criterion, data.claimed):
+        return refusal
+    for (unit, name), protest in context.cycle.protests.items():
         if (unit, protest.criterion, protest.open) == (data.unit, data.criterion, True):
             return Refused(Code.ALREADY_DONE, {"what": Fact.OPEN_PROTEST_ON(name, data.criterion)})
     return Recorded()
 
 
-def protest_resolved(data: u.ProtestResolved, case: CycleCase) -> Judgement:
-    """The chair answers, or the deputy when the chair's unit protests; upheld names the points."""
+def protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgement:
+    """
+    Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
+
+    An upheld protest must state the new points; a rejected one must not.
+    """
     if (
-        fault := publisher_fault(case, data)
-        or scoring_fault(case, data.unit)
-        or own_unit_fault(case, data.unit)
+        refusal := check_publisher(context, data)
+        or check_scorable(context, data.unit)
+        or check_not_own_unit(context, data.unit)
     ):
-        return fault
-    protest = case.cycle.protests.get((data.unit, data.protest))
+        return refusal
+    protest = context.cycle.protests.get((data.unit, data.protest))
     if protest is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.PROTEST_OF(data.unit), "given": data.protest}
@@ -50,11 +59,11 @@ def protest_resolved(data: u.ProtestResolved, case: CycleCase) -> Judgement:
             if data.points is None
             else state_fault(Fact.REJECTED, Fact.UPHELD_TO_SET_POINTS)
         )
-    rulebook = case.frame.rulebook
+    rulebook = context.frame.rulebook
     if data.points is None or rulebook is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [protest.criterion]})
     criterion = rulebook.scoring.lines.get(protest.criterion)
-    fault = line_fault(rulebook.scoring, protest.criterion, data.points)
-    if fault is None and criterion is not None:
-        fault = fixed_fault(case, data.unit, criterion, data.points)
-    return fault or Recorded()
+    refusal = check_criterion_points(rulebook.scoring, protest.criterion, data.points)
+    if refusal is None and criterion is not None:
+        refusal = check_prescribed_points(context, data.unit, criterion, data.points)
+    return refusal or Recorded()

@@ -1,4 +1,4 @@
-"""The ranking: totals, the tie-break list, and what closes or corrects it."""
+"""Calculation of a cluster's ranking with tie-breaks, and the rules for closing scoring and correcting scores."""
 
 from __future__ import annotations
 
@@ -7,10 +7,14 @@ from decimal import Decimal
 from types import MappingProxyType
 from typing import Final, cast
 
-from services.units.domain.event_context import CycleCase, publisher_fault
+from services.units.domain.event_context import CycleContext, check_publisher
 from services.units.domain.state import Cycle, with_points
 from services.units.domain.table import ZERO, group_sums
-from services.units.domain.verified import fixed_fault, line_fault, own_unit_fault
+from services.units.domain.verified import (
+    check_criterion_points,
+    check_not_own_unit,
+    check_prescribed_points,
+)
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest
 from thidua.contracts import units as u
@@ -20,105 +24,115 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 WOMEN_SHARE: Final = Decimal(70)
-"""Percent of women that sets a collective before its equals: NĐ 91/2017 Art 3(2)."""
+"""Minimum percentage of women that ranks a unit ahead of units with equal points: NĐ 91/2017 Art 3(2)."""
 
-LEFT_OPEN: Final = frozenset({"conference", "lots"})
-"""The steps that people take at the conference, and no figure."""
-_NOBODY: Final[Mapping[str, int]] = MappingProxyType({})
-_Key = tuple[Decimal, ...]
+MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
+"""Tie-break rules that people settle at the conference and that cannot be calculated."""
+_NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
+_SortKey = tuple[Decimal, ...]
 
 
-def scoring_closed(data: u.ScoringClosed, case: CycleCase, view: View[Cycle]) -> Judgement:
-    """All who take part are cross-checked and no protest is open; the ranking follows at once."""
-    if fault := publisher_fault(case, data):
-        return fault
-    rulebook = case.frame.rulebook
+def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycle]) -> Judgement:
+    """
+    Validate the close of scoring and publish the ranking as a derived event.
+
+    Every participating unit must be cross-checked, and no protest may be open.
+    """
+    if refusal := check_publisher(context, data):
+        return refusal
+    rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
-    if case.cycle.scoring_closed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(case.frame.year)})
-    considered = _scored(case)
-    missing = [unit for unit in considered or case.members if unit not in case.cycle.checks]
+    if context.cycle.scoring_closed:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(context.frame.year)})
+    considered = _units_to_rank(context)
+    missing = [unit for unit in considered or context.members if unit not in context.cycle.checks]
     if missing or not considered:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": missing})
-    waiting = sorted(
+    open_protests = sorted(
         f"{unit} {name}"
-        for (unit, name), protest in case.cycle.protests.items()
+        for (unit, name), protest in context.cycle.protests.items()
         if protest.open and unit in considered
     )
-    if waiting:
-        return state_fault(Fact.OPEN_PROTESTS(", ".join(waiting)), Fact.ALL_PROTESTS_ANSWERED)
-    left_out = tuple(unit for unit in case.members if unit not in considered)
-    return _followed_by(
+    if open_protests:
+        return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
+    left_out = tuple(unit for unit in context.members if unit not in considered)
+    return _record_with_ranking(
         ranked(
-            case.cycle,
+            context.cycle,
             rulebook,
             considered,
             version=1,
             left_out=left_out,
-            judge=case.version,
-            led=_led(case, rulebook, view),
+            judge=context.version,
+            led=_last_chair_years(context, rulebook, view),
         ),
-        case,
+        context,
     )
 
 
-def _scored(case: CycleCase) -> tuple[str, ...]:
+def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
     """
-    Who is ranked: the members that take part.
+    Return the members to rank: those that take part in scoring.
 
-    From version 2 on without those that sent no scores of their own until the cross-check planned for them was
-    over: they would keep all others from a ranking.
+    From judge version 2, this excludes units that had submitted no score sheet when their planned cross-check
+    ended, because they would block the ranking for everyone else.
     """
-    plan = case.cycle.plan
-    if case.version == 1 or plan is None or case.day <= plan.ends:
-        return case.considered
-    silent = {unit for team in plan.teams for unit in team.checks} - case.cycle.sheets.keys()
-    return tuple(unit for unit in case.considered if unit not in silent)
+    plan = context.cycle.plan
+    if context.version == 1 or plan is None or context.day <= plan.ends:
+        return context.considered
+    without_sheet = {
+        unit for team in plan.teams for unit in team.checks
+    } - context.cycle.sheets.keys()
+    return tuple(unit for unit in context.considered if unit not in without_sheet)
 
 
-def score_corrected(data: u.ScoreCorrectedV2, case: CycleCase, view: View[Cycle]) -> Judgement:
-    """After the ranking, not by the unit itself; the ranking's next version follows at once."""
-    if fault := publisher_fault(case, data) or own_unit_fault(case, data.unit):
-        return fault
-    ranking = case.cycle.ranking
-    rulebook = None if ranking is None else case.frame.rulebooks.get(ranking.rulebook)
+def score_corrected(
+    data: u.ScoreCorrectedV2, context: CycleContext, view: View[Cycle]
+) -> Judgement:
+    """Validate a correction of a ranked score and publish the next ranking version; no unit corrects its own score."""
+    if refusal := check_publisher(context, data) or check_not_own_unit(context, data.unit):
+        return refusal
+    ranking = context.cycle.ranking
+    rulebook = None if ranking is None else context.frame.rulebooks.get(ranking.rulebook)
     if ranking is None or rulebook is None:
         return state_fault(Fact.NO_RANKING, Fact.RANKING)
     units = tuple(row.unit for row in ranking.rows)
-    checked = case.cycle.checks.get(data.unit)
+    checked = context.cycle.checks.get(data.unit)
     if data.unit not in units or checked is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": data.unit}
         )
-    if fault := line_fault(rulebook.scoring, data.criterion, data.points):
-        return fault
+    if refusal := check_criterion_points(rulebook.scoring, data.criterion, data.points):
+        return refusal
     criterion = rulebook.scoring.lines[data.criterion]
-    if fault := fixed_fault(case, data.unit, criterion, data.points):
-        return fault
+    if refusal := check_prescribed_points(context, data.unit, criterion, data.points):
+        return refusal
     if checked.points.get(data.criterion) == data.points:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.unit} {data.criterion}"})
-    corrected = with_points(case.cycle, data.unit, data.criterion, data.points)
-    return _followed_by(
+    corrected = with_points(context.cycle, data.unit, data.criterion, data.points)
+    return _record_with_ranking(
         ranked(
             corrected,
             rulebook,
             units,
             version=ranking.version + 1,
             left_out=ranking.left_out,
-            judge=case.version,
-            led=_led(case, rulebook, view),
+            judge=context.version,
+            led=_last_chair_years(context, rulebook, view),
         ),
-        case,
+        context,
     )
 
 
-def _led(case: CycleCase, rulebook: u.RulebookAdoptedV2, view: View[Cycle]) -> Mapping[str, int]:
-    """The last year in which each unit was chair; nobody looks back unless the rulebook asks for it."""
+def _last_chair_years(
+    context: CycleContext, rulebook: u.RulebookAdoptedV2, view: View[Cycle]
+) -> Mapping[str, int]:
+    """Return the last year in which each unit was chair; read earlier years only if a tie-break rule needs them."""
     led: dict[str, int] = {}
     if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
         return led
-    frame = case.frame
+    frame = context.frame
     while frame.opened or frame.chair is not None:
         if frame.chair is not None and frame.chair.status != "refused":
             led.setdefault(frame.chair.unit, frame.year)
@@ -126,8 +140,8 @@ def _led(case: CycleCase, rulebook: u.RulebookAdoptedV2, view: View[Cycle]) -> M
     return led
 
 
-def _followed_by(ranking: u.RankingConsolidatedV2, case: CycleCase) -> Recorded:
-    return Recorded(follows=(Own(in_oldest(ranking), case.frame.subject),))
+def _record_with_ranking(ranking: u.RankingConsolidatedV2, context: CycleContext) -> Recorded:
+    return Recorded(follows=(Own(in_oldest(ranking), context.frame.subject),))
 
 
 def ranked(
@@ -138,24 +152,27 @@ def ranked(
     version: int,
     left_out: tuple[str, ...],
     judge: int,
-    led: Mapping[str, int] = _NOBODY,
+    led: Mapping[str, int] = _NO_PAST_CHAIRS,
 ) -> u.RankingConsolidatedV2:
     """
-    The ranking of *units* by what was verified, the whole tie-break list applied; *judge* is its version.
+    Rank *units* by their verified points, applying every tie-break rule of *rulebook*.
 
-    *led* is the last year in which each unit was chair.
+    *judge* is the judge version. *led* maps each unit to the last year in which it was chair.
     """
-    lines_of = {unit: _line(cycle, rulebook, unit) for unit in units}
+    standings = {unit: _unranked_standing(cycle, rulebook, unit) for unit in units}
     keys = {
-        unit: (-line.total, *(_step(cycle, rule, line, judge, led) for rule in rulebook.ties))
-        for unit, line in lines_of.items()
+        unit: (
+            -line.total,
+            *(_tie_break_key(cycle, rule, line, judge, led) for rule in rulebook.ties),
+        )
+        for unit, line in standings.items()
     }
     rows: list[u.StandingV2] = []
     previous: u.StandingV2 | None = None
-    for place, unit in enumerate(sorted(lines_of, key=lambda code: (keys[code], code)), start=1):
-        line = lines_of[unit]
+    for place, unit in enumerate(sorted(standings, key=lambda code: (keys[code], code)), start=1):
+        line = standings[unit]
         if previous is not None:
-            tie = _separating(rulebook.ties, keys[previous.unit], keys[unit])
+            tie = _deciding_tie_break(rulebook.ties, keys[previous.unit], keys[unit])
             rank = previous.rank if keys[previous.unit] == keys[unit] else place
             line = line.model_copy(update={"rank": rank, "tie": tie})
         rows.append(line)
@@ -165,25 +182,30 @@ def ranked(
     )
 
 
-def adjusted(adjustments: Iterable[u.PointsAdjusted], unit: str, kind: str) -> Decimal:
-    """The sum of a unit's bonus or minus points."""
+def adjustment_total(adjustments: Iterable[u.PointsAdjusted], unit: str, kind: str) -> Decimal:
+    """Return the sum of a unit's bonus or penalty points, according to *kind*."""
     return sum(
-        (given.points for given in adjustments if (given.unit, given.kind) == (unit, kind)), ZERO
+        (
+            adjustment.points
+            for adjustment in adjustments
+            if (adjustment.unit, adjustment.kind) == (unit, kind)
+        ),
+        ZERO,
     )
 
 
-def _line(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -> u.StandingV2:
-    groups = group_sums(rulebook.scoring, _verified(cycle, unit))
+def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -> u.StandingV2:
+    groups = group_sums(rulebook.scoring, _verified_points(cycle, unit))
     base = sum(groups.values(), ZERO)
-    bonus = adjusted(cycle.adjustments.values(), unit, "bonus")
+    bonus = adjustment_total(cycle.adjustments.values(), unit, "bonus")
     if rulebook.scoring.bonus_cap is not None:
         bonus = min(bonus, rulebook.scoring.bonus_cap)
-    minus = adjusted(cycle.adjustments.values(), unit, "minus")
-    own = sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), ZERO)
+    minus = adjustment_total(cycle.adjustments.values(), unit, "minus")
+    self_score = sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), ZERO)
     total = max(ZERO, base + bonus - minus)
     return u.StandingV2(
         unit=unit,
-        self_score=own,
+        self_score=self_score,
         base=base,
         bonus=bonus,
         minus=minus,
@@ -193,15 +215,15 @@ def _line(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -> u.StandingV
     )
 
 
-def _verified(cycle: Cycle, unit: str) -> dict[str, Decimal]:
+def _verified_points(cycle: Cycle, unit: str) -> dict[str, Decimal]:
     checked = cycle.checks.get(unit)
     return {} if checked is None else dict(checked.points)
 
 
-def _step(  # noqa: PLR0911 - one return per step
+def _tie_break_key(  # noqa: PLR0911 - one return per step
     cycle: Cycle, rule: TieRule, line: u.StandingV2, judge: int, led: Mapping[str, int]
 ) -> Decimal:
-    """What a step of the list orders a unit by; less comes first."""
+    """Return a unit's sort key for one tie-break rule; a lower value ranks higher."""
     match cast("TieStepV2", rule.by):
         case "base":
             return -line.base
@@ -210,7 +232,7 @@ def _step(  # noqa: PLR0911 - one return per step
         case "group":
             return -line.groups.get(rule.group or "", ZERO)
         case "criterion":
-            return -_verified(cycle, line.unit).get(rule.group or "", ZERO)
+            return -_verified_points(cycle, line.unit).get(rule.group or "", ZERO)
         case "minus":
             return line.minus
         case "examples":
@@ -223,7 +245,7 @@ def _step(  # noqa: PLR0911 - one return per step
             arrived = cycle.reported(line.unit, "yearly", judge)
             if arrived is None:
                 return Decimal("Infinity")
-            # A date, not a race: the first version ordered reports of one day by their milliseconds.
+            # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.
             return Decimal(to_ms(arrived) if judge == 1 else local_day(arrived).toordinal())
         case "led-longest-ago":
             return Decimal(led.get(line.unit, 0))
@@ -231,11 +253,11 @@ def _step(  # noqa: PLR0911 - one return per step
             return ZERO
 
 
-def _separating(ties: tuple[TieRule, ...], before: _Key, after: _Key) -> str | None:
-    """The step that set one unit after the one before it; none where the totals did."""
+def _deciding_tie_break(ties: tuple[TieRule, ...], before: _SortKey, after: _SortKey) -> str | None:
+    """Return the tie-break rule that separated two adjacent units, or ``None`` if their totals differ."""
     if before[0] != after[0]:
         return None
     for rule, first, second in zip(ties, before[1:], after[1:], strict=True):
         if first != second:
             return rule.by
-    return next((rule.by for rule in ties if rule.by in LEFT_OPEN), "equal")
+    return next((rule.by for rule in ties if rule.by in MANUAL_TIE_BREAKS), "equal")

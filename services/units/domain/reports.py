@@ -1,12 +1,17 @@
-"""Reports and the evidence beside the log, and how late a report counts as."""
+"""Rules for units' reports, their evidence files, and the points for punctual reporting."""
 
 from __future__ import annotations
 
 from decimal import Decimal
 from typing import Final
 
-from services.units.domain.event_context import CycleCase, duplicate, member_fault, publisher_fault
-from services.units.domain.table import points_for
+from services.units.domain.event_context import (
+    CycleContext,
+    check_membership,
+    check_publisher,
+    first_duplicate,
+)
+from services.units.domain.table import points_for_delay
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline, Evidence
@@ -16,78 +21,92 @@ from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-STORE: Final = Fact.DOOR_SOURCE
-"""Who speaks for the evidence store."""
+EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
+"""The event source that publishes on behalf of the evidence store."""
 
 
-def report_submitted(data: u.ReportSubmittedV2, case: CycleCase) -> Judgement:
-    """In time or late, which the ladder counts; it replaces the one before until cross-checked."""
-    if fault := publisher_fault(case, data, data.unit) or _checked_fault(case, data.unit):
-        return fault
-    if twice := duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
+def report_submitted(data: u.ReportSubmittedV2, context: CycleContext) -> Judgement:
+    """
+    Validate a report; it replaces the previous one until the unit is cross-checked.
+
+    A late report is accepted: the lateness ladder reduces its points.
+    """
+    if refusal := check_publisher(context, data, data.unit) or _check_reports_open(
+        context, data.unit
+    ):
+        return refusal
+    if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
     for evidence in data.evidence:
-        if fault := _criterion_fault(case, evidence):
-            return fault
+        if refusal := _check_evidence_criterion(context, evidence):
+            return refusal
     return Recorded()
 
 
-def report_withdrawn(data: u.ReportWithdrawn, case: CycleCase) -> Judgement:
-    """A report that stands and is not cross-checked yet; the one it had replaced stands again."""
-    if fault := publisher_fault(case, data, data.unit) or _checked_fault(case, data.unit):
-        return fault
-    if case.cycle.reported(data.unit, data.kind, case.version) is None:
+def report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
+    """Validate a report's withdrawal before the cross-check; the report that it had replaced becomes current again."""
+    if refusal := check_publisher(context, data, data.unit) or _check_reports_open(
+        context, data.unit
+    ):
+        return refusal
+    if context.cycle.reported(data.unit, data.kind, context.version) is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_OF_KIND(data.kind), "given": data.unit}
         )
     return Recorded()
 
 
-def evidence_stored(data: u.EvidenceStoredV2, case: CycleCase) -> Judgement:
+def evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
     """
-    The store at the door says it, once for each owner and cycle; nobody says it of a file they sent.
+    Validate the record of a stored evidence file, once per file, owner and cycle.
 
-    From judge version 2 on the authority that runs the cluster has files there too, such as its decisions.
+    Only the evidence store at the door (ingestion gateway) publishes it, never the uploader. From judge
+    version 2, the cluster's authority may also own files, such as its decisions.
     """
-    if case.version > 1 and data.unit == case.frame.authority:
-        fault = publisher_fault(case, data)
+    if context.version > 1 and data.unit == context.frame.authority:
+        refusal = check_publisher(context, data)
     else:
-        fault = publisher_fault(case, data, data.unit) or member_fault(case, data.unit)
-    if fault:
-        return fault
-    if case.event.source != STORE:
-        return Refused(Code.ROLE_REQUIRED, {"required": [STORE], "held": [case.event.source]})
-    if (data.unit, data.evidence.sha256) in case.cycle.evidence:
+        refusal = check_publisher(context, data, data.unit) or check_membership(context, data.unit)
+    if refusal:
+        return refusal
+    if context.event.source != EVIDENCE_STORE_SOURCE:
+        return Refused(
+            Code.ROLE_REQUIRED,
+            {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]},
+        )
+    if (data.unit, data.evidence.sha256) in context.cycle.evidence:
         return Refused(Code.ALREADY_DONE, {"what": Fact.EVIDENCE(data.evidence.sha256)})
-    return _criterion_fault(case, data.evidence) or Recorded()
+    return _check_evidence_criterion(context, data.evidence) or Recorded()
 
 
-def ladder_points(case: CycleCase, unit: str, ladder: Ladder) -> Decimal:
-    """What a ladder gives *unit* for the report that stands; without a report, the least it has."""
-    arrived = case.cycle.reported(unit, ladder.report, case.version)
+def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
+    """Return the points that the lateness *ladder* gives the current report of *unit*; the minimum if there is none."""
+    arrived = context.cycle.reported(unit, ladder.report, context.version)
     if arrived is None:
         return ladder.beyond
-    deadline = report_deadline(case.registry, case.frame.year, ladder.report)
-    return points_for(ladder, 0 if deadline is None else deadline.days_late(local_day(arrived)))
+    deadline = report_deadline(context.registry, context.frame.year, ladder.report)
+    return points_for_delay(
+        ladder, 0 if deadline is None else deadline.days_late(local_day(arrived))
+    )
 
 
 def report_deadline(registry: Registry, year: int, kind: str) -> Deadline | None:
-    """The year's deadline for reports of *kind*, if the regulation sets one."""
+    """Return the year's deadline for reports of *kind*, or ``None`` if the regulation sets none."""
     regulation = registry.regulations.get(year)
     deadlines = Deadlines() if regulation is None else regulation.deadlines
     return deadlines.yearly_report if kind == "yearly" else deadlines.half_year_report
 
 
-def _checked_fault(case: CycleCase, unit: str) -> Refused | None:
-    if unit in case.cycle.checks:
+def _check_reports_open(context: CycleContext, unit: str) -> Refused | None:
+    if unit in context.cycle.checks:
         return state_fault(Fact.CROSS_CHECKED(unit), Fact.NOT_CROSS_CHECKED(unit))
-    if case.cycle.scoring_closed:
+    if context.cycle.scoring_closed:
         return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
     return None
 
 
-def _criterion_fault(case: CycleCase, evidence: Evidence) -> Refused | None:
-    rulebook = case.frame.rulebook
+def _check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:
+    rulebook = context.frame.rulebook
     if (
         evidence.criterion is None
         or rulebook is None

@@ -1,4 +1,4 @@
-"""The rulebook: adopted version by version, refused by the name of its fault."""
+"""Validation of a cluster's rulebook: version order, scoring table, tie-break rules and voting rules."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Final
 
-from services.units.domain.event_context import CycleCase, duplicate, publisher_fault
+from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from services.units.domain.reports import report_deadline
 from services.units.domain.table import ZERO
 from thidua.contracts import units as u
@@ -24,80 +24,83 @@ from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fau
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-_ALL: Final = Decimal(100)
-_MOST_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000)}
-"""By judge version; with bonus points a total must stay below what points can be written."""
+_FULL_PERCENT: Final = Decimal(100)
+_MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000)}
+"""Maximum total of a scoring table by judge version; with bonus points it must still fit the points type."""
 MOST_GROUPS: Final = {1: 12, 2: 16}
-"""By judge version; with more, a ranking of the largest cluster might not fit into an entry of the log."""
+"""Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
-def rulebook_adopted(data: u.RulebookAdoptedV2, case: CycleCase) -> Judgement:
-    """The next version, faultless, while no score sheet stands on the one before."""
-    if fault := publisher_fault(case, data):
-        return fault
-    current = case.frame.rulebook.version if case.frame.rulebook else 0
+def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgement:
+    """Validate a rulebook: it must be the next version and consistent, and no score sheet may exist yet."""
+    if refusal := check_publisher(context, data):
+        return refusal
+    current = context.frame.rulebook.version if context.frame.rulebook else 0
     if data.version <= current:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RULEBOOK_VERSION(data.version)})
     if data.version > current + 1:
         return state_fault(Fact.RULEBOOK_VERSION(current), Fact.RULEBOOK_VERSION(data.version - 1))
-    if case.cycle.sheets:
+    if context.cycle.sheets:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
-    if data.adopted_on > case.day:
+    if data.adopted_on > context.day:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.adopted_on), "expected": Fact.UNTIL_DAY(case.day)}
+            Code.DATE_INVALID,
+            {"given": str(data.adopted_on), "expected": Fact.UNTIL_DAY(context.day)},
         )
-    if fault := stale_fault(data.adopted_on, case.frame.year, case.version) or sum_fault(
+    if refusal := stale_fault(data.adopted_on, context.frame.year, context.version) or _check_sums(
         data.scoring
     ):
-        return fault
-    named = (
-        table_fault(data.scoring, case.version)
-        or ties_fault(data.ties, data.scoring)
-        or _voting_fault(data, case)
+        return refusal
+    error = (
+        _find_table_error(data.scoring, context.version)
+        or _find_tie_break_error(data.ties, data.scoring)
+        or _find_voting_error(data, context)
     )
-    named = named or _deadline_fault(data.scoring, case)
-    return Refused(Code.RULEBOOK_INVALID, {"fault": named}) if named else Recorded()
+    error = error or _find_deadline_error(data.scoring, context)
+    return Refused(Code.RULEBOOK_INVALID, {"fault": error}) if error else Recorded()
 
 
-def sum_fault(table: ScoringTable) -> Refused | None:
-    """The refusal of a table whose lines do not add up to its total, or to a heading above them."""
+def _check_sums(table: ScoringTable) -> Refused | None:
+    """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
     scored = table.lines
     for criterion in table.criteria:
         below = [line.maximum for code, line in scored.items() if criterion.code in parents(code)]
         if below and sum(below, ZERO) != criterion.maximum:
-            return _sum_wrong(criterion.maximum, sum(below, ZERO), criterion.code)
+            return _wrong_sum_refusal(criterion.maximum, sum(below, ZERO), criterion.code)
     given = sum((line.maximum for line in scored.values()), ZERO)
-    return None if given == table.total else _sum_wrong(table.total, given, "total")
+    return None if given == table.total else _wrong_sum_refusal(table.total, given, "total")
 
 
-def _sum_wrong(expected: Decimal, given: Decimal, of: str) -> Refused:
+def _wrong_sum_refusal(expected: Decimal, given: Decimal, of: str) -> Refused:
     return Refused(
         Code.TABLE_SUM_WRONG, {"expected": format_points(expected), "given": str(given), "of": of}
     )
 
 
-def table_fault(table: ScoringTable, version: int) -> str | None:
-    """What is wrong with the scoring table, in words; the sums aside."""
+def _find_table_error(table: ScoringTable, version: int) -> str | None:
+    """Return a description of the first error in the scoring table, or ``None``; sums are checked separately."""
     if table.step <= ZERO:
         return Fact.STEP_OUT_OF_RANGE
-    if table.total > _MOST_POINTS[version] or table.total <= ZERO:
-        return Fact.TOTAL_OUT_OF_RANGE(_MOST_POINTS[version])
+    if table.total > _MAX_POINTS[version] or table.total <= ZERO:
+        return Fact.TOTAL_OUT_OF_RANGE(_MAX_POINTS[version])
     if table.bonus_cap is not None and table.bonus_cap < ZERO:
         return Fact.BONUS_CAP_BELOW_ZERO
-    if twice := duplicate(tuple(criterion.code for criterion in table.criteria)):
+    if twice := first_duplicate(tuple(criterion.code for criterion in table.criteria)):
         return Fact.CRITERION_STANDS_TWICE(twice)
     scored = table.lines
     for criterion in table.criteria:
         if criterion.group not in (criterion.code, *parents(criterion.code)):
             return Fact.CRITERION_IN_OTHER_GROUP(criterion.code, criterion.group)
-        if fault := _criterion_fault(criterion, table.step, heading=criterion.code not in scored):
-            return Fact.CRITERION_FAULT(criterion.code, fault)
+        if error := _find_criterion_error(
+            criterion, table.step, heading=criterion.code not in scored
+        ):
+            return Fact.CRITERION_FAULT(criterion.code, error)
     if len({criterion.group for criterion in scored.values()}) > MOST_GROUPS[version]:
         return Fact.TOO_MANY_GROUPS(MOST_GROUPS[version])
     return None
 
 
-def _criterion_fault(criterion: Criterion, step: Decimal, *, heading: bool) -> str | None:
+def _find_criterion_error(criterion: Criterion, step: Decimal, *, heading: bool) -> str | None:
     fixed = (criterion.ladder is not None) + bool(criterion.bands)
     if criterion.maximum < ZERO or criterion.maximum % step:
         return Fact.MAXIMUM_OFF_STEP(criterion.maximum, step)
@@ -105,20 +108,23 @@ def _criterion_fault(criterion: Criterion, step: Decimal, *, heading: bool) -> s
         return Fact.HEADING_WITH_POINTS
     if fixed > 1:
         return Fact.LADDER_AND_BANDS_AT_ONCE
-    given = [band.points for band in criterion.bands]
+    possible_points = [band.points for band in criterion.bands]
     if criterion.ladder is not None:
-        given += [*(rung.points for rung in criterion.ladder.steps), criterion.ladder.beyond]
-    for points in given:
+        possible_points += [
+            *(rung.points for rung in criterion.ladder.steps),
+            criterion.ladder.beyond,
+        ]
+    for points in possible_points:
         if not ZERO <= points <= criterion.maximum or points % step:
             return Fact.POINTS_OFF_STEP(points, step)
     return (
-        _ladder_fault(criterion.ladder)
+        _find_ladder_error(criterion.ladder)
         if criterion.ladder is not None
-        else bands_fault(criterion.bands)
+        else _find_bands_error(criterion.bands)
     )
 
 
-def _ladder_fault(ladder: Ladder) -> str | None:
+def _find_ladder_error(ladder: Ladder) -> str | None:
     days = [rung.days for rung in ladder.steps]
     if any(later <= earlier for earlier, later in pairwise(days)):
         return Fact.LADDER_ITS_DAYS_DO_NOT_RISE
@@ -128,8 +134,8 @@ def _ladder_fault(ladder: Ladder) -> str | None:
     return None
 
 
-def bands_fault(bands: tuple[Band, ...]) -> str | None:
-    """Where bands leave a gap from 0 to 100, or overlap: each value must lie in exactly one."""
+def _find_bands_error(bands: tuple[Band, ...]) -> str | None:
+    """Describe the first gap or overlap in *bands*, if any: each value from 0 to 100 must lie in exactly one band."""
     ordered = sorted(bands, key=lambda band: (band.low, band.high))
     for band in ordered:
         if band.low > band.high or (
@@ -147,15 +153,16 @@ def bands_fault(bands: tuple[Band, ...]) -> str | None:
     ):
         return Fact.GAP_BETWEEN(0, ordered[0].low)
     if ordered and (
-        ordered[-1].high < _ALL or (ordered[-1].high == _ALL and not ordered[-1].high_belongs)
+        ordered[-1].high < _FULL_PERCENT
+        or (ordered[-1].high == _FULL_PERCENT and not ordered[-1].high_belongs)
     ):
         return Fact.GAP_BETWEEN(ordered[-1].high, 100)
     return None
 
 
-def ties_fault(ties: tuple[TieRule, ...], table: ScoringTable) -> str | None:
-    """What is wrong with the tie-break list, in words."""
-    if twice := duplicate(tuple((rule.by, rule.group) for rule in ties)):
+def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTable) -> str | None:
+    """Return a description of the first error in the tie-break rules, or ``None``."""
+    if twice := first_duplicate(tuple((rule.by, rule.group) for rule in ties)):
         return Fact.TIE_STEP_STANDS_TWICE(twice[0])
     groups = {criterion.group for criterion in table.lines.values()}
     for place, rule in enumerate(ties, start=1):
@@ -175,22 +182,22 @@ def ties_fault(ties: tuple[TieRule, ...], table: ScoringTable) -> str | None:
     return None
 
 
-def _voting_fault(data: u.RulebookAdoptedV2, case: CycleCase) -> str | None:
+def _find_voting_error(data: u.RulebookAdoptedV2, context: CycleContext) -> str | None:
     voting = data.voting
-    if not _reachable(voting.quorum):
+    if not _is_reachable(voting.quorum):
         return Fact.QUORUM_OUT_OF_RANGE
-    if twice := duplicate(tuple(question.about for question in voting.questions)):
+    if twice := first_duplicate(tuple(question.about for question in voting.questions)):
         return Fact.QUESTION_STANDS_TWICE(twice)
-    regulation = case.registry.regulations.get(case.frame.year)
+    regulation = context.registry.regulations.get(context.frame.year)
     titles = {} if regulation is None else {title.code: title for title in regulation.titles}
     for question in voting.questions:
-        if fault := _question_fault(question):
-            return Fact.QUESTION_FAULT(question.about, fault)
+        if error := _find_question_error(question):
+            return Fact.QUESTION_FAULT(question.about, error)
         if question.about in {"chair", "deputy"}:
-            # The first version recorded further places, and one unit was elected all the same.
-            organised = case.registry.organised(case.frame.cluster, case.frame.year)
-            most = organised.deputies if question.about == "deputy" else 1
-            if case.version > 1 and (question.places or 1) > most:
+            # Judge version 1 accepted more places, but still elected only one unit.
+            organised = context.registry.organised(context.frame.cluster, context.frame.year)
+            max_places = organised.deputies if question.about == "deputy" else 1
+            if context.version > 1 and (question.places or 1) > max_places:
                 return Fact.QUESTION_FAULT(question.about, Fact.OFFICE_WITH_FURTHER_PLACES)
             continue
         title = titles.get(question.about)
@@ -198,32 +205,32 @@ def _voting_fault(data: u.RulebookAdoptedV2, case: CycleCase) -> str | None:
             return Fact.QUESTION_FAULT(question.about, Fact.TITLE_NOT_IN_REGULATION)
         if title.state_level:
             return Fact.QUESTION_FAULT(question.about, Fact.STATE_TITLE_NOT_BALLOTED)
-    if unasked := set(data.by_hands) - {question.about for question in voting.questions}:
-        return Fact.QUESTION_FAULT(min(unasked), Fact.HANDS_WITHOUT_QUESTION)
+    if without_question := set(data.by_hands) - {question.about for question in voting.questions}:
+        return Fact.QUESTION_FAULT(min(without_question), Fact.HANDS_WITHOUT_QUESTION)
     minimum = data.requirements.minimum_total
     return Fact.MINIMUM_TOTAL_BELOW_ZERO if minimum is not None and minimum < ZERO else None
 
 
-def _question_fault(question: Question) -> str | None:
-    if not _reachable(question.threshold):
+def _find_question_error(question: Question) -> str | None:
+    if not _is_reachable(question.threshold):
         return Fact.THRESHOLD_OUT_OF_RANGE
     if question.form == "choose" and question.places is None:
         return Fact.CHOICES_MISSING
     return None
 
 
-def _reachable(share: Share) -> bool:
+def _is_reachable(share: Share) -> bool:
     if share.op == "more-than":
         return share.num < share.den
     return 0 < share.num <= share.den
 
 
-def _deadline_fault(table: ScoringTable, case: CycleCase) -> str | None:
+def _find_deadline_error(table: ScoringTable, context: CycleContext) -> str | None:
     for code, criterion in table.lines.items():
         ladder = criterion.ladder
         if (
             ladder is not None
-            and report_deadline(case.registry, case.frame.year, ladder.report) is None
+            and report_deadline(context.registry, context.frame.year, ladder.report) is None
         ):
             return Fact.CRITERION_FAULT(code, Fact.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None

@@ -1,4 +1,4 @@
-"""The units service's state of one cycle, and how recorded events change it."""
+"""The units service's state of one cycle, and the function that applies recorded events to it."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
 
-_OF_PLEDGES: Final = (p.PledgeSigned, p.ExampleReported, p.ExampleAdopted)
-BELIEVED: Final[frozenset[type[EventData]]] = frozenset(
-    {*get_args(u.UnitsCycleEvent), b.CountingBoardElected, *_OF_PLEDGES}
+_PLEDGE_EVENTS: Final = (p.PledgeSigned, p.ExampleReported, p.ExampleAdopted)
+TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
+    {*get_args(u.UnitsCycleEvent), b.CountingBoardElected, *_PLEDGE_EVENTS}
 )
-"""The events whose data changes what is remembered, beside those of every service's frame."""
-_SIGNED_ON_PAPER: Final[frozenset[type[EventData]]] = frozenset(
+"""Event types whose data changes this service's state, in addition to those that every service tracks."""
+_SIGNABLE_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.ParticipationRegistered,
         u.ReportSubmittedV2,
@@ -36,7 +36,7 @@ _SIGNED_ON_PAPER: Final[frozenset[type[EventData]]] = frozenset(
 
 @dataclass(frozen=True)
 class Participation:
-    """A unit's registration for the year; *women* is the share of women in percent it stated."""
+    """A unit's registration for the year; *women* is the percentage of women that the unit declared."""
 
     women: Decimal | None
     rx: datetime
@@ -44,24 +44,28 @@ class Participation:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """A report: when it arrived, and the one of the same kind that it replaced."""
+    """A submitted report: its arrival time and the earlier report of the same kind that it replaced."""
 
     arrived: datetime
     replaced: Report | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class OnPaper:
-    """An event with a paper to sign, the unit that published it, and the one before it: a year has many of them."""
+class SignableEvent:
+    """
+    A node in a linked list of events that have a document to sign, with the publishing unit.
+
+    A year has many such events, and a linked list grows without being copied.
+    """
 
     event: str
     unit: str | None
-    before: OnPaper | None = field(default=None, repr=False)
+    before: SignableEvent | None = field(default=None, repr=False)
 
 
 @dataclass(frozen=True)
 class Checked:
-    """A cross-check: the team that made it, and the points that stand, resolutions included."""
+    """The result of a unit's cross-check: the checking team and the current points, including resolved protests."""
 
     team: str
     points: Mapping[str, Decimal]
@@ -69,7 +73,7 @@ class Checked:
 
 @dataclass(frozen=True)
 class Protest:
-    """A protest against the points of one criterion; *open* until it is resolved."""
+    """A protest against the points for one criterion; *open* is true until it is resolved."""
 
     criterion: str
     open: bool = True
@@ -78,12 +82,13 @@ class Protest:
 @dataclass(frozen=True)
 class Cycle:
     """
-    A cluster's year as scoring needs it, keyed by unit code.
+    The scoring state of one cluster's year; mappings are keyed by unit code.
 
-    ``on_paper`` is the last event with a paper to sign, and ``signed`` are the files that came back for such events.
-    ``reports`` are those that stand by unit and kind, ``withdrawn`` the ones of which the last word was a withdrawal;
-    ``adjustments`` and ``protests`` are keyed by unit and the name the publisher chose. ``classed`` is the class that
-    somebody decided on, by unit. ``examples`` says whose each good example is, ``learned`` which other units took it over.
+    ``last_signable`` is the latest event with a document to sign, and ``signed`` lists the signed files attached
+    to such events. ``reports`` holds the current report by unit and kind, and ``withdrawn`` the keys whose
+    latest event was a withdrawal. ``adjustments`` and ``protests`` are keyed by unit and the name that the
+    publisher chose. ``classed`` holds each unit's manually assigned class. ``examples`` maps each good
+    example to its unit, and ``learned`` lists the other units that adopted it.
     """
 
     frame: Frame
@@ -103,7 +108,7 @@ class Cycle:
     reviewed: bool = False
     committed: frozenset[tuple[str, str]] = frozenset()
     signers: frozenset[tuple[str, str]] = frozenset()
-    on_paper: OnPaper | None = None
+    last_signable: SignableEvent | None = None
     signed: frozenset[tuple[str, str]] = frozenset()
     classes: c.ClassesAdopted | None = None
     classed: Mapping[str, str] = field(default_factory=dict)
@@ -112,50 +117,52 @@ class Cycle:
     learned: frozenset[tuple[str, str]] = frozenset()
 
     def reported(self, unit: str, kind: str, version: int) -> datetime | None:
-        """When the report of *kind* arrived that stands for *unit*, as a judge version sees it."""
+        """Return when the current report of *kind* from *unit* arrived, as judge *version* sees it, or ``None``."""
         if version == 1 and (unit, kind) in self.withdrawn:
-            # To the first version a withdrawal left nothing, though another report had stood before.
+            # In judge version 1, a withdrawal did not restore the earlier report.
             return None
         report = self.reports.get((unit, kind))
         return None if report is None else report.arrived
 
     def signable(self) -> Mapping[str, str | None]:
-        """The events with a paper to sign, by hash in their order, with the unit that published each."""
-        found, one = list[tuple[str, str | None]](), self.on_paper
-        while one is not None:
-            found.append((one.event, one.unit))
-            one = one.before
-        return dict(reversed(found))
+        """Return the events that have a document to sign, oldest first, as a map from event hash to publishing unit."""
+        events, node = list[tuple[str, str | None]](), self.last_signable
+        while node is not None:
+            events.append((node.event, node.unit))
+            node = node.before
+        return dict(reversed(events))
 
     def is_considered(self, unit: str) -> bool:
-        """Whether a unit takes part in scoring: it registered, or was excepted from registering."""
+        """Return whether *unit* takes part in scoring: it registered or was exempted from registering."""
         return unit in self.participations or (unit, "registration") in self.exceptions
 
     def persons(self, version: int) -> frozenset[tuple[str, str]]:
-        """The units' commitments to persons' names in this cycle; the first judge version knew counting boards alone."""
+        """Return the cycle's (unit, commitment) pairs for personal names; judge version 1 counts only counting boards."""
         return self.committed if version == 1 else self.committed | self.signers
 
     def considered(self, members: tuple[str, ...]) -> tuple[str, ...]:
-        """Those of *members* that take part in scoring."""
+        """Return those of *members* that take part in scoring."""
         return tuple(unit for unit in members if self.is_considered(unit))
 
 
 def start(subject: str) -> Cycle:
-    """A cycle of which nothing stands in the log."""
+    """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
-    """The cycle after *event*, of whichever service it is."""
+    """Return the state of *cycle* after applying *event*, which may belong to any service."""
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
         cycle = replace(cycle, frame=frame)
-    if type(event.data) in _SIGNED_ON_PAPER:
-        cycle = replace(cycle, on_paper=OnPaper(event.hash, event.unit, cycle.on_paper))
-    return _scored(cycle, event) if type(event.data) in BELIEVED else cycle
+    if type(event.data) in _SIGNABLE_EVENTS:
+        cycle = replace(
+            cycle, last_signable=SignableEvent(event.hash, event.unit, cycle.last_signable)
+        )
+    return _apply_scoring_event(cycle, event) if type(event.data) in TRACKED_EVENTS else cycle
 
 
-def _scored(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
+def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
     match event.data:
         case u.ExceptionGranted(unit=unit, rule=rule):
             return replace(cycle, exceptions=cycle.exceptions | {(unit, rule)})
@@ -164,14 +171,14 @@ def _scored(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR091
         case u.SuspensionLifted(unit=unit):
             return replace(cycle, suspended=cycle.suspended - {unit})
         case u.ParticipationRegistered(unit=unit, women_percent=women):
-            entered = {unit: Participation(women, event.rx)}
-            return replace(cycle, participations={**cycle.participations, **entered})
+            participation = {unit: Participation(women, event.rx)}
+            return replace(cycle, participations={**cycle.participations, **participation})
         case u.ReportSubmittedV2(unit=unit, kind=kind):
             sent = Report(event.rx, cycle.reports.get((unit, kind)))
             return _with_report(cycle, (unit, kind), sent, cycle.withdrawn - {(unit, kind)})
         case u.ReportWithdrawn(unit=unit, kind=kind):
-            taken_back = cycle.reports.get((unit, kind))
-            before = None if taken_back is None else taken_back.replaced
+            withdrawn = cycle.reports.get((unit, kind))
+            before = None if withdrawn is None else withdrawn.replaced
             return _with_report(cycle, (unit, kind), before, cycle.withdrawn | {(unit, kind)})
         case u.PeriodReported(unit=unit, period=period):
             return replace(cycle, periods=cycle.periods | {(unit, period)})
@@ -183,13 +190,13 @@ def _scored(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR091
         case u.CrossCheckPlanned() as plan:
             return replace(cycle, plan=plan)
         case u.CrossCheckRecordedV2() as record:
-            return _checked(cycle, record)
+            return _apply_cross_check(cycle, record)
         case u.PointsAdjusted(unit=unit, adjustment=name) as adjusted:
             return replace(cycle, adjustments={**cycle.adjustments, (unit, name): adjusted})
         case u.ScoreProtestedV2(unit=unit, protest=name, criterion=criterion):
             return replace(cycle, protests={**cycle.protests, (unit, name): Protest(criterion)})
         case u.ProtestResolved() as resolved:
-            return _resolved(cycle, resolved)
+            return _apply_resolution(cycle, resolved)
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=True)
         case u.RankingConsolidatedV2() as ranking:
@@ -207,14 +214,18 @@ def _scored(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR091
         case p.PledgeSigned(unit=unit, signer=person) if person is not None:
             return replace(cycle, signers=cycle.signers | {(unit, person)})
         case p.ExampleReported(unit=unit, example=name, person=person):
-            named = set() if person is None else {(unit, person)}
+            commitments = set() if person is None else {(unit, person)}
             examples = {**cycle.examples, name: unit}
-            return replace(cycle, examples=examples, signers=cycle.signers | named)
+            return replace(cycle, examples=examples, signers=cycle.signers | commitments)
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
         case b.CountingBoardElected(members=board):
-            named = {(one.unit, one.commitment) for one in board if one.commitment is not None}
-            return replace(cycle, committed=cycle.committed | named)
+            commitments = {
+                (member.unit, member.commitment)
+                for member in board
+                if member.commitment is not None
+            }
+            return replace(cycle, committed=cycle.committed | commitments)
         case _:
             return cycle
 
@@ -225,14 +236,14 @@ def _with_report(
     return replace(cycle, reports={**cycle.reports, key: report}, withdrawn=withdrawn)
 
 
-def _checked(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
-    own = {code: mark.points for code, mark in cycle.sheets.get(record.unit, {}).items()}
-    found = {finding.criterion: finding.points for finding in record.findings}
-    checked = Checked(record.team, {**own, **found})
+def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
+    self_scores = {code: mark.points for code, mark in cycle.sheets.get(record.unit, {}).items()}
+    findings = {finding.criterion: finding.points for finding in record.findings}
+    checked = Checked(record.team, {**self_scores, **findings})
     return replace(cycle, checks={**cycle.checks, record.unit: checked})
 
 
-def _resolved(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
+def _apply_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
     key = (resolved.unit, resolved.protest)
     protest = cycle.protests.get(key)
     if protest is None:
@@ -244,7 +255,7 @@ def _resolved(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
 
 
 def with_points(cycle: Cycle, unit: str, criterion: str, points: Decimal) -> Cycle:
-    """The cycle in which one verified criterion of *unit* stands at *points*."""
+    """Return *cycle* with the verified points of *unit* for *criterion* set to *points*."""
     checked = cycle.checks.get(unit)
     if checked is None:
         return cycle

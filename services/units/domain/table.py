@@ -1,4 +1,4 @@
-"""Reading the scoring table: its lines, and what points a line allows."""
+"""Calculations on a scoring table: group sums, allowed points, lateness ladders and value bands."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ ZERO: Final = Decimal(0)
 
 
 def group_sums(table: ScoringTable, points: dict[str, Decimal]) -> dict[str, Decimal]:
-    """What *points* by criterion add up to in each group, in the table's order."""
+    """Return the sum of *points* (keyed by criterion) for each group, in the table's order."""
     sums: dict[str, Decimal] = {}
     for code, criterion in table.lines.items():
         sums[criterion.group] = sums.get(criterion.group, ZERO) + points.get(code, ZERO)
     return sums
 
 
-def points_fault(criterion: Criterion, points: Decimal, step: Decimal) -> Refused | None:
-    """Why a line cannot have *points*: outside its range or between its steps."""
+def check_points_range(criterion: Criterion, points: Decimal, step: Decimal) -> Refused | None:
+    """Refuse *points* that are outside the criterion's range or not a multiple of *step*."""
     if not ZERO <= points <= criterion.maximum:
         facts = {
             "min": "0",
@@ -36,17 +36,17 @@ def points_fault(criterion: Criterion, points: Decimal, step: Decimal) -> Refuse
     return None
 
 
-def points_for(ladder: Ladder, days: int) -> Decimal:
-    """What a ladder gives for a report *days* late."""
+def points_for_delay(ladder: Ladder, days: int) -> Decimal:
+    """Return the points that *ladder* gives a report that is *days* days late."""
     return next((step.points for step in ladder.steps if days <= step.days), ladder.beyond)
 
 
-def band_of(bands: tuple[Band, ...], value: Decimal) -> Band | None:
-    """The band a measured value lies in."""
-    return next((band for band in bands if _holds(band, value)), None)
+def find_band(bands: tuple[Band, ...], value: Decimal) -> Band | None:
+    """Return the band that contains the measured *value*, or ``None``."""
+    return next((band for band in bands if _band_contains(band, value)), None)
 
 
-def _holds(band: Band, value: Decimal) -> bool:
+def _band_contains(band: Band, value: Decimal) -> bool:
     above = band.low < value or (band.low_belongs and band.low == value)
     below = value < band.high or (band.high_belongs and band.high == value)
     return above and below

@@ -1,12 +1,12 @@
-"""Verified points: what the table, the ladders and the bands allow once others have looked."""
+"""Checks on verified points against the scoring table, its lateness ladders and its value bands."""
 
 from __future__ import annotations
 
 from decimal import Decimal
 
-from services.units.domain.event_context import CycleCase, considered_fault, member_fault
+from services.units.domain.event_context import CycleContext, check_membership, check_participation
 from services.units.domain.reports import ladder_points
-from services.units.domain.table import band_of, points_fault
+from services.units.domain.table import check_points_range, find_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, ScoringTable
 from thidua.deciding import Refused, state_fault
@@ -14,45 +14,51 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def scoring_fault(case: CycleCase, unit: str) -> Refused | None:
-    """Why *unit* cannot be scored now: scoring closed, no member, or not registered."""
-    if case.cycle.scoring_closed:
+def check_scorable(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse to score *unit* if scoring is closed, or if the unit is not a member or has not registered."""
+    if context.cycle.scoring_closed:
         return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
-    return member_fault(case, unit) or considered_fault(case, unit)
+    return check_membership(context, unit) or check_participation(context, unit)
 
 
-def own_unit_fault(case: CycleCase, unit: str) -> Refused | None:
-    """The refusal of whoever decides over the points of its own unit."""
-    return Refused(Code.SELF_SCORING, {"unit": unit}) if case.event.unit == unit else None
+def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a publisher that decides on its own unit's points."""
+    return Refused(Code.SELF_SCORING, {"unit": unit}) if context.event.unit == unit else None
 
 
-def line_fault(table: ScoringTable, code: str, points: Decimal) -> Refused | None:
-    """Why a line of the table cannot have *points*, by its range and step."""
+def check_criterion_points(table: ScoringTable, code: str, points: Decimal) -> Refused | None:
+    """Refuse *points* if the criterion *code* is unknown or its range and step do not allow them."""
     criterion = table.lines.get(code)
     if criterion is None:
         return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
-    return points_fault(criterion, points, table.step)
+    return check_points_range(criterion, points, table.step)
 
 
-def fixed_fault(
-    case: CycleCase, unit: str, criterion: Criterion, points: Decimal
+def check_prescribed_points(
+    context: CycleContext, unit: str, criterion: Criterion, points: Decimal
 ) -> Refused | None:
-    """Why *points* differ from what the criterion's ladder, or any of its bands, gives *unit*."""
+    """Refuse *points* that match neither the criterion's ladder result for *unit* nor any of its bands."""
     expected: tuple[Decimal, ...]
     if criterion.ladder is not None:
-        expected = (ladder_points(case, unit, criterion.ladder),)
+        expected = (ladder_points(context, unit, criterion.ladder),)
     else:
         expected = tuple(sorted({band.points for band in criterion.bands}))
-    return _mismatch(criterion, expected, points) if expected and points not in expected else None
+    return (
+        _mismatch_refusal(criterion, expected, points)
+        if expected and points not in expected
+        else None
+    )
 
 
-def measured_fault(criterion: Criterion, points: Decimal, value: Decimal | None) -> Refused | None:
-    """Why *points* differ from what the bands give for the measured *value*."""
+def check_measured_points(
+    criterion: Criterion, points: Decimal, value: Decimal | None
+) -> Refused | None:
+    """Refuse *points* that differ from those of the band containing the measured *value*."""
     if not criterion.bands:
         return None
     if value is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [Fact.MEASURED_VALUE(criterion.code)]})
-    band = band_of(criterion.bands, value)
+    band = find_band(criterion.bands, value)
     if band is None:
         low, high = min(b.low for b in criterion.bands), max(b.high for b in criterion.bands)
         bounds = {"min": format_points(low), "max": format_points(high)}
@@ -60,9 +66,11 @@ def measured_fault(criterion: Criterion, points: Decimal, value: Decimal | None)
             Code.CRITERION_OUT_OF_RANGE,
             {"criterion": criterion.code, **bounds, "given": format_points(value)},
         )
-    return None if band.points == points else _mismatch(criterion, (band.points,), points)
+    return None if band.points == points else _mismatch_refusal(criterion, (band.points,), points)
 
 
-def _mismatch(criterion: Criterion, expected: tuple[Decimal, ...], given: Decimal) -> Refused:
+def _mismatch_refusal(
+    criterion: Criterion, expected: tuple[Decimal, ...], given: Decimal
+) -> Refused:
     facts = {"expected": " / ".join(map(format_points, expected)), "given": format_points(given)}
     return Refused(Code.LADDER_MISMATCH, {"criterion": criterion.code, **facts})

@@ -1,4 +1,4 @@
-"""The year's frame: opening, registrations, exceptions, suspensions, mid-year review, closing."""
+"""Rules for a cycle's lifecycle: opening, registrations, exceptions, suspensions, mid-year review and closing."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from decimal import Decimal
 from typing import Final
 
 from services.units.domain.event_context import (
-    CycleCase,
-    cycle_fault,
-    deadline_fault,
-    duplicate,
-    held_roles,
-    member_fault,
-    publisher_fault,
+    CycleContext,
+    check_cycle_open,
+    check_deadline,
+    check_membership,
+    check_publisher,
+    first_duplicate,
+    publisher_roles,
 )
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
@@ -20,49 +20,53 @@ from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_faul
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-_ALL: Final = Decimal(100)
+_FULL_PERCENT: Final = Decimal(100)
 
 
-def cycle_opened(case: CycleCase) -> Judgement:
-    """Opened once by the authority, for a cluster that was formed."""
-    if case.frame.opened:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(case.frame.subject)})
-    if case.frame.cluster not in case.registry.clusters:
-        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": case.frame.cluster})
-    return role_fault(case.event, held_roles(case), case.frame.year) or Recorded()
+def cycle_opened(context: CycleContext) -> Judgement:
+    """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
+    if context.frame.opened:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.frame.subject)})
+    if context.frame.cluster not in context.registry.clusters:
+        return Refused(
+            Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": context.frame.cluster}
+        )
+    return role_fault(context.event, publisher_roles(context), context.frame.year) or Recorded()
 
 
-def cycle_closed(case: CycleCase) -> Judgement:
-    """Closed once by the authority."""
-    if case.frame.closed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(case.frame.subject)})
+def cycle_closed(context: CycleContext) -> Judgement:
+    """Validate the closing of a cycle: the authority closes it once."""
+    if context.frame.closed:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.frame.subject)})
     return (
-        cycle_fault(case) or role_fault(case.event, held_roles(case), case.frame.year) or Recorded()
+        check_cycle_open(context)
+        or role_fault(context.event, publisher_roles(context), context.frame.year)
+        or Recorded()
     )
 
 
-def participation_registered(data: u.ParticipationRegistered, case: CycleCase) -> Judgement:
-    """A member registers once, before the year's deadline or excepted from it."""
-    if fault := publisher_fault(case, data, data.unit) or member_fault(case, data.unit):
-        return fault
-    regulation = case.registry.regulations.get(case.frame.year)
+def participation_registered(data: u.ParticipationRegistered, context: CycleContext) -> Judgement:
+    """Validate a member's registration for the year: once, and before the deadline unless it has an exception."""
+    if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
+        return refusal
+    regulation = context.registry.regulations.get(context.frame.year)
     if regulation is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": str(case.frame.year)}
+            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": str(context.frame.year)}
         )
-    if data.unit in case.cycle.participations:
+    if data.unit in context.cycle.participations:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REGISTRATION_OF(data.unit)})
-    excepted = (data.unit, "registration") in case.cycle.exceptions
-    if not excepted and (fault := deadline_fault(regulation.deadlines.registration, case.rx)):
-        return fault
-    if twice := duplicate(tuple((aim.title, aim.who) for aim in data.aims)):
+    excepted = (data.unit, "registration") in context.cycle.exceptions
+    if not excepted and (refusal := check_deadline(regulation.deadlines.registration, context.rx)):
+        return refusal
+    if twice := first_duplicate(tuple((aim.title, aim.who) for aim in data.aims)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_AIM, "given": " ".join(twice)})
     titles = {title.code for title in regulation.titles}
     for aim in data.aims:
-        # Titles of divisions and persons are the province's to confer and need not stand here.
+        # The province confers titles on divisions and individuals, so the regulation need not list them.
         if aim.who == "unit" and aim.title not in titles:
             return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": aim.title})
-    if data.women_percent is not None and not 0 <= data.women_percent <= _ALL:
+    if data.women_percent is not None and not 0 <= data.women_percent <= _FULL_PERCENT:
         facts = {
             "criterion": Fact.WOMEN_PERCENT,
             "min": "0",
@@ -73,50 +77,50 @@ def participation_registered(data: u.ParticipationRegistered, case: CycleCase) -
     return Recorded()
 
 
-def exception_granted(data: u.ExceptionGranted, case: CycleCase) -> Judgement:
-    """One exception for one unit from one rule."""
-    if fault := publisher_fault(case, data, data.unit) or member_fault(case, data.unit):
-        return fault
-    if (data.unit, data.rule) in case.cycle.exceptions:
+def exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgement:
+    """Validate an exception that exempts one member from one rule; it can be granted only once."""
+    if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
+        return refusal
+    if (data.unit, data.rule) in context.cycle.exceptions:
         return Refused(Code.ALREADY_DONE, {"what": Fact.EXCEPTION_FOR(data.rule, data.unit)})
     return Recorded()
 
 
-def unit_suspended(data: u.UnitSuspended, case: CycleCase) -> Judgement:
-    """A member that is not yet suspended."""
-    if fault := publisher_fault(case, data, data.unit) or member_fault(case, data.unit):
-        return fault
-    if data.unit in case.cycle.suspended:
+def unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
+    """Validate a suspension: the unit must be a member and not already suspended."""
+    if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
+        return refusal
+    if data.unit in context.cycle.suspended:
         return Refused(Code.ALREADY_DONE, {"what": Fact.SUSPENSION_OF(data.unit)})
     return Recorded()
 
 
-def suspension_lifted(data: u.SuspensionLifted, case: CycleCase) -> Judgement:
-    """A suspension that stands."""
-    if fault := publisher_fault(case, data):
-        return fault
-    if data.unit not in case.cycle.suspended:
+def suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
+    """Validate the lifting of a suspension: the unit must currently be suspended."""
+    if refusal := check_publisher(context, data):
+        return refusal
+    if data.unit not in context.cycle.suspended:
         return state_fault(Fact.NOT_SUSPENDED(data.unit), Fact.SUSPENDED(data.unit))
     return Recorded()
 
 
-def mid_year_review_held(data: u.MidYearReviewHeld, case: CycleCase) -> Judgement:
-    """Recorded once, after it was held, with members of that day."""
-    if fault := publisher_fault(case, data):
-        return fault
-    if case.cycle.reviewed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.MID_YEAR_REVIEW(case.frame.year)})
-    if data.held_on > case.day:
+def mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
+    """Validate the mid-year review: recorded once, after the meeting, with attendees that were members on that day."""
+    if refusal := check_publisher(context, data):
+        return refusal
+    if context.cycle.reviewed:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.MID_YEAR_REVIEW(context.frame.year)})
+    if data.held_on > context.day:
         return Refused(
-            Code.DATE_INVALID, {"given": str(data.held_on), "expected": Fact.UNTIL_DAY(case.day)}
+            Code.DATE_INVALID, {"given": str(data.held_on), "expected": Fact.UNTIL_DAY(context.day)}
         )
-    if fault := stale_fault(data.held_on, case.frame.year, case.version):
-        return fault
-    if twice := duplicate(data.present):
+    if refusal := stale_fault(data.held_on, context.frame.year, context.version):
+        return refusal
+    if twice := first_duplicate(data.present):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PRESENT_UNIT, "given": twice})
-    members = case.registry.members(case.frame.cluster, data.held_on)
+    members = context.registry.members(context.frame.cluster, data.held_on)
     for unit in data.present:
         if unit not in members:
-            facts = {"unit": unit, "cycle": case.frame.subject, "year": case.frame.year}
+            facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}
             return Refused(Code.NOT_MEMBER, facts)
     return Recorded()
