@@ -1,4 +1,4 @@
-"""Contracts: every event that may stand in the log, who may publish it, and how it is parsed."""
+"""Event contracts: every event type that the log accepts, who may publish it, and how it is parsed."""
 
 from thidua.contracts.base import EventData, Role, Scope
 from thidua.contracts.registry import (

@@ -1,4 +1,4 @@
-"""Events judged by the ballots service: officers, the conference, ballots, the dossier and the authority's decisions."""
+"""Events of the ballots service: officers, conferences, ballots, dossiers and the authority's decisions."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ Version = Annotated[int, Field(ge=1)]
 
 class OfficerCarriedOver(EventData):
     """
-    An officer of this year on the authority's word, while nobody holds the office.
+    The authority names an officer for this year while the office is vacant.
 
-    Elected before the log began, or put in the place of one whose unit has merged or left; *elected_on* is
-    the day of that election or decision.
+    The unit was elected before the log began, or replaces an officer whose unit has merged or left.
+    *elected_on* is the date of that election or decision.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.officer-carried-over.v1"
@@ -56,7 +56,7 @@ class OfficerCarriedOver(EventData):
 
 
 class ConferenceConvened(EventData):
-    """The chair invites to a conference."""
+    """The chair convenes a conference, giving its time, place and agenda."""
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-convened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -67,7 +67,7 @@ class ConferenceConvened(EventData):
 
 
 class ConferenceOpened(EventData):
-    """The conference begins; the publishing unit presides (the deputy only with the reason the chair is absent)."""
+    """A conference opens with the publishing unit presiding; a deputy must give the reason for the chair's absence."""
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -76,7 +76,7 @@ class ConferenceOpened(EventData):
 
 
 class ConferenceAdjourned(EventData):
-    """The conference is put off, as when there is no quorum; it may be opened again."""
+    """A conference is adjourned, for example for lack of a quorum; it may be opened again."""
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-adjourned.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -87,9 +87,10 @@ class ConferenceAdjourned(EventData):
 
 class ConferenceTakenOver(EventData):
     """
-    Another officer presides over the conference from now on.
+    Another officer takes over presiding at a conference.
 
-    The deputy says why the chair is absent (TT 07/2019 Art 6(2)); the chair, back again, need not say anything.
+    A deputy must give the reason for the chair's absence (TT 07/2019 Art 6(2)); a returning chair needs no
+    reason.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-taken-over.v1"
@@ -100,7 +101,7 @@ class ConferenceTakenOver(EventData):
 
 
 class AttendanceRecorded(EventData):
-    """Who is in the room, remote or absent; a later list replaces an earlier one."""
+    """A conference's attendance list (present, remote and absent units); a later list replaces an earlier one."""
 
     TYPE: ClassVar[str] = "thidua.ballots.attendance-recorded.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -111,7 +112,7 @@ class AttendanceRecorded(EventData):
 
 
 class BoardMember(Value):
-    """A member of the counting board, named by role and commitment, publishing through *unit*."""
+    """A member of the counting board, identified by role and hash commitment; *unit* publishes the member's events."""
 
     member: Slug
     unit: Code
@@ -120,7 +121,7 @@ class BoardMember(Value):
 
 
 class CountingBoardElected(EventData):
-    """The conference elects its counting board: odd, with one head, none of a unit that stands for an office."""
+    """The conference elects its counting board: an odd number of members, one head, and nobody from a unit running for office."""
 
     TYPE: ClassVar[str] = "thidua.ballots.counting-board-elected.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -129,7 +130,7 @@ class CountingBoardElected(EventData):
 
 
 class ScoresAccepted(EventData):
-    """The conference accepts the ranking of this version as the ground of its votes."""
+    """The conference accepts a version of the ranking as the basis for its ballots."""
 
     TYPE: ClassVar[str] = "thidua.ballots.scores-accepted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -138,7 +139,7 @@ class ScoresAccepted(EventData):
 
 
 class NominationSubmitted(EventData):
-    """A member or the chair names a unit for a title, or for an office of *for_year*."""
+    """A member or the chair nominates a unit for a title, or for an office in the year *for_year*."""
 
     TYPE: ClassVar[str] = "thidua.ballots.nomination-submitted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.PRESIDING)
@@ -149,7 +150,7 @@ class NominationSubmitted(EventData):
 
 
 class Finding(Value):
-    """One eligibility rule for one unit: whether it holds, the fact, and the event (hash) it rests on."""
+    """The result of one eligibility rule for one unit: whether it passes, the supporting fact, and the source event's hash."""
 
     rule: Rule
     holds: bool
@@ -158,7 +159,7 @@ class Finding(Value):
 
 
 class Eligibility(Value):
-    """Whether a unit may be considered for a title, with every rule that was looked at."""
+    """A unit's eligibility for a title, with the result of every rule that was checked."""
 
     unit: Code
     title: Slug
@@ -167,7 +168,7 @@ class Eligibility(Value):
 
 
 class EligibilityDetermined(OwnEvent):
-    """Who may be considered for what, and why; follows from ranking, registration, pledge and suspensions."""
+    """The eligibility of each unit for each title, derived from the ranking, registrations, pledge and suspensions."""
 
     TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v1"
     version: Version
@@ -177,9 +178,9 @@ class EligibilityDetermined(OwnEvent):
 
 class EligibilityDeterminedV2(EligibilityDetermined):
     """
-    Who may be considered for *title*, and why; one event for each title, all of one *version*.
+    The eligibility of each unit for one *title*; each title has its own event, all with the same *version*.
 
-    The first version of the type told of all titles at once. Whatever an earlier *version* said is replaced.
+    Version 1 of this event type covered all titles at once. A higher *version* replaces all earlier results.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v2"
@@ -189,11 +190,11 @@ class EligibilityDeterminedV2(EligibilityDetermined):
 
 class BallotOpened(EventData):
     """
-    A matter is put to the vote; roll, rules and nominees are frozen here.
+    A question is put to the vote, which freezes its voter roll, rules and nominees.
 
-    *about* is a title's code, ``chair`` or ``deputy`` (then *for_year* names the year of office).
-    Without *conference* it is a written ballot among all members (roll call only).
-    *closes* is required for a roll call.
+    *about* is a title's code, ``chair`` or ``deputy``; for an office, *for_year* is the year of office.
+    Without *conference*, the ballot is a written one among all members (roll call only). *closes* is required
+    for a roll call.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.ballot-opened.v1"
@@ -209,7 +210,7 @@ class BallotOpened(EventData):
 
 
 class RollFrozen(OwnEvent):
-    """Who may vote in an opened ballot, how many must take part, and for how many places; fixed at opening."""
+    """The voter roll, quorum and number of places of a ballot, fixed when the ballot opens."""
 
     TYPE: ClassVar[str] = "thidua.ballots.roll-frozen.v1"
     ballot: Slug
@@ -221,7 +222,7 @@ class RollFrozen(OwnEvent):
 
 
 class BallotExtended(EventData):
-    """The closing time is put off before it has come, as often as the rulebook allows."""
+    """An open ballot's closing time is postponed; the rulebook limits the number of extensions."""
 
     TYPE: ClassVar[str] = "thidua.ballots.ballot-extended.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY)
@@ -231,7 +232,7 @@ class BallotExtended(EventData):
 
 
 class BallotVoided(EventData):
-    """A ballot is void: by the presiding unit with a reason, or by the service when the quorum is gone at closing."""
+    """A ballot is voided, by the presiding unit with a reason or by the service if there is no quorum at closing."""
 
     TYPE: ClassVar[str] = "thidua.ballots.ballot-voided.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY, Role.SERVICE)
@@ -240,7 +241,7 @@ class BallotVoided(EventData):
 
 
 class VoteCast(EventData):
-    """A member's vote by roll call; which one counts when there are several is the question's ``repeat``."""
+    """A member's roll-call vote; if it votes more than once, the question's ``repeat`` rule selects the vote that counts."""
 
     TYPE: ClassVar[str] = "thidua.ballots.vote-cast.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -249,7 +250,7 @@ class VoteCast(EventData):
 
 
 class VoteCorrected(EventData):
-    """A member replaces its own vote before closing, with a reason; the replaced one stays visible."""
+    """A member replaces its own vote before closing and gives a reason; the replaced vote stays visible."""
 
     TYPE: ClassVar[str] = "thidua.ballots.vote-corrected.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -260,11 +261,12 @@ class VoteCorrected(EventData):
 
 class HandsRecorded(EventData):
     """
-    A show of hands (*biểu quyết giơ tay*) in a roll call at a conference, as its secretary records it.
+    A show of hands (*biểu quyết giơ tay*) in a roll-call ballot at a conference, recorded by the secretary.
 
-    Only on questions that the rulebook names in ``by_hands``. *voters* took part; *yes* and *no* name, for each nominee, those
-    of them who raised a hand for or against it. Until the ballot closes a member may replace what was recorded for it by a
-    vote of its own, and a later record, with its *reason*, replaces this one.
+    It is allowed only for questions listed in the rulebook's ``by_hands``. *voters* lists the participants;
+    *yes* and *no* list, for each nominee, those who voted for or against. Until the ballot closes, a member
+    may override its recorded hand by casting its own vote, and a later record with a *reason* replaces this
+    one.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.hands-recorded.v1"
@@ -277,7 +279,7 @@ class HandsRecorded(EventData):
     reason: Reason | None = None
 
     def votes(self) -> dict[str, Marks]:
-        """The vote of each voter; a nominee on whom it raised no hand is left out."""
+        """Return each voter's marks, omitting nominees for whom the voter raised no hand."""
         return {
             voter: {
                 **{nominee: "yes" for nominee, hands in self.yes.items() if voter in hands},
@@ -289,10 +291,10 @@ class HandsRecorded(EventData):
 
 class WrittenOpinionReceived(EventData):
     """
-    An absent member's written opinion (hash of the scan).
+    An absent member's written opinion on a ballot; *document* is the hash of the scan.
 
-    It counts when it is received before the box is opened or the roll call is closed and the
-    rulebook lets written opinions count; later ones are recorded and not counted.
+    It counts if the rulebook allows written opinions and it arrives before the box is opened or the roll call
+    closes. Later opinions are recorded but not counted.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.written-opinion-received.v1"
@@ -304,7 +306,7 @@ class WrittenOpinionReceived(EventData):
 
 
 class SlipsIssued(EventData):
-    """The board hands out slips: how many were prepared, to whom they went, how many were left and destroyed."""
+    """The counting board issues paper ballots: the number prepared, the recipients, and the number unused and destroyed."""
 
     TYPE: ClassVar[str] = "thidua.ballots.slips-issued.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -315,7 +317,7 @@ class SlipsIssued(EventData):
 
 
 class BoxSealed(EventData):
-    """The empty box was shown and sealed."""
+    """The counting board has shown the empty ballot box and sealed it."""
 
     TYPE: ClassVar[str] = "thidua.ballots.box-sealed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -323,7 +325,7 @@ class BoxSealed(EventData):
 
 
 class BoxOpened(EventData):
-    """Voting is over and the box is opened; nothing is counted before."""
+    """The counting board opens the ballot box, which ends voting; no count is accepted before this."""
 
     TYPE: ClassVar[str] = "thidua.ballots.box-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -331,7 +333,7 @@ class BoxOpened(EventData):
 
 
 class Answers(Value):
-    """How many slips say yes, no, or nothing for one nominee."""
+    """The numbers of yes, no and blank votes for one nominee."""
 
     yes: Count
     no: Count = 0
@@ -345,10 +347,11 @@ InvalidReason = Literal[
 
 class CountRecorded(EventData):
     """
-    One count of the box by board members.
+    One count of the paper ballots by members of the counting board.
 
-    Two counts by different members are needed; a difference forces a third. *replaces* names the
-    count it corrects. Rules P1-P8 of counting (issued, returned, valid, invalid, marks) are judged.
+    Two counts by different members are required, and a third if they differ. *replaces* is the number of the
+    count that this one corrects. The figures (issued, returned, valid, invalid, marks) are checked against
+    counting rules P1-P8.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.count-recorded.v1"
@@ -365,7 +368,7 @@ class CountRecorded(EventData):
 
 
 class CountSigned(EventData):
-    """A board member signs the count of this number."""
+    """A member of the counting board signs the count with the number *count*."""
 
     TYPE: ClassVar[str] = "thidua.ballots.count-signed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -375,7 +378,7 @@ class CountSigned(EventData):
 
 
 class CountDisputed(EventData):
-    """A board member will not sign, with the reason."""
+    """A member of the counting board refuses to sign a count and gives the reason."""
 
     TYPE: ClassVar[str] = "thidua.ballots.count-disputed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -386,7 +389,7 @@ class CountDisputed(EventData):
 
 
 class BallotClosed(OwnEvent):
-    """No vote counts after this; by deadline, because all have voted, or with the signed count."""
+    """A ballot closes because its deadline passed, everyone voted or the count was signed; no later vote counts."""
 
     TYPE: ClassVar[str] = "thidua.ballots.ballot-closed.v1"
     ballot: Slug
@@ -394,7 +397,7 @@ class BallotClosed(OwnEvent):
 
 
 class TallyPublished(OwnEvent):
-    """The figures of a closed ballot; ``written`` opinions are part of ``returned`` and ``valid``."""
+    """The tally of a closed ballot; ``written`` opinions are included in ``returned`` and ``valid``."""
 
     TYPE: ClassVar[str] = "thidua.ballots.tally-published.v1"
     ballot: Slug
@@ -408,7 +411,7 @@ class TallyPublished(OwnEvent):
 
 
 class RevoteOrdered(OwnEvent):
-    """A further round is needed: among whom, for how many places, and why."""
+    """A ballot needs another round, with the nominees, the number of places and the reason."""
 
     TYPE: ClassVar[str] = "thidua.ballots.revote-ordered.v1"
     ballot: Slug
@@ -420,11 +423,11 @@ class RevoteOrdered(OwnEvent):
 
 class OutcomeDecided(OwnEvent):
     """
-    What the ballot decided, against the rules frozen at its opening.
+    The outcome of a ballot under the rules that were frozen when it opened.
 
-    ``needed`` is the threshold in votes on ``base``; ``passed`` is in strict order (votes, then
-    ranking), at most as many as there are places; ``reached`` are all that met the threshold.
-    ``next``: ``done``, a further round, or places left ``empty``.
+    ``needed`` is the threshold, in votes out of ``base``. ``reached`` lists every nominee that met it.
+    ``passed`` lists the winners, at most one per place, ordered by votes and then by ranking. ``next`` is
+    ``done``, a further round, or ``empty`` if places stay unfilled.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.outcome-decided.v1"
@@ -449,9 +452,9 @@ class OutcomeDecided(OwnEvent):
 
 class TieLeftOpen(OwnEvent):
     """
-    Votes and ranking leave more units equal than there are *places*: none of them has passed yet.
+    More units are tied on votes and ranking than there are *places*, so none of them has passed yet.
 
-    *left_to* names what decides by the last of the rulebook's tie steps; without it the places stay empty.
+    *left_to* is the rulebook's last tie-break rule, which decides the tie; without it the places stay empty.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.tie-left-open.v1"
@@ -464,10 +467,10 @@ class TieLeftOpen(OwnEvent):
 
 class TieDecided(EventData):
     """
-    Which of the units that a ballot left equal pass, in this order, and how that was decided.
+    The resolution of a tied ballot: the units that pass, in order, and the reason.
 
-    *conference* names the one that decided. Without it chair and deputy did, which they may while neither
-    of them is among the equal units, and where no lots are to be drawn.
+    *conference* is the conference that decided. If it is omitted, the chair and deputy decided, which is
+    allowed only if neither is among the tied units and no lots are to be drawn.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.tie-decided.v1"
@@ -481,10 +484,10 @@ class TieDecided(EventData):
 
 class TitleAgreed(EventData):
     """
-    The conference agrees without a ballot to propose units for a title (*thống nhất đề nghị*).
+    The conference agrees by consent, without a ballot, to propose units for a title (*thống nhất đề nghị*).
 
-    Only for titles that the cluster's organisation gives by consent. Its proposals stand under the name *ballot*, which no
-    ballot has.
+    This is allowed only for titles in the cluster organisation's ``by_consent``. The proposals are recorded
+    under the name *ballot*, which no actual ballot may have.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.title-agreed.v1"
@@ -498,9 +501,10 @@ class TitleAgreed(EventData):
 
 class ProposalRecorded(OwnEvent):
     """
-    The cluster proposes a unit for a title; only the authority's decision makes it an award.
+    The cluster proposes a unit for a title; it becomes an award only through the authority's decision.
 
-    *order* is its place among the title's proposals; units of equal votes and rank share theirs.
+    *order* is the proposal's position among those for the title; units with equal votes and rank share a
+    position.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.proposal-recorded.v1"
@@ -513,7 +517,7 @@ class ProposalRecorded(OwnEvent):
 
 
 class Elected(OwnEvent):
-    """An officer is elected for *for_year*; changes that year's cycle too."""
+    """Base class for the election of an officer for *for_year*; the event also changes that year's cycle."""
 
     unit: Code
     for_year: Year
@@ -521,7 +525,7 @@ class Elected(OwnEvent):
     votes: Count
 
     def touches(self, subject: str) -> tuple[str, ...]:
-        """The cycle of the year of office, when it is another."""
+        """Return the cycle of the year of office if it differs from *subject*."""
         other = next_year(subject, self.for_year)
         return () if other == subject else (other,)
 
@@ -539,7 +543,7 @@ class DeputyElected(Elected):
 
 
 class RankingApproved(EventData):
-    """The ranking of this version is approved; a corrected one needs approval again."""
+    """A version of the ranking is approved; a corrected ranking must be approved again."""
 
     TYPE: ClassVar[str] = "thidua.ballots.ranking-approved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY)
@@ -548,7 +552,7 @@ class RankingApproved(EventData):
 
 
 class Divergence(Value):
-    """A proposal that goes against the order of scores: *proposed* came before the better ranked *passed_over*."""
+    """A proposal that departs from the ranking: *proposed* was preferred to the higher-ranked *passed_over*."""
 
     title: Slug
     proposed: Code
@@ -556,7 +560,11 @@ class Divergence(Value):
 
 
 class MinutesIssued(EventData):
-    """The minutes (hash of the document); they must state every proposal that goes against the ranking."""
+    """
+    A conference's minutes are issued; they must list every proposal that departs from the ranking.
+
+    *document* is the hash of the minutes.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.minutes-issued.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -566,7 +574,7 @@ class MinutesIssued(EventData):
 
 
 class ConferenceClosed(EventData):
-    """The conference is over; no ballot of it may still be open."""
+    """A conference is closed; none of its ballots may still be open."""
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -583,7 +591,7 @@ class ClusterReportSubmitted(EventData):
 
 
 class QuotaSet(EventData):
-    """The authority's guidance on how many of a title the cluster may get this year."""
+    """The authority sets the number of awards of a title that the cluster may receive this year."""
 
     TYPE: ClassVar[str] = "thidua.ballots.quota-set.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -593,7 +601,7 @@ class QuotaSet(EventData):
 
 
 class StateTitleProposed(EventData):
-    """A unit is proposed for a State-level title on the province's route; titles it excludes are closed to it."""
+    """A unit is proposed for a State-level title through its province, and becomes ineligible for the titles that it excludes."""
 
     TYPE: ClassVar[str] = "thidua.ballots.state-title-proposed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
@@ -603,7 +611,7 @@ class StateTitleProposed(EventData):
 
 
 class Document(Value):
-    """A paper of the dossier by kind, name and hash."""
+    """A document in a dossier, identified by kind, name and hash."""
 
     kind: Slug
     name: Name
@@ -621,7 +629,7 @@ class DossierSubmitted(EventData):
 
 
 class DossierReceived(EventData):
-    """The authority has the dossier and attests its postmark; lateness is judged by the day the deadline counts."""
+    """The authority confirms receipt of a dossier and its postmark; the deadline's ``counts`` selects the date to check."""
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-received.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -631,7 +639,7 @@ class DossierReceived(EventData):
 
 
 class DossierReturned(EventData):
-    """The authority asks for what is missing; the unit has the regulation's working days to complete it."""
+    """The authority returns an incomplete dossier; the regulation sets the working days allowed for completing it."""
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-returned.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -641,7 +649,7 @@ class DossierReturned(EventData):
 
 
 class DossierCompleted(EventData):
-    """The unit completes its returned dossier."""
+    """A unit submits the missing documents of its returned dossier."""
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-completed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -650,7 +658,7 @@ class DossierCompleted(EventData):
 
 
 class DossierAppraised(EventData):
-    """The authority's department has examined the dossier."""
+    """The authority's department has appraised a dossier as qualified or not qualified."""
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-appraised.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -660,7 +668,7 @@ class DossierAppraised(EventData):
 
 
 class CouncilVoted(EventData):
-    """The authority's council voted on one title: who was present and how many agree for each unit."""
+    """The authority's council has voted on one title: the number present and the votes in favour of each unit."""
 
     TYPE: ClassVar[str] = "thidua.ballots.council-voted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -673,10 +681,10 @@ class CouncilVoted(EventData):
 
 class AwardDecided(EventData):
     """
-    The authority confers a title; it may differ from what the cluster proposed.
+    The authority confers a title, which may differ from the cluster's proposal.
 
-    *reward* in đồng is stated and checked: multiple x base salary on *decided_on* x factor,
-    rounded up to the regulation's step.
+    *reward*, in đồng, must equal multiple x base salary on *decided_on* x factor, rounded up to the
+    regulation's reward step.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.award-decided.v1"
@@ -689,7 +697,7 @@ class AwardDecided(EventData):
 
 
 class AwardRefused(EventData):
-    """The authority does not follow a proposal."""
+    """The authority rejects the proposal of a unit for a title."""
 
     TYPE: ClassVar[str] = "thidua.ballots.award-refused.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -699,7 +707,7 @@ class AwardRefused(EventData):
 
 
 class AwardRevoked(EventData):
-    """An award is taken back, and its money is to be returned (NĐ 91/2017 Art 78)."""
+    """The authority revokes an award, and its reward must be repaid (NĐ 91/2017 Art 78)."""
 
     TYPE: ClassVar[str] = "thidua.ballots.award-revoked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -711,7 +719,7 @@ class AwardRevoked(EventData):
 
 
 class AwardDowngraded(EventData):
-    """An award is replaced by a lesser one."""
+    """The authority replaces an award with a lower one."""
 
     TYPE: ClassVar[str] = "thidua.ballots.award-downgraded.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -725,7 +733,7 @@ class AwardDowngraded(EventData):
 
 
 class ResultNotified(EventData):
-    """The authority has told the units of the decisions."""
+    """The authority has notified the listed units of its award decisions."""
 
     TYPE: ClassVar[str] = "thidua.ballots.result-notified.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -745,7 +753,7 @@ class OfficerRecognised(EventData):
 
 
 class RecognitionRefused(EventData):
-    """The authority does not recognise the elected officer; the members elect anew by written ballot."""
+    """The authority refuses to recognise the elected officer; the members hold a new election by written ballot."""
 
     TYPE: ClassVar[str] = "thidua.ballots.recognition-refused.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)

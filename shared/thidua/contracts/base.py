@@ -1,4 +1,4 @@
-"""The words all contracts are built of: roles, codes, points, fractions, deadlines, and the base of every event's data."""
+"""Building blocks of the event contracts: roles, codes, points, fractions, deadlines and the event data base class."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from pydantic_core import PydanticCustomError, core_schema
 
 
 class Role(StrEnum):
-    """Who may publish an event; each contract names its roles, judging checks them against the log."""
+    """A publisher's role; each event type lists the roles that may publish it, and they are checked against the log."""
 
     AUTHORITY = "authority"
     CHAIR = "chair"
@@ -40,7 +40,7 @@ class Role(StrEnum):
 
 
 class Scope(StrEnum):
-    """Which kind of subject an event stands under."""
+    """The kind of subject that an event belongs to: an authority's registry or a cluster's cycle."""
 
     REGISTRY = "registry"
     CYCLE = "cycle"
@@ -49,29 +49,29 @@ class Scope(StrEnum):
 Code = Annotated[str, StringConstraints(pattern=r"^[A-Z0-9][A-Z0-9-]{1,15}$")]
 """Code of a unit, an authority or a cluster: 2 to 16 capitals, digits and hyphens."""
 Slug = Annotated[str, StringConstraints(pattern=r"^[a-z0-9][a-z0-9.-]{0,47}$")]
-"""A name chosen by the publisher within one subject, such as a ballot's or a conference's."""
+"""An identifier that the publisher chooses, unique within one subject, such as a ballot's or a conference's."""
 Name = Annotated[str, StringConstraints(min_length=1, max_length=300)]
 Text = Annotated[str, StringConstraints(min_length=1, max_length=8000)]
 Reason = Annotated[str, StringConstraints(min_length=5, max_length=2000)]
 LegalBasis = Annotated[str, StringConstraints(min_length=1, max_length=300)]
-"""The decision or article an act rests on, as it is cited: ``QĐ 34/QĐ-BVHTTDL 07/01/2021``."""
+"""A citation of the decision or article that authorises an action, such as ``QĐ 34/QĐ-BVHTTDL 07/01/2021``."""
 Sha256 = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
 Commitment = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
-"""Salted commitment to a person's name (``thidua.client.personal_data.commit``); the name itself never stands in the log."""
+"""Salted hash commitment to a person's name (``thidua.client.personal_data.commit``); the log never stores the name."""
 CycleSubject = Annotated[
     str,
     StringConstraints(
         pattern=r"^[A-Z0-9][A-Z0-9-]{1,15}/[A-Z0-9][A-Z0-9-]{1,15}/(19|20|21)[0-9]{2}$"
     ),
 ]
-"""A cycle: ``BVHTTDL/BGPB/2021``."""
+"""The subject of a cycle, ``<authority>/<cluster>/<year>``, such as ``BVHTTDL/BGPB/2021``."""
 Kid = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9._/-]{1,64}$")]
 Source = Annotated[
     str, StringConstraints(pattern=r"^/(units|authorities|services)/[A-Za-z0-9-]{2,16}$")
 ]
 Year = Annotated[int, Field(ge=1990, le=2200)]
 Day = date
-"""A calendar day, where a field of a type is itself named ``date``."""
+"""Alias of ``date``, for annotations in classes that have a field named ``date``."""
 
 
 def _within_the_years(moment: datetime) -> datetime:
@@ -81,14 +81,14 @@ def _within_the_years(moment: datetime) -> datetime:
 
 
 Moment = Annotated[AwareDatetime, AfterValidator(_within_the_years)]
-"""A moment with its zone, in the years that a cycle may have."""
+"""A timezone-aware datetime within the years that a cycle may have (1990 to 2200)."""
 Count = Annotated[int, Field(ge=0, le=100_000)]
 CriterionCode = Annotated[str, StringConstraints(pattern=r"^[A-Z]{1,5}(\.[0-9]{1,2}){0,3}$")]
 
 CriterionNumber = Annotated[
     str, StringConstraints(pattern=r"^[A-Z0-9][A-Za-z0-9]{0,4}(\.[A-Za-z0-9]{1,3}){0,3}$")
 ]
-"""A criterion's code as people number their tables: ``I.4.2``, ``1``, ``2.1a``, ``C.100``."""
+"""A criterion's code in free-form numbering, such as ``I.4.2``, ``1``, ``2.1a`` or ``C.100``."""
 
 _POINTS = re.compile(r"^-?\d{1,5}(\.\d{1,2})?$")
 
@@ -96,9 +96,9 @@ _POINTS = re.compile(r"^-?\d{1,5}(\.\d{1,2})?$")
 _FIGURE = re.compile(r"^-?\d{1,15}(\.\d{1,2})?$")
 
 
-# A score sheet has a score of points, and few values come again and again.
+# Cached because a score sheet has about twenty marks and the same few values recur.
 @lru_cache(maxsize=4096)
-def _points_of(text: str) -> Decimal:
+def _parse_points(text: str) -> Decimal:
     if _POINTS.fullmatch(text):
         return Decimal(text)
     raise PydanticCustomError(
@@ -106,7 +106,7 @@ def _points_of(text: str) -> Decimal:
     )
 
 
-def _figure_of(text: str) -> Decimal:
+def _parse_figure(text: str) -> Decimal:
     if _FIGURE.fullmatch(text):
         return Decimal(text)
     raise PydanticCustomError(
@@ -116,7 +116,7 @@ def _figure_of(text: str) -> Decimal:
 
 
 class _DecimalSchema:
-    """From JSON a string of digits, which *read* takes; in Python the ``Decimal`` too."""
+    """A pydantic schema for decimals: JSON input is a string parsed by *read*; Python input may also be a ``Decimal``."""
 
     def __init__(self, read: Callable[[str], Decimal]) -> None:
         self.read = read
@@ -139,8 +139,8 @@ class _DecimalSchema:
 
 
 def format_points(points: Decimal) -> str:
-    """Points as they stand on the wire and on pages: one decimal, two where they are needed."""
-    # Almost all are written with one decimal already, and rounding costs five times as much.
+    """Format points for events and pages, with one decimal place, or two if needed."""
+    # Fast path: almost all values already have one decimal place, and rounding is five times slower.
     text = str(points)
     if text[-2:-1] == ".":
         return text
@@ -150,32 +150,36 @@ def format_points(points: Decimal) -> str:
 
 Points = Annotated[
     Decimal,
-    _DecimalSchema(_points_of),
+    _DecimalSchema(_parse_points),
     WithJsonSchema({"type": "string", "pattern": _POINTS.pattern, "examples": ["57.5"]}),
 ]
-"""Points, exact: a decimal string on the wire, a ``Decimal`` inside."""
+"""An exact score: a decimal string in JSON, a ``Decimal`` in Python."""
 Figure = Annotated[
     Decimal,
-    _DecimalSchema(_figure_of),
+    _DecimalSchema(_parse_figure),
     WithJsonSchema({"type": "string", "pattern": _FIGURE.pattern, "examples": ["1234567.0"]}),
 ]
-"""What was counted or measured, written as points are: visitors of a province, đồng. Excel keeps 15 digits exactly."""
+"""
+A counted or measured quantity, such as visitors or đồng, encoded like points.
+
+It is limited to 15 digits, which Excel stores exactly.
+"""
 
 
 class Value(BaseModel):
-    """A frozen part of an event: strict types, no unknown members."""
+    """Base class for immutable parts of an event, with strict types and no unknown fields."""
 
-    # A command needs a few of a hundred contracts: each is built on its first use.
+    # A command uses only a few of about a hundred contracts, so each schema is built on first use.
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, defer_build=True)
 
 
 class Deadline(Value):
     """
-    A limit in whole local days (+07:00).
+    A deadline in whole local days (+07:00).
 
-    ``before`` ends when *date* begins ("trước ngày 05/12": last valid day 4/12);
-    ``at-latest`` ends when *date* ends. *counts* says whether the day of arrival or
-    the attested day of sending (postmark) is judged.
+    A ``before`` deadline expires when *date* begins ("trước ngày 05/12": the last valid day is 4 December);
+    an ``at-latest`` deadline expires when *date* ends. *counts* selects the day that is compared: the day of
+    receipt or the attested day of sending (postmark).
     """
 
     date: date
@@ -183,12 +187,12 @@ class Deadline(Value):
     counts: Literal["received", "sent"] = "received"
 
     def days_late(self, day: Day) -> int:
-        """By how many whole days *day* is late; 0 on the last valid day and before."""
+        """Return the number of whole days by which *day* is late; 0 on or before the last valid day."""
         past = (day - self.date).days + (1 if self.kind == "before" else 0)
         return max(0, past)
 
     def passed(self, received: str) -> dict[str, str]:
-        """The facts of ``DEADLINE_PASSED`` for what came at *received*, with the rule applied."""
+        """Return the details of a ``DEADLINE_PASSED`` refusal for an event that arrived at *received*."""
         hour = "00:00" if self.kind == "before" else "24:00"
         return {
             "deadline": f"{self.date} {hour}",
@@ -199,7 +203,7 @@ class Deadline(Value):
 
 class Share(Value):
     """
-    A share of a base as an integer fraction, never a float.
+    A threshold expressed as an exact fraction of a base, such as two thirds of the members.
 
     It is reached when ``part * den >= num * base`` (or ``>`` for ``more-than``).
     """
@@ -209,20 +213,20 @@ class Share(Value):
     op: Literal["at-least", "more-than"] = "at-least"
 
     def needed(self, base: int) -> int:
-        """The least whole number that reaches the share of *base*."""
+        """Return the smallest whole number that reaches this share of *base*."""
         exact, rest = divmod(self.num * base, self.den)
         if self.op == "more-than":
             return exact + 1
         return exact + (1 if rest else 0)
 
     def reached(self, part: int, base: int) -> bool:
-        """Whether *part* out of *base* reaches the share."""
+        """Return whether *part* out of *base* reaches this share."""
         left, right = part * self.den, self.num * base
         return left > right if self.op == "more-than" else left >= right
 
 
 class Evidence(Value):
-    """A file beside the log: its hash, size and name, and the criterion it supports."""
+    """A reference to an evidence file stored outside the log: its hash, size, name and the criterion it supports."""
 
     sha256: Sha256
     bytes: Annotated[int, Field(ge=1)]
@@ -231,28 +235,28 @@ class Evidence(Value):
 
 
 class EvidenceV2(Evidence):
-    """A file beside the log, and the criterion it supports by the number that people give it."""
+    """A reference to an evidence file stored outside the log; the criterion code uses free-form numbering."""
 
     criterion: CriterionNumber | None = None
 
 
 class EventData(Value):
     """
-    The ``data`` of one event type; the class says its wire type, its roles and its scope.
+    Base class for the ``data`` of an event type; a subclass declares its wire type, roles and scope.
 
-    A later version of a type extends the class of the version before it and says its own ``TYPE`` and
-    ``SINCE``; every member it adds has the default that tells what an event of the former version meant.
+    A new version of a type extends the previous version's class and declares its own ``TYPE`` and ``SINCE``.
+    Every field that it adds must have a default that preserves the meaning of older events.
     """
 
     TYPE: ClassVar[str]
     SINCE: ClassVar[int] = 1
-    """The judge version from which the type is taken; before that one is active it is unknown."""
+    """The first judge version that accepts this type; earlier versions refuse it as unknown."""
     ROLES: ClassVar[tuple[Role, ...]]
     SCOPE: ClassVar[Scope] = Scope.CYCLE
 
     @classmethod
     def __pydantic_init_subclass__(cls, **_: object) -> None:
-        """Say in the contract's docstring, and so in its schema, who may publish it: from ``ROLES``, which is judged."""
+        """Append the publishing roles from ``ROLES`` to the subclass's docstring, and therefore to its JSON schema."""
         if "TYPE" in vars(cls):
             cls.__doc__ = (
                 f"{inspect.cleandoc(cls.__doc__ or '')}\n\nPublished by: {', '.join(cls.ROLES)}."
@@ -260,16 +264,16 @@ class EventData(Value):
 
     @classmethod
     def word(cls) -> str:
-        """What facts of a refusal call it: ``ranking-approved``."""
+        """Return the short name of the event type used in refusals, such as ``ranking-approved``."""
         return cls.TYPE.split(".")[2]
 
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
-        """What an event of a former version of this type says, in this one."""
-        # Most events are published in a former version, and every process reads them. Built as pydantic copies a
-        # model, which is several times quicker than ``model_construct``.
+        """Convert *data* from an earlier version of this event type to this version."""
+        # Most events are published in an earlier version, and every process reads them. Building the instance
+        # the way pydantic copies a model is several times faster than ``model_construct``.
         new = object.__new__(cls)
-        _set(new, "__dict__", data.__dict__ | _added(cls, type(data)))
+        _set(new, "__dict__", data.__dict__ | _added_defaults(cls, type(data)))
         _set(new, "__pydantic_fields_set__", data.__pydantic_fields_set__)
         _set(new, "__pydantic_extra__", None)
         _set(new, "__pydantic_private__", None)
@@ -277,15 +281,16 @@ class EventData(Value):
 
     @classmethod
     def _with_newer(cls, data: EventData, member: str, kind: type[Value]) -> EventData:
-        """*data* of a former version in this one, with each value of its list *member* as the later *kind*."""
-        said = dict(data)
-        said[member] = tuple(
-            kind.model_construct(set(one.model_fields_set), **dict(one)) for one in said[member]
+        """Convert *data* to this version, also converting each item of its list field *member* to the class *kind*."""
+        values = dict(data)
+        values[member] = tuple(
+            kind.model_construct(set(item.model_fields_set), **dict(item))
+            for item in values[member]
         )
-        return cls.model_construct(set(data.model_fields_set), **said)
+        return cls.model_construct(set(data.model_fields_set), **values)
 
     def touches(self, subject: str) -> tuple[str, ...]:  # noqa: ARG002 - most events touch their own subject alone
-        """Further subjects whose state this event changes beside its own *subject*."""
+        """Return the subjects other than *subject* whose state this event changes."""
         return ()
 
 
@@ -293,21 +298,21 @@ _set = object.__setattr__
 
 
 @cache
-def _added(kind: type[EventData], former: type[EventData]) -> dict[str, object]:
-    """The members that *kind* adds to a *former* version, with their defaults."""
+def _added_defaults(kind: type[EventData], former: type[EventData]) -> dict[str, object]:
+    """Return the fields that *kind* adds to its *former* version, with their defaults."""
     return {
-        name: member.get_default(call_default_factory=True)
-        for name, member in kind.model_fields.items()
+        name: field.get_default(call_default_factory=True)
+        for name, field in kind.model_fields.items()
         if name not in former.model_fields
     }
 
 
 class OwnEvent(EventData):
-    """What a deciding service says itself: it is recorded where it follows, and judged from nobody."""
+    """Base class for derived events, which only a deciding service publishes; they are refused from anyone else."""
 
     ROLES: ClassVar[tuple[Role, ...]] = (Role.SERVICE,)
 
 
 def next_year(subject: str, year: int) -> str:
-    """The cycle of *year* in the cluster of *subject*."""
+    """Return the subject of the cycle of *year* in the same cluster as *subject*."""
     return f"{subject.rsplit('/', 1)[0]}/{year}"

@@ -1,4 +1,4 @@
-"""The classes of a year (*xếp loại*): what a cluster calls them, how many points each takes, and who is put into one."""
+"""Events that define a year's performance classes (*xếp loại*) and assign units to them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from thidua.contracts.base import Code, EventData, LegalBasis, Name, Points, Rea
 
 
 class UnitClass(Value):
-    """A class by its name; *least* is the total that it takes, and without one it is given by decision alone."""
+    """A performance class; *least* is its minimum total score, and without it the class is assigned only by decision."""
 
     name_vi: Name
     least: Points | None = None
@@ -19,9 +19,10 @@ class UnitClass(Value):
 
 class ClassesAdopted(EventData):
     """
-    The classes of the year from the highest to the lowest, and who decides where points do not.
+    The year's performance classes, from highest to lowest, and who assigns them when points do not.
 
-    Adopted again they replace those before; their points stay once score sheets are in.
+    A later event replaces the classes, but their point thresholds cannot change once a score sheet has been
+    submitted.
     """
 
     TYPE: ClassVar[str] = "thidua.units.classes-adopted.v1"
@@ -32,15 +33,21 @@ class ClassesAdopted(EventData):
     classes: Annotated[tuple[UnitClass, ...], Field(min_length=1, max_length=20)]
 
     def reached(self, total: Decimal) -> str | None:
-        """The highest class that *total* reaches."""
+        """Return the name of the highest class whose minimum *total* reaches, or ``None``."""
         reached = (
-            one.name_vi for one in self.classes if one.least is not None and total >= one.least
+            unit_class.name_vi
+            for unit_class in self.classes
+            if unit_class.least is not None and total >= unit_class.least
         )
         return next(reached, None)
 
 
 class UnitClassed(EventData):
-    """A unit is put into a class by decision, whatever its points say; decided again, it is replaced until the year is closed."""
+    """
+    A decision that assigns a unit to a performance class regardless of its points.
+
+    A later decision replaces it until the year is closed.
+    """
 
     TYPE: ClassVar[str] = "thidua.units.unit-classed.v1"
     SINCE: ClassVar[int] = 2

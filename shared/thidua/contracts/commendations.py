@@ -1,4 +1,4 @@
-"""Commendations in time (*khen thưởng đột xuất, theo chuyên đề*): proposed by a unit, decided by the authority, on no ballot."""
+"""Events for ad hoc commendations (*khen thưởng đột xuất, theo chuyên đề*), which are decided without a ballot."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from thidua.contracts.base import (
 
 class CommendationProposed(EventData):
     """
-    A unit proposes to commend somebody at once: itself, a collective in it, or a person, who stands here by role alone.
+    A unit proposes an ad hoc commendation for itself, one of its divisions, or a person (identified only by role).
 
-    *award* is a title of the year's regulation, *reason* what was achieved. Proposed anew under the same name it is replaced
-    until the authority has decided.
+    *award* is a title in the year's regulation, and *reason* describes the achievement. A later proposal with
+    the same *commendation* name replaces this one until the authority has decided.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.commendation-proposed.v1"
@@ -42,9 +42,11 @@ class CommendationProposed(EventData):
 
 class CommendationDecided(EventData):
     """
-    The authority commends whom a unit proposed, by the same name, with that award or another; it is public as soon as it stands here.
+    The authority grants a proposed commendation, with the proposed award or another.
 
-    *reward* in đồng is stated and checked as that of a yearly award; the factor of collectives is not a person's.
+    *commendation* is the proposal's name. The decision is public as soon as it is recorded. *reward*, in
+    đồng, is checked like that of a yearly award, except that the factor for collectives does not apply to a
+    person.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.commendation-decided.v1"
@@ -60,7 +62,7 @@ class CommendationDecided(EventData):
 
 
 class CommendationRefused(EventData):
-    """The authority does not follow a unit's proposal to commend; it may still decide otherwise."""
+    """The authority rejects a proposed commendation; it may still grant it later."""
 
     TYPE: ClassVar[str] = "thidua.ballots.commendation-refused.v1"
     SINCE: ClassVar[int] = 2
@@ -71,7 +73,7 @@ class CommendationRefused(EventData):
 
 
 class CommendationRevoked(EventData):
-    """A commendation in force is taken back (NĐ 91/2017 Art 78), years later too; its reward is recovered."""
+    """The authority revokes a commendation, possibly years later, and its reward is recovered (NĐ 91/2017 Art 78)."""
 
     TYPE: ClassVar[str] = "thidua.ballots.commendation-revoked.v1"
     SINCE: ClassVar[int] = 2

@@ -1,8 +1,8 @@
 """
 The envelope of every event: CloudEvents 1.0 JSON with the extensions ``aud``, ``seq``, ``prev``, ``seen`` and ``cause``.
 
-A payload is parsed and typed in one pass. A fault in ``data`` is refused in the log, with the places of the faults
-and without values. A fault in the envelope itself is only answered.
+A payload is parsed and validated in one pass. An error in ``data`` is logged as a refusal, with the paths of
+the errors but no values. An error in the envelope itself is only reported to the sender.
 """
 
 from __future__ import annotations
@@ -35,8 +35,8 @@ EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 REGISTRY_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 CYCLE_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}/[A-Z0-9][A-Z0-9-]{1,15}/(19|20|21)\d\d")
 _TYPE: Final = re.compile(rb'"type": ?"([a-z0-9.-]{1,80})"')
-_PLAIN: Final = re.compile(r"[A-Za-z0-9_.-]{1,40}")
-_SHOWN: Final = 12
+_SAFE_FIELD_NAME: Final = re.compile(r"[A-Za-z0-9_.-]{1,40}")
+_MAX_REPORTED_ERRORS: Final = 12
 
 
 class Seen(BaseModel):
@@ -48,7 +48,7 @@ class Seen(BaseModel):
 
 
 class Envelope(BaseModel):
-    """A payload's members. ``data`` has the contract's frozen type if it was read with its type."""
+    """The CloudEvents fields of an event payload; ``data`` is the contract's model if it was parsed with its type."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
     specversion: Literal["1.0"]
@@ -71,7 +71,7 @@ class Envelope(BaseModel):
 
 
 class EnvelopeError(Exception):
-    """The envelope is invalid; ``path`` names the member."""
+    """Raised when an event's envelope is invalid; ``path`` names the offending field."""
 
     def __init__(self, path: str, given: str, expected: str) -> None:
         super().__init__(f"{path}: {expected}, given {given}")
@@ -80,9 +80,9 @@ class EnvelopeError(Exception):
 
 class FormError(Exception):
     """
-    The envelope is valid, but its ``data`` is not: unknown type, invalid content, or a subject of the wrong kind.
+    Raised when an event's envelope is valid but its type is unknown, its data invalid or its subject of the wrong kind.
 
-    ``facts`` holds paths and expected values, never the given ones.
+    ``facts`` holds paths and expected values, never the submitted values.
     """
 
     def __init__(self, envelope: Envelope, code: str, facts: dict[str, object]) -> None:
@@ -91,8 +91,8 @@ class FormError(Exception):
 
 
 @cache
-def _typed(data: type[EventData]) -> SchemaValidator:
-    """What reads a payload of one type, envelope and data in one pass."""
+def _validator_for_type(data: type[EventData]) -> SchemaValidator:
+    """Return a validator that parses the envelope and data of one event type in a single pass."""
     model = create_model(
         f"{data.__name__}Envelope",
         __base__=Envelope,
@@ -104,33 +104,34 @@ def _typed(data: type[EventData]) -> SchemaValidator:
 
 def type_of(payload: bytes) -> str:
     """
-    The wire type of a payload, without reading its data; empty if it has no envelope.
+    Return a payload's wire type without parsing its data, or an empty string if it has no valid envelope.
 
-    Searching the bytes for a type's name is not enough: JSON may spell any letter as an escape.
+    Searching the bytes for a type's name is not enough, because JSON can encode any letter as an escape
+    sequence.
     """
-    # Before any inner object has begun, the member is the envelope's own.
+    # A "type" field that precedes every nested object belongs to the envelope itself.
     if (plain := _TYPE.search(payload)) and payload.find(b"{", 1, plain.start()) < 0:
         return plain[1].decode()
     try:
-        said: _Outlined = _OUTLINED.validate_json(payload)
+        fields: _OutlineFields = _OUTLINE_VALIDATOR.validate_json(payload)
     except ValidationError:
         return ""
-    return said.type
+    return fields.type
 
 
-def _typed_by(payload: bytes) -> SchemaValidator | None:
-    """What reads a payload by its type; ``None`` when that is no known one."""
+def _validator_for_payload(payload: bytes) -> SchemaValidator | None:
+    """Return the validator for a payload's event type, or ``None`` if the type is unknown."""
     contract = CONTRACTS.get(type_of(payload))
-    return None if contract is None else _typed(contract.data)
+    return None if contract is None else _validator_for_type(contract.data)
 
 
 def read_envelope(payload: bytes) -> Envelope:
     """
-    The envelope of a payload, with typed data.
+    Parse and validate a payload, and return its envelope with typed data.
 
-    Raises :class:`EnvelopeError` if the envelope is invalid, :class:`FormError` if only its data is.
+    Raise :class:`EnvelopeError` if the envelope is invalid, or :class:`FormError` if only its data is.
     """
-    typed = _typed_by(payload)
+    typed = _validator_for_payload(payload)
     if typed is not None:
         try:
             envelope: Envelope = typed.validate_json(payload)
@@ -141,16 +142,16 @@ def read_envelope(payload: bytes) -> Envelope:
                 is_nfc(payload) or first_not_nfc(json.loads(payload)) is None
             ):
                 return envelope
-    return _explain(payload)
+    return _validate_in_steps(payload)
 
 
 def believe_envelope(payload: bytes) -> Envelope:
     """
-    The envelope of a recorded event, which :func:`read_envelope` once took; its text is not looked at again.
+    Parse the payload of a recorded event, skipping the subject and Unicode checks that it has already passed.
 
-    Raises as that does when it cannot be typed.
+    Raise the same errors as :func:`read_envelope` if the payload does not match its type.
     """
-    typed = _typed_by(payload)
+    typed = _validator_for_payload(payload)
     if typed is not None:
         try:
             envelope: Envelope = typed.validate_json(payload)
@@ -158,19 +159,19 @@ def believe_envelope(payload: bytes) -> Envelope:
             pass
         else:
             return envelope
-    return _explain(payload)
+    return _validate_in_steps(payload)
 
 
 class Outline(NamedTuple):
-    """Of a recorded event whose data nobody asks for: who said it, its id, and under which subject."""
+    """The source, id and subject of a recorded event whose data is not needed."""
 
     source: str
     id: str
     subject: str
 
 
-class _Outlined(BaseModel):
-    """The members that an outline needs. Reading these alone takes a third of the time of reading all."""
+class _OutlineFields(BaseModel):
+    """The envelope fields needed for an :class:`Outline`; parsing only these is three times faster than parsing all."""
 
     model_config = ConfigDict(extra="ignore", strict=True)
     source: str
@@ -179,66 +180,70 @@ class _Outlined(BaseModel):
     type: str
 
 
-_OUTLINED: Final = _Outlined.__pydantic_validator__
+_OUTLINE_VALIDATOR: Final = _OutlineFields.__pydantic_validator__
 
 
 def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     """
-    The outline of a recorded event of a type that is not *wanted*, a set of wire names.
+    Return a recorded event's source, id and subject if its wire type is not in *wanted*.
 
-    ``None`` when the event is to be read whole, by :func:`believe_envelope`.
+    Return ``None`` if the event must be parsed in full with :func:`believe_envelope`.
     """
     kind = type_of(payload)
     if not kind or kind.encode() in wanted:
         return None
-    said: _Outlined = _OUTLINED.validate_json(payload)
-    return Outline(said.source, said.id, said.subject)
+    fields: _OutlineFields = _OUTLINE_VALIDATOR.validate_json(payload)
+    return Outline(fields.source, fields.id, fields.subject)
 
 
 @lru_cache(maxsize=256)
 def subject_fits(subject: str, scope: Scope) -> bool:
-    """Whether *subject* is written as events of that scope have it."""
+    """Return whether *subject* has the format that *scope* requires."""
     pattern = REGISTRY_SUBJECT if scope is Scope.REGISTRY else CYCLE_SUBJECT
     return pattern.fullmatch(subject) is not None
 
 
-def _path(loc: tuple[int | str, ...]) -> str:
-    """A JSON path; a member's name that a publisher made up may be a person's and is left out."""
-    return "/" + "/".join(part if _PLAIN.fullmatch(part := str(step)) else "*" for step in loc)
+def _error_path(loc: tuple[int | str, ...]) -> str:
+    """Format an error location as a JSON path, masking unusual field names because they might be personal data."""
+    return "/" + "/".join(
+        part if _SAFE_FIELD_NAME.fullmatch(part := str(step)) else "*" for step in loc
+    )
 
 
-def _explain(payload: bytes) -> Envelope:
-    """Reads envelope and data one after the other, to say which of them is wrong."""
+def _validate_in_steps(payload: bytes) -> Envelope:
+    """Validate the envelope and then the data separately, to report which of them is invalid."""
     try:
         plain = Envelope.model_validate_json(payload)
     except ValidationError as error:
         first = error.errors(include_url=False, include_context=False)[0]
         raise EnvelopeError(
-            _path(first["loc"]), type(first["input"]).__name__, first["msg"]
+            _error_path(first["loc"]), type(first["input"]).__name__, first["msg"]
         ) from None
     contract = CONTRACTS.get(plain.type)
     if contract is None:
         raise FormError(plain, "TYPE_UNKNOWN", {"path": "/type"})
     scope = contract.data.SCOPE
-    faults = [] if subject_fits(plain.subject, scope) else [("/subject", scope.value)]
+    errors = [] if subject_fits(plain.subject, scope) else [("/subject", scope.value)]
     envelope = plain
     try:
-        envelope = _typed(contract.data).validate_json(payload)
+        envelope = _validator_for_type(contract.data).validate_json(payload)
     except ValidationError as error:
-        found = error.errors(include_url=False, include_context=False, include_input=False)
-        faults += [(_path(fault["loc"]), fault["type"]) for fault in found]
-    if faults:
-        paths, expected = zip(*faults[:_SHOWN], strict=True)
+        details = error.errors(include_url=False, include_context=False, include_input=False)
+        errors += [(_error_path(detail["loc"]), detail["type"]) for detail in details]
+    if errors:
+        paths, expected = zip(*errors[:_MAX_REPORTED_ERRORS], strict=True)
         facts = {"path": paths[0], "paths": list(paths), "expected": list(expected)}
         raise FormError(plain, "SCHEMA_INVALID", facts)
     at = first_not_nfc(json.loads(payload))
     if at is not None:
-        raise FormError(plain, "TEXT_NOT_NFC", {"path": _path(tuple(at.strip("/").split("/")))})
+        raise FormError(
+            plain, "TEXT_NOT_NFC", {"path": _error_path(tuple(at.strip("/").split("/")))}
+        )
     return envelope
 
 
 def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> Event:
-    """The event as domains see it, in its newest version, from a typed envelope and its arrival."""
+    """Build the domain event from a typed envelope and its arrival time, upcasting the data to its newest version."""
     return Event(
         event_hash,
         envelope.id,

@@ -1,8 +1,8 @@
 """
-How a cluster is organised, as data: what its members call it and its officers, how these are chosen, when its year begins.
+A cluster's organisational settings: its terminology, how its officers are chosen and when its year begins.
 
-Every default is what held before an authority could say it, so a cluster of which nothing was said is a *cụm* with one
-deputy, whose officers are elected for a calendar year.
+The defaults match the behaviour before these settings existed: a *cụm* with one deputy, whose officers are
+elected for a calendar year.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from thidua.contracts.base import Deadline, Name, Slug, Value
 from thidua.words.terms import Terms
 
 Leadership = Literal["vote", "rotation", "appointment"]
-"""Officers are elected by the conference, take turns, or are named by the authority."""
+"""The method of choosing officers: election by the conference, rotation, or appointment by the authority."""
 
 
 class Period(Value):
-    """A period that members report on: its name, the last month it covers, and within how many days after that."""
+    """A reporting period: its name, the last month it covers, and the number of days after it to submit the report."""
 
     code: Slug
     name_vi: Name
@@ -31,12 +31,13 @@ class Period(Value):
 
 class Organisation(Value):
     """
-    What a cluster and its officers are called, and how it works.
+    A cluster's terminology and organisational settings.
 
-    ``head_vi`` is what the head of a member is called, who signs for it. ``deputies``: how many the cluster has. A year
-    that begins in ``first_month`` is named after the year of that month; ``year_vi`` says what kind of year it is (*học*
-    for a school year: *năm học 2024–2025*). ``by_consent`` are titles on which the conference may agree without a ballot,
-    ``periods`` those of reports beside the half-year and the year.
+    ``head_vi`` is the title of the person who heads a member unit and signs for it. ``deputies`` is the
+    number of deputies. The cluster's year begins in ``first_month`` and is numbered by the calendar year of
+    that month; ``year_vi`` names the kind of year (*học* for a school year: *năm học 2024–2025*).
+    ``by_consent`` lists the titles that the conference may agree on without a ballot, and ``periods`` the
+    reporting periods besides the half-year and the year.
     """
 
     kind_vi: Name = "Cụm"
@@ -51,14 +52,14 @@ class Organisation(Value):
     periods: tuple[Period, ...] = ()
 
     def due(self, period: Period, year: int) -> Deadline:
-        """Until when the report on *period* of the cycle of *year* is owed."""
-        after = year if period.last_month >= self.first_month else year + 1
-        last = date(after, period.last_month, monthrange(after, period.last_month)[1])
+        """Return the deadline for the report on *period* in the cycle of *year*."""
+        end_year = year if period.last_month >= self.first_month else year + 1
+        last = date(end_year, period.last_month, monthrange(end_year, period.last_month)[1])
         return Deadline(date=last + timedelta(days=period.days), kind="at-latest")
 
     @property
     def terms(self) -> Terms:
-        """What its people call it, in our texts."""
+        """The cluster's own terms for itself, its officers and its periods, for use in pages and documents."""
         return Terms(
             self.kind_vi,
             self.chair_vi,
@@ -66,9 +67,9 @@ class Organisation(Value):
             self.year_vi or "",
             self.first_month,
             self.head_vi,
-            tuple((one.code, one.name_vi) for one in self.periods),
+            tuple((period.code, period.name_vi) for period in self.periods),
         )
 
 
 UNSAID: Final = Organisation()
-"""That of a cluster of which no authority has said anything."""
+"""The default organisation, used for a cluster whose authority has not set one."""

@@ -1,4 +1,4 @@
-"""Events judged by the pledges service: movements, the pledge (*giao ước thi đua*), its targets and their results."""
+"""Events of the pledges service: emulation movements, the pledge (*giao ước thi đua*), its targets and their results."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from thidua.contracts.base import (
 
 
 class MovementApproved(EventData):
-    """The authority's decision on the year's emulation movement (subject: the authority)."""
+    """The authority approves the year's emulation movement (campaign); the subject is the authority's code."""
 
     TYPE: ClassVar[str] = "thidua.pledges.movement-approved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -42,7 +42,7 @@ class MovementApproved(EventData):
 
 
 class MovementLaunched(EventData):
-    """The chair launches the movement in the cluster; it does not wait for the authority's approval."""
+    """The chair launches the emulation movement in the cluster; the authority's approval is not a precondition."""
 
     TYPE: ClassVar[str] = "thidua.pledges.movement-launched.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -53,7 +53,7 @@ class MovementLaunched(EventData):
 
 
 class Target(Value):
-    """A measurable target; *each* unit answers for it, unless *of* names those who do."""
+    """A measurable target of the pledge; it applies to every unit unless *of* lists specific units."""
 
     target: Slug
     name_vi: Text
@@ -76,10 +76,10 @@ class PledgeDrafted(EventData):
 
 class TargetV2(Target):
     """
-    A measurable target, of millions too.
+    A measurable target of the pledge, with a value of up to 15 digits.
 
-    Of a pledge over several years, *years* says what is held against the value: the result of ``each`` year, the ``sum``
-    of all, or that of the ``last``.
+    For a multi-year pledge, *years* selects the result that is compared with the value: that of ``each``
+    year, the ``sum`` of all years, or that of the ``last`` year.
     """
 
     value: Figure
@@ -88,9 +88,10 @@ class TargetV2(Target):
 
 class PledgeDraftedV2(PledgeDrafted):
     """
-    The pledge's text and targets, which may count what a province counts by the million.
+    The pledge's text and targets, with target values of up to 15 digits.
 
-    A pledge over several years holds until the end of the year *until*; each of them has results of its own.
+    A multi-year pledge is valid until the end of the year *until*; results are reported separately for each
+    year.
     """
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-drafted.v2"
@@ -100,12 +101,16 @@ class PledgeDraftedV2(PledgeDrafted):
 
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
-        """What a draft of the first version says; its targets are of that version too."""
+        """Convert a version 1 draft, including its targets, to this version."""
         return cls._with_newer(data, "targets", TargetV2)
 
 
 class PledgeOpened(OwnEvent):
-    """The service opens a draft for signing once the year has a chair: which text (its event hash) and who may sign."""
+    """
+    The service opens a pledge draft for signing once the year has a chair.
+
+    *draft* is the hash of the draft's event, and *members* lists the units that may sign.
+    """
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-opened.v1"
     version: Annotated[int, Field(ge=1)]
@@ -116,9 +121,9 @@ class PledgeOpened(OwnEvent):
 
 class PledgeContinued(OwnEvent):
     """
-    A pledge over several years holds in this one, too: signed in the year *first*, until the year *until*.
+    A multi-year pledge, signed in the year *first* and valid until the year *until*, continues into this cycle.
 
-    *signed* are the members whose signature stands; the others of *members* may sign now.
+    *signed* lists the members whose signature remains valid; the other *members* may sign now.
     """
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-continued.v1"
@@ -132,7 +137,7 @@ class PledgeContinued(OwnEvent):
 
 
 class PledgeSigned(EventData):
-    """A member signs the opened version; the signature is the event's own."""
+    """A member signs the open version of the pledge; the event's digital signature serves as its signature."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-signed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -143,7 +148,7 @@ class PledgeSigned(EventData):
 
 
 class PledgeDeclined(EventData):
-    """A member will not sign the opened version, with its reason."""
+    """A member declines to sign the open version of the pledge and gives its reason."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-declined.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -153,7 +158,7 @@ class PledgeDeclined(EventData):
 
 
 class PledgeConcluded(OwnEvent):
-    """Every member has signed or declined; computed by the pledges service."""
+    """The service concludes the pledge because every member has signed or declined."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-concluded.v1"
     version: Annotated[int, Field(ge=1)]
@@ -171,7 +176,7 @@ class PledgeSent(EventData):
 
 
 class TargetRevised(EventData):
-    """A target of the concluded pledge is changed, with reason and all members' notice."""
+    """A target of the concluded pledge is revised; *noticed* lists the signatories that were notified."""
 
     TYPE: ClassVar[str] = "thidua.pledges.target-revised.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -182,7 +187,7 @@ class TargetRevised(EventData):
 
 
 class TargetRevisedV2(TargetRevised):
-    """A target of the concluded pledge is changed; its value may have up to 15 digits."""
+    """A target of the concluded pledge is revised; its value may have up to 15 digits."""
 
     TYPE: ClassVar[str] = "thidua.pledges.target-revised.v2"
     SINCE: ClassVar[int] = 2
@@ -211,7 +216,7 @@ class TargetResultReportedV2(TargetResultReported):
 
 
 class ExampleFigure(Value):
-    """What a good example brought, as a name and a number."""
+    """A named number that quantifies the result of a good example."""
 
     name_vi: Name
     value: Figure
@@ -219,9 +224,10 @@ class ExampleFigure(Value):
 
 class ExampleReported(EventData):
     """
-    A unit's good example (*điển hình tiên tiến, nhân tố mới*): what was done, where, and what came of it.
+    A unit reports a good example (*điển hình tiên tiến, nhân tố mới*): what was done, where, and with what result.
 
-    Told again under the same name it is replaced. A collective is named; a person stands here by role and commitment.
+    A later event with the same *example* name replaces it. A collective is identified by name, a person only
+    by role and hash commitment.
     """
 
     TYPE: ClassVar[str] = "thidua.pledges.example-reported.v1"
@@ -241,7 +247,7 @@ class ExampleReported(EventData):
 
 
 class ExampleFollowed(EventData):
-    """The chair follows a good example through the year: noted, supported, or recommended to all members."""
+    """The chair records the follow-up of a good example: noted, supported, or recommended to all members."""
 
     TYPE: ClassVar[str] = "thidua.pledges.example-followed.v1"
     SINCE: ClassVar[int] = 2
@@ -252,7 +258,7 @@ class ExampleFollowed(EventData):
 
 
 class ExampleAdopted(EventData):
-    """A unit took over the good example of another: how, and what came of it; told again, it is replaced."""
+    """A unit reports how it adopted another unit's good example and with what result; a later report replaces it."""
 
     TYPE: ClassVar[str] = "thidua.pledges.example-adopted.v1"
     SINCE: ClassVar[int] = 2
@@ -266,7 +272,7 @@ class ExampleAdopted(EventData):
 
 
 class InspectionPlanned(EventData):
-    """Which members the cluster visits to inspect the movement, by whom, when and where; no team visits its own unit."""
+    """The plan for an inspection of the movement: inspected units, team, date and place; no team inspects its own unit."""
 
     TYPE: ClassVar[str] = "thidua.pledges.inspection-planned.v1"
     SINCE: ClassVar[int] = 2
@@ -281,7 +287,7 @@ class InspectionPlanned(EventData):
 
 
 class Shortcoming(Value):
-    """What an inspection found wanting in a unit, what it recommends, and until when."""
+    """A deficiency that an inspection found in a unit, with the recommended fix and its deadline."""
 
     shortcoming: Slug
     of: Code
@@ -291,7 +297,7 @@ class Shortcoming(Value):
 
 
 class InspectionRecorded(EventData):
-    """A member of the team tells what the inspection found; told again, it is replaced until something was mended."""
+    """A team member records an inspection's findings; a later event replaces them until a fix has been reported."""
 
     TYPE: ClassVar[str] = "thidua.pledges.inspection-recorded.v1"
     SINCE: ClassVar[int] = 2
@@ -305,7 +311,7 @@ class InspectionRecorded(EventData):
 
 
 class ShortcomingMended(EventData):
-    """An inspected unit tells what it did about a shortcoming."""
+    """An inspected unit reports how it fixed a shortcoming."""
 
     TYPE: ClassVar[str] = "thidua.pledges.shortcoming-mended.v1"
     SINCE: ClassVar[int] = 2

@@ -1,4 +1,4 @@
-"""Every event type by its wire name: what a payload's ``type`` means, and how its ``data`` is parsed."""
+"""The registry of event types by wire name, with parsing and conversion between their versions."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ SERVICES: Final = ("units", "ballots", "pledges")
 
 
 class _Payload(BaseModel):
-    """A payload of which only ``data`` is of interest; the envelope was parsed before."""
+    """A payload model that reads only ``data``, for use after the envelope has been parsed."""
 
     model_config = ConfigDict(frozen=True, extra="ignore", strict=True)
 
 
 @cache
-def _payload(data: type[EventData]) -> type[_Payload]:
+def _payload_model(data: type[EventData]) -> type[_Payload]:
     return create_model(f"{data.__name__}Payload", __base__=_Payload, data=(data, ...))
 
 
@@ -40,12 +40,12 @@ class Contract:
 
     @property
     def scope(self) -> Scope:
-        """Which kind of subject the event stands under."""
+        """The kind of subject that events of this type belong to."""
         return self.data.SCOPE
 
     def parse(self, payload: bytes) -> EventData:
-        """The frozen data of a whole payload; raises ``pydantic.ValidationError`` with the paths of all faults."""
-        parsed: Any = _payload(self.data).model_validate_json(payload)
+        """Parse and return the ``data`` of a complete payload; raise ``pydantic.ValidationError`` listing all errors."""
+        parsed: Any = _payload_model(self.data).model_validate_json(payload)
         data: EventData = parsed.data
         return data
 
@@ -53,7 +53,7 @@ class Contract:
 # Called for every event. The cache is bounded because publishers may send any name.
 @lru_cache(maxsize=512)
 def service_of(wire_type: str) -> str | None:
-    """The deciding service a wire type belongs to by its prefix, known type or not; ``None`` when none does."""
+    """Return the service that a wire type's prefix names, even for an unknown type; ``None`` if it names none."""
     parts = wire_type.split(".")
     if len(parts) == 4 and parts[0] == "thidua" and parts[1] in SERVICES:  # noqa: PLR2004 - thidua.<service>.<name>.v<n>
         return parts[1]
@@ -69,14 +69,14 @@ def _contract(data: type[EventData]) -> Contract:
 
 
 def _versions(data: type[EventData]) -> tuple[type[EventData], ...]:
-    """The class of an event type and those of its former versions, the first one first."""
-    return tuple(one for one in reversed(data.__mro__) if "TYPE" in vars(one))
+    """Return the classes of all versions of an event type up to *data*, oldest first."""
+    return tuple(cls for cls in reversed(data.__mro__) if "TYPE" in vars(cls))
 
 
-def _types(data: type[EventData]) -> set[type[EventData]]:
-    """Every class below *data* that has a wire name."""
-    below = {one for kind in data.__subclasses__() for one in _types(kind)}
-    return below | ({data} if "TYPE" in vars(data) else set())
+def _wire_type_classes(data: type[EventData]) -> set[type[EventData]]:
+    """Return *data* and its subclasses, keeping only those that declare a wire type."""
+    subclasses = {cls for kind in data.__subclasses__() for cls in _wire_type_classes(kind)}
+    return subclasses | ({data} if "TYPE" in vars(data) else set())
 
 
 _EVENTS: Final[tuple[type[EventData], ...]] = tuple(
@@ -85,9 +85,9 @@ _EVENTS: Final[tuple[type[EventData], ...]] = tuple(
 CONTRACTS: Final[dict[str, Contract]] = {
     version.TYPE: _contract(version) for data in _EVENTS for version in _versions(data)
 }
-"""All event types by wire name, former versions too: each is published in its own shape."""
-if _unlisted := _types(EventData) - {contract.data for contract in CONTRACTS.values()}:
-    _msg = f"in no union at the end of its module: {', '.join(map(str, _unlisted))}"
+"""All event types by wire name, including earlier versions, each with its own schema."""
+if _unlisted := _wire_type_classes(EventData) - {contract.data for contract in CONTRACTS.values()}:
+    _msg = f"event types missing from the union at the end of their module: {', '.join(map(str, _unlisted))}"
     raise TypeError(_msg)
 _NEWEST: Final[dict[type[EventData], type[EventData]]] = {
     former: data for data in _EVENTS for former in _versions(data)[:-1]
@@ -95,22 +95,22 @@ _NEWEST: Final[dict[type[EventData], type[EventData]]] = {
 
 
 def wire_names(*events: type[EventData]) -> frozenset[str]:
-    """Every wire name that *events* are said under, those of former versions too."""
+    """Return the wire names of *events*, including those of their earlier versions."""
     return frozenset(version.TYPE for data in events for version in _versions(data))
 
 
 def event_of(wire_type: str) -> type[EventData] | None:
-    """The newest class of the event that is said under *wire_type*; ``None`` for an unknown type."""
+    """Return the class of the newest version of *wire_type*, or ``None`` if the type is unknown."""
     contract = CONTRACTS.get(wire_type)
     return None if contract is None else _NEWEST.get(contract.data, contract.data)
 
 
 def upcast(data: EventData) -> EventData:
     """
-    *data* in the newest version of its event type.
+    Convert *data* to the newest version of its event type.
 
-    The one place where former versions are read into it: what judges, states and read models are given
-    has one class per event.
+    This is the only place that converts earlier versions, so judges, states and read models handle one class
+    per event type.
     """
     kind = _NEWEST.get(type(data))
     return data if kind is None else kind.from_former(data)
@@ -118,9 +118,9 @@ def upcast(data: EventData) -> EventData:
 
 def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
     """
-    The data of a whole payload in the oldest version of *event* that can say it, which every judge version takes.
+    Parse a payload's data as the oldest version of *event* that fits it, so that the most judge versions accept it.
 
-    Raises ``pydantic.ValidationError`` when not even the newest can.
+    Raise ``pydantic.ValidationError`` if not even the newest version fits.
     """
     *former, newest = (CONTRACTS[version.TYPE] for version in _versions(event))
     for contract in former:
@@ -130,7 +130,7 @@ def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
 
 
 def in_oldest(data: EventData) -> EventData:
-    """*data* in the oldest version of its event type that can say it."""
+    """Convert *data* to the oldest version of its event type that can represent it."""
     text = data.model_dump_json()
     for kind in _versions(type(data))[:-1]:
         with suppress(ValidationError):
@@ -139,8 +139,8 @@ def in_oldest(data: EventData) -> EventData:
 
 
 def taken_by(data: EventData, version: int) -> EventData:
-    """*data* of the newest version of its event type, in the last shape that judge *version* takes."""
-    kind = next(one for one in reversed(_versions(type(data))) if version >= one.SINCE)
+    """Convert *data* from the newest version of its event type to the latest one that judge *version* accepts."""
+    kind = next(cls for cls in reversed(_versions(type(data))) if version >= cls.SINCE)
     if kind is type(data):
         return data
     return kind.model_validate({name: getattr(data, name) for name in kind.model_fields})
@@ -148,12 +148,12 @@ def taken_by(data: EventData, version: int) -> EventData:
 
 class Event(NamedTuple):
     """
-    A judged or to-be-judged event as the domains see it.
+    An event as domain code sees it, before or after it is decided.
 
-    ``hash`` identifies it (SHA-256 of its signing input, base64url); ``rx`` is its arrival (UTC);
-    ``cause`` is the hash of what a service's own event follows from. ``data`` is of the newest version of
-    its type; ``type`` is the wire name that the publisher said it under, and empty when that is the newest.
-    It has no position: that is known only once it is appended.
+    ``hash`` identifies the event (SHA-256 of its signing input, base64url), and ``rx`` is its arrival time
+    (UTC). ``cause`` is the hash of the event that triggered a derived event. ``data`` is always the newest
+    version of its type; ``type`` is the wire name that the publisher used, and empty means the newest. The
+    log position is not included, because it is known only after the append.
     """
 
     hash: str
@@ -169,15 +169,15 @@ class Event(NamedTuple):
 
     @property
     def since(self) -> int:
-        """The judge version from which an event is taken under the wire name it was said under."""
+        """The first judge version that accepts the wire type under which the event was published."""
         return (CONTRACTS[self.type].data if self.type else self.data).SINCE
 
     @property
     def unit(self) -> str | None:
-        """Code of the publishing unit, ``None`` when an authority or a service speaks."""
+        """The code of the publishing unit, or ``None`` if an authority or a service published the event."""
         return self.source[7:] if self.source.startswith("/units/") else None
 
     @property
     def authority(self) -> str:
-        """Code of the authority whose log subject this is."""
+        """The code of the authority that owns the event's subject."""
         return self.subject.split("/", 1)[0]

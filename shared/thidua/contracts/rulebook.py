@@ -1,8 +1,8 @@
 """
-The rules of a year as data: the authority's regulation and the cluster's rulebook.
+Models for a year's rules: the authority's regulation and the cluster's rulebook.
 
-Nothing here is a constant of the code: quorum, thresholds, quotas, deadlines, scoring,
-ties and rounding are members of two events, ``regulation-issued`` and ``rulebook-adopted``.
+No rule is hard-coded: quorum, thresholds, quotas, deadlines, scoring, tie-breaks and rounding are fields of
+two events, ``regulation-issued`` and ``rulebook-adopted``.
 """
 
 from __future__ import annotations
@@ -27,13 +27,12 @@ from thidua.contracts.base import (
 
 class Title(Value):
     """
-    A title or commendation the conference may propose to the authority.
+    A title or commendation that the conference may propose to the authority.
 
-    Reward = ``multiple`` × base salary on the decision's date × ``factor`` (collectives get
-    twice for certificates), rounded up to ``Regulation.reward_step`` (NĐ 91/2017 Arts 68-73).
-    ``excludes`` lists titles that one unit may not hold beside this one in the same year
-    (TT 12/2019/TT-BNV Art 8(3)). ``state_level`` titles are suggested with
-    ``state-title-proposed`` and never balloted.
+    The reward is ``multiple`` × the base salary on the decision date × ``factor`` (collectives get double for
+    certificates), rounded up to the regulation's ``reward_step`` (NĐ 91/2017 Arts 68-73). ``excludes`` lists
+    titles that a unit cannot receive together with this one in the same year (TT 12/2019/TT-BNV Art 8(3)).
+    ``state_level`` titles are proposed with ``state-title-proposed`` and never put to a ballot.
     """
 
     code: Slug
@@ -49,9 +48,9 @@ class Title(Value):
 
 class TitleV2(Title):
     """
-    A title with what people call its kind (*cờ luân lưu, kỷ niệm chương*), and who confers it.
+    A title with a free-text kind (*cờ luân lưu, kỷ niệm chương*) and the authority that confers it.
 
-    Without ``authority_vi`` that is the authority that runs the cluster.
+    ``authority_vi`` defaults to the authority that runs the cluster.
     """
 
     kind_vi: Name | None = None
@@ -59,7 +58,7 @@ class TitleV2(Title):
 
 
 class WorkingDays(Value):
-    """Clocks of the dossier in working days; the first day is not counted."""
+    """The time limits for processing a dossier, in working days; the first day is not counted."""
 
     return_within: Annotated[int, Field(ge=0, le=365)]
     complete_within: Annotated[int, Field(ge=0, le=365)]
@@ -69,7 +68,7 @@ class WorkingDays(Value):
 
 
 class Council(Value):
-    """The authority's council: its size, the share of all its members a proposal needs, and what a tie means."""
+    """The authority's award council: its size, its quorum, the share of all members that a proposal needs, and its tie rule."""
 
     members: Annotated[int, Field(ge=1, le=1000)]
     quorum: Share
@@ -78,7 +77,7 @@ class Council(Value):
 
 
 class Deadlines(Value):
-    """The dates of one year; a missing one sets no limit."""
+    """The deadlines of one year; an omitted deadline sets no limit."""
 
     registration: Deadline | None = None
     pledge_sent: Deadline | None = None
@@ -90,14 +89,14 @@ class Deadlines(Value):
 
 class Ladder(Value):
     """
-    Lateness ladder: days late of a report → points.
+    A lateness ladder, which maps the number of days that a report is late to points.
 
-    The first step whose ``days`` is not less than the days late gives the points;
-    later than all of them gives ``beyond``. On time is 0 days late.
+    The first step whose ``days`` is at least the delay gives the points; a report later than every step gets
+    ``beyond``. A punctual report is 0 days late.
     """
 
     class Step(Value):
-        """Up to *days* late: *points*."""
+        """One step of a lateness ladder: the *points* for a report that is at most *days* days late."""
 
         days: Annotated[int, Field(ge=0, le=366)]
         points: Points
@@ -108,7 +107,7 @@ class Ladder(Value):
 
 
 class Band(Value):
-    """One percentage band: a measured value from *low* to *high* gives *points*; each end says whether it belongs."""
+    """A percentage range from *low* to *high* that gives *points*; the ``*_belongs`` flags make each bound inclusive."""
 
     low: Points
     low_belongs: bool
@@ -118,7 +117,7 @@ class Band(Value):
 
 
 class Criterion(Value):
-    """One line of the scoring table. ``ladder`` or ``bands`` fix its points; otherwise they are judged by people."""
+    """A criterion of the scoring table; ``ladder`` or ``bands`` determine its points, otherwise it is scored manually."""
 
     code: CriterionCode
     group: CriterionCode
@@ -131,10 +130,11 @@ class Criterion(Value):
 
 class ScoringTable(Value):
     """
-    The scoring table the members agreed (TT 07/2019 Art 9(2)).
+    The scoring table that the members agreed on (TT 07/2019 Art 9(2)).
 
-    ``total`` is what all maxima must add up to; a unit's total may exceed it by the bonus.
-    ``step`` is the least difference between two scores; ``bonus_cap`` bounds the bonus counted.
+    The criteria's maximum points must add up to ``total``; a unit's total may exceed it through bonus points.
+    ``step`` is the smallest difference between two scores, and ``bonus_cap`` limits the bonus points that
+    count.
     """
 
     total: Points
@@ -144,26 +144,26 @@ class ScoringTable(Value):
 
     @cached_property
     def lines(self) -> Mapping[str, Criterion]:
-        """The criteria that are scored, by code in the table's order; headings are none of them."""
+        """The criteria that receive points (all except headings), by code in table order."""
         headings = {parent for criterion in self.criteria for parent in parents(criterion.code)}
         return {line.code: line for line in self.criteria if line.code not in headings}
 
 
 class CriterionV2(Criterion):
-    """One line of the scoring table, under the number that people give it."""
+    """A criterion of the scoring table whose code uses free-form numbering, such as ``2.1a``."""
 
     code: CriterionNumber
     group: CriterionNumber
 
 
 class ScoringTableV2(ScoringTable):
-    """A scoring table with criteria numbered as people number them."""
+    """A scoring table whose criterion codes use free-form numbering, such as ``2.1a``."""
 
     criteria: Annotated[tuple[SerializeAsAny[CriterionV2], ...], Field(min_length=1)]
 
 
 def parents(code: str) -> tuple[str, ...]:
-    """The codes above *code*: ``I`` and ``I.4`` above ``I.4.2``."""
+    """Return the ancestor codes of a criterion, such as ``I`` and ``I.4`` for ``I.4.2``."""
     parts = code.split(".")
     return tuple(".".join(parts[:depth]) for depth in range(1, len(parts)))
 
@@ -172,7 +172,7 @@ TieStep = Literal["base", "group", "minus", "women-share", "report-date", "confe
 
 
 class TieRule(Value):
-    """One step of the tie-break list; ``group`` names its criterion group."""
+    """One tie-break rule; ``group`` names the criterion group to compare when ``by`` is ``group``."""
 
     by: TieStep
     group: CriterionCode | None = None
@@ -195,11 +195,12 @@ TieStepV2 = Literal[
 
 class TieRuleV2(TieRule):
     """
-    One step of the tie-break list, for the ranking and for whatever is voted on.
+    One tie-break rule, applied to the ranking and to ballots.
 
-    ``group`` names the group, or the one line of ``criterion``, by the number that people give it. ``examples``: more of a
-    unit's good examples were taken over by others. ``led-longest-ago``: who was chair longest ago, or never, comes
-    first. What is left is decided by the ``conference``, or by ``lots`` drawn there; either is the last step.
+    ``group`` is the code of the group or, for ``criterion``, of the single criterion to compare. ``examples``
+    prefers the unit whose good examples were adopted more often. ``led-longest-ago`` prefers the unit that
+    was chair longest ago, or never. A remaining tie is decided by the ``conference`` or by ``lots`` drawn
+    there; either must be the last rule.
     """
 
     by: TieStepV2  # type: ignore[assignment]  # a later version knows more steps
@@ -208,14 +209,16 @@ class TieRuleV2(TieRule):
 
 class Question(Value):
     """
-    How one matter is voted: a title's code, ``chair`` or ``deputy``.
+    The voting rules for one question; ``about`` is a title's code, ``chair`` or ``deputy``.
 
-    ``form`` ``choose`` marks at most ``places`` names; ``agree`` marks yes/no for each nominee.
-    ``base`` is what the threshold is a share of: all members, members present (and those whose
-    written opinion counts), or valid ballots. More passing than ``places`` → the highest; a tie
-    across the last place → one re-vote among the tied, then the ranking (``tie``); too few pass →
-    a second round with twice as many of the best as there are free places; the place stays empty
-    after ``rounds`` rounds.
+    With ``form`` ``choose``, a voter marks at most ``places`` names; with ``agree``, yes or no for each
+    nominee. ``base`` is what the threshold is a share of: all members, the members present (plus those whose
+    written opinion counts), or the valid votes.
+
+    If more nominees pass than there are ``places``, those with the most votes win. A tie for the last place
+    leads to one re-vote among the tied, after which ``tie`` applies. If too few pass, a second round is held
+    among the best nominees, twice as many as there are free places. A place stays empty after ``rounds``
+    rounds.
     """
 
     about: Slug
@@ -230,10 +233,10 @@ class Question(Value):
 
 class VotingRules(Value):
     """
-    Conference and ballots: quorum as a share of all members, questions, and what is allowed.
+    The rules for conferences and ballots: the quorum (a share of all members), the questions, and voting options.
 
-    ``suspended_vote``: whether a unit under inspection keeps its vote. ``extensions``: how often
-    a ballot's closing may be put off.
+    ``suspended_vote`` is whether a unit under inspection keeps its vote. ``extensions`` is the number of
+    times that a ballot's closing may be postponed.
     """
 
     quorum: Share
@@ -246,7 +249,7 @@ class VotingRules(Value):
 
 
 class Requirements(Value):
-    """What a unit must show to be considered for a title; each may be lifted by ``exception-granted``."""
+    """The conditions that a unit must meet to be eligible for a title; ``exception-granted`` can waive each."""
 
     registration: bool = True
     pledge: bool = True
@@ -259,4 +262,4 @@ class Requirements(Value):
 Rule = Literal[
     "registration", "pledge", "ranking", "not-suspended", "minimum-total", "minimum-months"
 ]
-"""Names of the eligibility rules, as they stand in ``exception-granted`` and ``eligibility-determined``."""
+"""The names of the eligibility rules, as used in ``exception-granted`` and ``eligibility-determined``."""

@@ -1,9 +1,10 @@
 """
-Events of the secret ballot (*phiếu kín*): its trustees, its credentials, its votes and its count.
+Events of a secret ballot (*phiếu kín*): trustees, credentials, encrypted votes and the count.
 
-Opening, extending, voiding, closing, tally and outcome are those of every ballot (`thidua.contracts.ballots`).
-Numbers of the group are decimal strings, as in the ``.bel`` archive; a record is the exact text that stands
-in it. No plain choice, randomness, secret credential or private key is a member of any event.
+Opening, extending, voiding, closing, tally and outcome use the events common to all ballots
+(`thidua.contracts.ballots`). Group elements are decimal strings, as in the ``.bel`` archive, and a record is
+the exact text stored in that archive. No event contains a plaintext choice, randomness, a secret credential
+or a private key.
 """
 
 from __future__ import annotations
@@ -26,21 +27,21 @@ from thidua.contracts.base import (
 )
 
 Record = Annotated[str, StringConstraints(min_length=2, max_length=47_000)]
-"""The exact text of a record of the archive: compact JSON, to be kept byte for byte."""
+"""The exact text of an election archive record: compact JSON that must be preserved byte for byte."""
 Element = Annotated[str, StringConstraints(pattern=r"^[1-9][0-9]{0,616}$")]
-"""An element of the group in decimal digits."""
+"""An element of the cryptographic group, as a decimal string."""
 Scalar = Annotated[str, StringConstraints(pattern=r"^(0|[1-9][0-9]{0,77})$")]
-"""A number modulo the group's order in decimal digits."""
+"""An integer modulo the order of the cryptographic group, as a decimal string."""
 Digest = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9+/]{43}$")]
-"""SHA-256 in standard base64 without padding: an election's fingerprint, a vote's tracker."""
+"""A SHA-256 hash in standard base64 without padding, used for election fingerprints and vote trackers."""
 Uuid = Annotated[str, StringConstraints(pattern=r"^[1-9A-HJ-NP-Za-km-z]{14}$")]
-"""An election's own name: 14 characters of Base58, drawn anew for each."""
+"""An election's identifier: 14 random Base58 characters."""
 Owner = Annotated[int, Field(ge=1, le=100)]
-"""A trustee's number: from 1 in the order of the draft, group after group."""
+"""A trustee's number, counted from 1 across all groups in the order of the election draft."""
 
 
 class Proof(Value):
-    """A proof of knowledge."""
+    """A zero-knowledge proof of knowledge, as a challenge and a response."""
 
     challenge: Scalar
     response: Scalar
@@ -48,9 +49,9 @@ class Proof(Value):
 
 class Holder(Value):
     """
-    Who holds one share of the key: *source* publishes for it.
+    A trustee that holds one share of the decryption key; *source* publishes its events.
 
-    *office* says which of its offices, so that two of one source are two shares in two places.
+    *office* distinguishes trustees of the same source, whose shares are kept in separate places.
     """
 
     source: Annotated[
@@ -60,7 +61,7 @@ class Holder(Value):
 
 
 class TrusteeGroup(Value):
-    """A group of trustees of which *threshold* are enough; every group must take part."""
+    """A group of trustees of which *threshold* are needed to decrypt; every group must take part."""
 
     threshold: Annotated[int, Field(ge=1, le=100)]
     holders: Annotated[tuple[Holder, ...], Field(min_length=1, max_length=100)]
@@ -68,12 +69,13 @@ class TrusteeGroup(Value):
 
 class ElectionDrafted(EventData):
     """
-    A secret ballot is prepared: what is asked, about whom, and who can open the count.
+    The draft of a secret ballot: its question, its nominees and the trustees who can decrypt the tally.
 
-    Nobody can vote yet; the ballot is opened like every other, and as it was drafted. *form* ``each`` asks agree, disagree or no opinion about every nominee, ``list``
-    marks names. With *keys_of* the trustees keep the keys they made for that earlier ballot of the cycle.
-    Below *min_ballots* nothing is decrypted. A count not opened within *decrypt_hours* of the closing is void;
-    shares are destroyed at the earliest *complaint_days* after the minutes.
+    Voting is not possible yet; the ballot is opened like any other and must match the draft. *form* ``each``
+    asks for agree, disagree or no opinion on every nominee; ``list`` asks voters to mark names. With
+    *keys_of*, the trustees reuse their keys from that earlier ballot of the cycle. Nothing is decrypted if
+    there are fewer than *min_ballots* votes. A tally that is not decrypted within *decrypt_hours* of closing
+    is void. Key shares are destroyed no earlier than *complaint_days* days after the minutes are issued.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.election-drafted.v1"
@@ -94,7 +96,7 @@ class ElectionDrafted(EventData):
 
 
 class TrusteeCommitted(EventData):
-    """First round of the key generation: hashes of what the trustee will publish, before any of it is seen."""
+    """Key generation, round 1: a trustee commits to the hashes of its values before any trustee reveals them."""
 
     TYPE: ClassVar[str] = "thidua.ballots.trustee-committed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
@@ -105,7 +107,7 @@ class TrusteeCommitted(EventData):
 
 
 class TrusteePublished(EventData):
-    """Second round: certificate and coefficients as committed to, once all of all groups have committed."""
+    """Key generation, round 2: a trustee reveals its certificate and coefficients once all trustees have committed."""
 
     TYPE: ClassVar[str] = "thidua.ballots.trustee-published.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
@@ -116,7 +118,7 @@ class TrusteePublished(EventData):
 
 
 class SealedShare(Value):
-    """One member's share, to be opened with the secret of its certificate's encryption key alone."""
+    """A key share encrypted for one trustee; only the private encryption key of that trustee's certificate decrypts it."""
 
     ephemeral: Element
     box: Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9+/]{64}$")]
@@ -124,9 +126,9 @@ class SealedShare(Value):
 
 class TrusteeSharesSealed(EventData):
     """
-    Third round: the trustee approves the certificates of its group and sends every member its share, sealed.
+    Key generation, round 3: a trustee approves its group's certificates and sends each trustee an encrypted share.
 
-    One for each member in their order, its own included.
+    *shares* has one item per trustee of the group, in order, including the sender.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.trustee-shares-sealed.v1"
@@ -138,7 +140,11 @@ class TrusteeSharesSealed(EventData):
 
 
 class TrusteeKeyConfirmed(EventData):
-    """Last round: the public key of the trustee's share, proven, and signed with its verification key."""
+    """
+    Key generation, last round: a trustee publishes its share's public key, with a proof and a signature.
+
+    The signature is checked with the trustee's verification key.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.trustee-key-confirmed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
@@ -151,9 +157,10 @@ class TrusteeKeyConfirmed(EventData):
 
 class ElectionFixed(OwnEvent):
     """
-    All keys are there: the election's exact text and its fingerprint, to which every vote and proof is bound.
+    The final election definition and its fingerprint, published when key generation is complete.
 
-    Questions, rule, roll, trustees and the hash of the draft are in the text. *trustees* is the hash of theirs.
+    Every vote and proof is bound to the fingerprint. *election* contains the questions, the rule, the voter
+    roll, the trustees and the draft's hash. *trustees* is the hash of the trustees' record.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.election-fixed.v1"
@@ -165,7 +172,7 @@ class ElectionFixed(OwnEvent):
 
 
 class TrusteeDrillPassed(EventData):
-    """The trustee used its share on what is no vote, and confirms the fingerprint that it computed itself."""
+    """A trustee passes a decryption rehearsal on test data and confirms the election fingerprint that it computed."""
 
     TYPE: ClassVar[str] = "thidua.ballots.trustee-drill-passed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
@@ -178,9 +185,9 @@ class TrusteeDrillPassed(EventData):
 
 class CredentialRegistered(EventData):
     """
-    A member registers the public half of the credential that its own client made.
+    A member registers the public part of the voting credential that its own client generated.
 
-    Another one before the opening withdraws it; afterwards the roll stands.
+    Registering another credential before the ballot opens replaces it; after that, the voter roll is fixed.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.credential-registered.v1"
@@ -191,7 +198,12 @@ class CredentialRegistered(EventData):
 
 
 class ElectionOpened(OwnEvent):
-    """The box is open: how many credentials are in the roll, the hash of its text, and the archive's time in seconds."""
+    """
+    A secret ballot opens for voting.
+
+    *registered* is the number of credentials on the roll, *credentials* the hash of their record, and
+    *timestamp* the archive's time in seconds.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.election-opened.v1"
     ballot: Slug
@@ -202,7 +214,7 @@ class ElectionOpened(OwnEvent):
 
 
 class SecretVoteCast(EventData):
-    """A member's encrypted vote; *sequence* counts its votes in this ballot from 1."""
+    """A member's encrypted vote; *sequence* numbers the member's votes in this ballot, starting at 1."""
 
     TYPE: ClassVar[str] = "thidua.ballots.secret-vote-cast.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -213,7 +225,7 @@ class SecretVoteCast(EventData):
 
 
 class TrackerChecked(EventData):
-    """A member states that its own client read the log, found the member's vote in the box and checked it; it says nothing else."""
+    """A member confirms that its own client found and verified its vote in the log; the event reveals nothing else."""
 
     TYPE: ClassVar[str] = "thidua.ballots.tracker-checked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -222,7 +234,7 @@ class TrackerChecked(EventData):
 
 
 class TallyEncrypted(OwnEvent):
-    """The encrypted sum of the votes that count: what the trustees open, and nothing else."""
+    """The encrypted sum of the counted votes, which is the only ciphertext that the trustees decrypt."""
 
     TYPE: ClassVar[str] = "thidua.ballots.tally-encrypted.v1"
     ballot: Slug
@@ -231,7 +243,7 @@ class TallyEncrypted(OwnEvent):
 
 
 class PartiallyDecrypted(EventData):
-    """One trustee's part in opening the sum, with its proofs; at most one of each."""
+    """A trustee's partial decryption of the encrypted tally, with proofs; each trustee publishes at most one."""
 
     TYPE: ClassVar[str] = "thidua.ballots.partially-decrypted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
@@ -241,7 +253,7 @@ class PartiallyDecrypted(EventData):
 
 
 class ResultPublished(OwnEvent):
-    """The sums that the trustees opened: per question one for each answer, no opinion first where it may be said."""
+    """The decrypted result: for each question, one count per answer, starting with "no opinion" where it is allowed."""
 
     TYPE: ClassVar[str] = "thidua.ballots.result-published.v1"
     ballot: Slug
@@ -250,7 +262,7 @@ class ResultPublished(OwnEvent):
 
 
 class KeyShareDestroyed(EventData):
-    """The trustee states that its share is gone, so that no single vote can be opened later."""
+    """A trustee declares that it has destroyed its key share, so that no individual vote can be decrypted later."""
 
     TYPE: ClassVar[str] = "thidua.ballots.key-share-destroyed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)

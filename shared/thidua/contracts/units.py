@@ -1,4 +1,4 @@
-"""Events judged by the units service: the registry, the year's frame, reports, scores and the ranking."""
+"""Events of the units service: the registry, a cycle's lifecycle and rules, reports, scores and the ranking."""
 
 from __future__ import annotations
 
@@ -55,22 +55,22 @@ Algorithm = Literal["ES256", "EdDSA", "RS256", "PS256"]
 Spki = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{40,1200}$")]
 Proof = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{60,1200}$")]
 ErasureGround = Literal["request", "purpose-fulfilled", "retention-over", "decision", "agreement"]
-"""On request, its purpose fulfilled, its retention over, by decision of an authority, by agreement."""
+"""The legal ground for an erasure: a request, purpose fulfilled, retention expired, an authority's decision, or agreement."""
 KeyUse = Literal["sign", "prepare"]
-"""What a key is for: to sign events, or to prepare what another key signs."""
+"""A key's purpose: signing events, or preparing drafts for another key to sign."""
 SignatureState = Literal["trusted", "intact", "revoked", "partial", "changed", "unreadable"]
-"""What a digital signature inside a file is worth; :class:`EvidenceStoredV2` says what each means."""
+"""The verification result of a digital signature in a file; :class:`EvidenceStoredV2` explains each value."""
 Salary = Annotated[int, Field(ge=1, le=10**10)]
 
 
 class RegistryEvent(EventData):
-    """An event of the registry; its subject is the authority's code."""
+    """Base class for registry events, whose subject is the authority's code."""
 
     SCOPE: ClassVar[Scope] = Scope.REGISTRY
 
 
 class LogOpened(RegistryEvent):
-    """Position 1 of every log: its origin, format and the root key a verifier is given from outside."""
+    """The first entry of every log: its origin, its format and the root key, which a verifier obtains out of band."""
 
     TYPE: ClassVar[str] = "thidua.units.log-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -84,7 +84,7 @@ class LogOpened(RegistryEvent):
 
 
 class LogRestored(RegistryEvent):
-    """First entry after a loss: up to which position the log was rebuilt, and why."""
+    """The first entry after a data loss: the position up to which the log was restored, and the reason."""
 
     TYPE: ClassVar[str] = "thidua.units.log-restored.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -93,7 +93,7 @@ class LogRestored(RegistryEvent):
 
 
 class JudgeActivated(RegistryEvent):
-    """From here on *service* is judged by *version*; older versions stay callable for what stands before."""
+    """Activates judge (decision rule) *version* for *service*; earlier entries are still verified with their own version."""
 
     TYPE: ClassVar[str] = "thidua.units.judge-activated.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -103,10 +103,10 @@ class JudgeActivated(RegistryEvent):
 
 class JudgeActivatedV2(JudgeActivated):
     """
-    The very next entry of *service* is judged by *version*, and every one after it.
+    Activates judge (decision rule) *version* for *service*; with ``at_once``, from the service's very next entry.
 
-    The first release knew one version alone: after an activation without ``at_once`` it went on with that, until a
-    later release took the log over.
+    The first release supported only version 1. After an activation without ``at_once``, it kept using that
+    version until a later release took over the log.
     """
 
     TYPE: ClassVar[str] = "thidua.units.judge-activated.v2"
@@ -114,7 +114,7 @@ class JudgeActivatedV2(JudgeActivated):
 
 
 class ClockAdvanced(RegistryEvent):
-    """Sandbox only: moves the log's clock so that what is due by then happens."""
+    """Advances a sandbox log's clock, which triggers the events that are due by then."""
 
     TYPE: ClassVar[str] = "thidua.units.clock-advanced.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -123,10 +123,10 @@ class ClockAdvanced(RegistryEvent):
 
 class ClockCorrected(RegistryEvent):
     """
-    The server's clock was far ahead and is right again: it is now what the event's own ``time`` says.
+    The server's clock was far ahead and has been corrected; the event's ``time`` is the correct time.
 
-    Arrivals never go back but after this, and then once for each service: to that time, not to before anything that
-    arrived until the clock jumped. *reason* says what had happened.
+    Arrival times can decrease only after this event, and only once per service: back to that time, but never
+    before the last arrival that preceded the clock's jump. *reason* explains what happened.
     """
 
     TYPE: ClassVar[str] = "thidua.units.clock-corrected.v1"
@@ -136,7 +136,7 @@ class ClockCorrected(RegistryEvent):
 
 
 class AuthorityEstablished(RegistryEvent):
-    """An authority that runs clusters (the ministry); further ones are established by the genesis authority."""
+    """An authority that runs clusters, such as a ministry, is established; only the log's first authority adds others."""
 
     TYPE: ClassVar[str] = "thidua.units.authority-established.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -145,12 +145,12 @@ class AuthorityEstablished(RegistryEvent):
     name_en: Name | None = None
 
     def touches(self, subject: str) -> tuple[str, ...]:
-        """The new authority's own registry, which learns whose log it stands in."""
+        """Return the new authority's registry, which must record the authority that established it."""
         return () if self.authority == subject else (self.authority,)
 
 
 class CalendarPublished(RegistryEvent):
-    """The public holidays of one year; working days are all others from Monday to Friday."""
+    """The public holidays of one year; every other day from Monday to Friday is a working day."""
 
     TYPE: ClassVar[str] = "thidua.units.calendar-published.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -161,10 +161,10 @@ class CalendarPublished(RegistryEvent):
 
 class CalendarPublishedV2(CalendarPublished):
     """
-    The public holidays of one year, and the weekend days that are worked instead (*làm bù*).
+    The public holidays of one year, and the weekend days worked to make up for days off (*làm bù*).
 
-    When a working day between holidays is taken off, it stands in ``holidays``, and the Saturday or Sunday
-    that makes up for it in ``worked``; that one may lie in a year next to this one.
+    A bridge day between holidays is listed in ``holidays``. The Saturday or Sunday that makes up for it is
+    listed in ``worked`` and may lie in an adjacent year.
     """
 
     TYPE: ClassVar[str] = "thidua.units.calendar-published.v2"
@@ -173,7 +173,7 @@ class CalendarPublishedV2(CalendarPublished):
 
 
 class BaseSalarySet(RegistryEvent):
-    """The statutory base salary in đồng from a date on (*lương cơ sở*)."""
+    """The statutory base salary (*lương cơ sở*) in đồng, valid from a given date."""
 
     TYPE: ClassVar[str] = "thidua.units.base-salary-set.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -184,12 +184,12 @@ class BaseSalarySet(RegistryEvent):
 
 class RegulationIssued(RegistryEvent):
     """
-    The authority's rules for one year, issued before it: deadlines, titles, clocks, council.
+    The authority's rules for one year, issued in advance: deadlines, titles, processing time limits and the council.
 
-    ``acting``: who acts as chair of a cycle between election and recognition: the ``elected``
-    unit, or the chair of the year before (``outgoing``). ``reward_step``: rewards are rounded up
-    to a multiple of it. ``suspended``: a unit under inspection is ``not-considered`` (NĐ 152/2025
-    Art 4) or ``considered``.
+    ``acting`` selects who acts as chair between election and recognition: the ``elected`` unit or the
+    previous year's chair (``outgoing``). Rewards are rounded up to a multiple of ``reward_step``.
+    ``suspended`` sets whether a unit under inspection is ``not-considered`` (NĐ 152/2025 Art 4) or
+    ``considered`` for titles.
     """
 
     TYPE: ClassVar[str] = "thidua.units.regulation-issued.v1"
@@ -206,7 +206,7 @@ class RegulationIssued(RegistryEvent):
 
 
 class RegulationIssuedV2(RegulationIssued):
-    """The authority's rules for one year; each title may say of what kind it is, and which authority confers it."""
+    """The authority's rules for one year; each title may also state its kind and the authority that confers it."""
 
     TYPE: ClassVar[str] = "thidua.units.regulation-issued.v2"
     SINCE: ClassVar[int] = 2
@@ -214,12 +214,12 @@ class RegulationIssuedV2(RegulationIssued):
 
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
-        """What a regulation of the first version says; its titles are of that version too."""
+        """Convert a version 1 regulation, including its titles, to this version."""
         return cls._with_newer(data, "titles", TitleV2)
 
 
 class RequiredPaper(Value):
-    """A paper that a dossier needs, for each of *titles* or, without any, for all; its *kind* is what dossiers call it."""
+    """A document that dossiers must contain for *titles* (all titles if empty); dossiers refer to it by *kind*."""
 
     kind: Slug
     name_vi: Name
@@ -228,9 +228,10 @@ class RequiredPaper(Value):
 
 class DossierRequirementsSet(RegistryEvent):
     """
-    The papers that the authority asks for in the dossiers of one year; set again, the list replaces the one before.
+    The documents that the authority requires in one year's dossiers; a later list replaces an earlier one.
 
-    The law names them by title (Luật 06/2022/QH15 Điều 84), each authority says which forms and copies it needs.
+    The law lists the documents for each title (Luật 06/2022/QH15 Điều 84); each authority specifies the forms
+    and copies.
     """
 
     TYPE: ClassVar[str] = "thidua.units.dossier-requirements-set.v1"
@@ -242,7 +243,7 @@ class DossierRequirementsSet(RegistryEvent):
 
 
 class UnitRegistered(RegistryEvent):
-    """A department enters the registry. Its code is used once, ever; a name may return, an identity never."""
+    """A unit (department) is added to the registry; its name may be reused later, but never its code."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-registered.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -257,7 +258,7 @@ class UnitRegistered(RegistryEvent):
 
 
 class UnitRenamed(RegistryEvent):
-    """A department is called otherwise from a date on; it stays the same unit."""
+    """A unit is renamed from a given date and keeps its identity."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-renamed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -270,7 +271,7 @@ class UnitRenamed(RegistryEvent):
 
 
 class UnitRegisteredV2(UnitRegistered):
-    """A unit of any kind enters the registry; *kind_vi* is what its people call the kind, such as *Trường tiểu học*."""
+    """A unit of any kind is added to the registry; *kind_vi* is the kind as free text, such as *Trường tiểu học*."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-registered.v2"
     SINCE: ClassVar[int] = 2
@@ -278,7 +279,7 @@ class UnitRegisteredV2(UnitRegistered):
 
 
 class UnitRenamedV2(UnitRenamed):
-    """A unit is called otherwise from a date on, and may be of another kind; it stays the same unit."""
+    """A unit is renamed from a given date, and may change its kind; it keeps its identity."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-renamed.v2"
     SINCE: ClassVar[int] = 2
@@ -287,10 +288,10 @@ class UnitRenamedV2(UnitRenamed):
 
 class LetterheadSet(RegistryEvent):
     """
-    What stands over a unit's papers (Nghị định 30/2020/NĐ-CP, Phụ lục I), said by the unit or the authority.
+    The letterhead of a unit's documents (Nghị định 30/2020/NĐ-CP, Phụ lục I), set by the unit or the authority.
 
-    *parent* is the body that the unit is under, *place* where it issues papers, *symbol* what numbers call it
-    (``SVHTTDL``). Set again, it replaces what stood before.
+    *parent* is the unit's parent body, *place* the place of issue, and *symbol* the abbreviation used in
+    document numbers (``SVHTTDL``). A later event replaces an earlier one.
     """
 
     TYPE: ClassVar[str] = "thidua.units.letterhead-set.v1"
@@ -303,7 +304,7 @@ class LetterheadSet(RegistryEvent):
 
 
 class UnitMerged(RegistryEvent):
-    """Units end and go over into another, registered before; their memberships end on the same day."""
+    """Units are merged into another, already registered unit; they and their memberships end on that date."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-merged.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -314,7 +315,7 @@ class UnitMerged(RegistryEvent):
 
 
 class UnitSplit(RegistryEvent):
-    """A unit is split into others, which were registered before; it ends on that day unless it *continues*."""
+    """A unit is split into other, already registered units; it ends on that date unless *continues* is true."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-split.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -326,7 +327,7 @@ class UnitSplit(RegistryEvent):
 
 
 class UnitDissolved(RegistryEvent):
-    """A unit ends without a successor; *receiving* takes over its tasks and its history, if any does."""
+    """A unit is dissolved; *receiving*, if given, takes over its tasks and its history."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-dissolved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -350,11 +351,12 @@ class KeyRegistered(RegistryEvent):
 
 class KeyRegisteredV2(KeyRegistered):
     """
-    A public key of a unit, an authority or a service, with the new key's proof of possession: one key a person or system.
+    A public key of a unit, an authority or a service, with proof of possession; use one key per person or system.
 
-    The authority registers any owner's, such as a unit's first. Who has a key registers further ones of its own, named
-    after its code (``LCA/van-thu``), so that one can revoke another that is lost. A key to ``prepare`` uploads files and hands
-    over drafts; it signs no event but the one that replaces it.
+    The authority can register a key for any owner, such as a unit's first key. An owner that has a key can
+    register further keys, with ids that start with its code (``LCA/van-thu``), so that a lost key can be
+    revoked with another. A ``prepare`` key uploads files and submits drafts; the only event that it can sign
+    is its own rotation.
     """
 
     TYPE: ClassVar[str] = "thidua.units.key-registered.v2"
@@ -364,7 +366,7 @@ class KeyRegisteredV2(KeyRegistered):
 
 
 class KeyHead(Value):
-    """Where a key's chain with one service ended: its last ``seq`` and event hash."""
+    """The last ``seq`` and event hash of a key's hash chain in one service."""
 
     service: Slug
     seq: Annotated[int, Field(ge=0)]
@@ -372,7 +374,7 @@ class KeyHead(Value):
 
 
 class KeyRotated(RegistryEvent):
-    """The owner replaces a key by another; signed by the key that goes, proven by the one that comes."""
+    """The owner replaces a key; the old key signs the event, and the new key provides the proof of possession."""
 
     TYPE: ClassVar[str] = "thidua.units.key-rotated.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.OWNER,)
@@ -385,7 +387,7 @@ class KeyRotated(RegistryEvent):
 
 
 class KeyRevoked(RegistryEvent):
-    """A key ends; *suspect_from* marks earlier entries for review and erases none."""
+    """A key is revoked; *suspect_from* flags its entries from that date for review, but removes none."""
 
     TYPE: ClassVar[str] = "thidua.units.key-revoked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
@@ -396,7 +398,7 @@ class KeyRevoked(RegistryEvent):
 
 
 class DelegateAppointed(RegistryEvent):
-    """A unit names who represents it, by role and commitment."""
+    """A unit appoints its representative, identified by role and a hash commitment to the name."""
 
     TYPE: ClassVar[str] = "thidua.units.delegate-appointed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.OWNER,)
@@ -410,10 +412,11 @@ class DelegateAppointed(RegistryEvent):
 
 class PersonalDataErased(RegistryEvent):
     """
-    What a commitment of *unit* was made of is deleted; the commitment stays and can be opened no more.
+    The personal data behind a hash commitment of *unit* is erased; the commitment stays but can no longer be opened.
 
-    *cycle* names the cycle in which it stands, for a member of a counting board; a delegate's stands in
-    the registry. *ground* is why (Luật 91/2025/QH15 Điều 14), a word and no text, since a text may name somebody.
+    *cycle* is the cycle that contains the commitment, as for a member of a counting board; omit it for a
+    delegate, who is stored in the registry. *ground* is the legal ground (Luật 91/2025/QH15 Điều 14). It is a
+    fixed value because free text could name a person.
     """
 
     TYPE: ClassVar[str] = "thidua.units.personal-data-erased.v1"
@@ -427,9 +430,10 @@ class PersonalDataErased(RegistryEvent):
 
 class AccessGranted(RegistryEvent):
     """
-    A unit's system may publish straight into Redis, on the unit's own stream ``in:<unit>``.
+    A unit's system may publish directly to Redis, on the unit's own stream ``in:<unit>``.
 
-    The operator opens it with ``thidua access grant``; the door drains the stream from this entry on.
+    The operator enables the access with ``thidua access grant``; the door (ingestion gateway) reads the
+    stream from this entry on.
     """
 
     TYPE: ClassVar[str] = "thidua.units.access-granted.v1"
@@ -439,7 +443,7 @@ class AccessGranted(RegistryEvent):
 
 
 class AccessRevoked(RegistryEvent):
-    """From this entry on the unit's own stream is no longer read; the door stays open to it."""
+    """A unit's direct Redis stream is no longer read; the unit can still publish through the door (ingestion gateway)."""
 
     TYPE: ClassVar[str] = "thidua.units.access-revoked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -448,7 +452,7 @@ class AccessRevoked(RegistryEvent):
 
 
 class ClusterFormed(RegistryEvent):
-    """An emulation cluster (*cụm thi đua*); its identity is authority, code and year, never the list of provinces."""
+    """An emulation cluster (*cụm thi đua*) is formed; it is identified by authority, code and year, not by its members."""
 
     TYPE: ClassVar[str] = "thidua.units.cluster-formed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -461,9 +465,9 @@ class ClusterFormed(RegistryEvent):
 
 class ClusterOrganised(RegistryEvent):
     """
-    How a cluster is organised from the cycle of *year* on, until it is said anew for a later one.
+    A cluster's organisational settings, valid from the cycle of *year* until they are set for a later year.
 
-    Set again for the same year, it replaces what stood.
+    A later event for the same year replaces this one.
     """
 
     TYPE: ClassVar[str] = "thidua.units.cluster-organised.v1"
@@ -476,7 +480,7 @@ class ClusterOrganised(RegistryEvent):
 
 
 class MembershipStarted(RegistryEvent):
-    """A unit belongs to a cluster from a day on."""
+    """A unit becomes a member of a cluster from a given date."""
 
     TYPE: ClassVar[str] = "thidua.units.membership-started.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -498,7 +502,7 @@ class MembershipEnded(RegistryEvent):
 
 
 class CycleOpened(EventData):
-    """The cluster's year begins to be kept in the log (it may be opened in the year before)."""
+    """A cycle (one year of a cluster) is opened for events; this may happen in the previous year."""
 
     TYPE: ClassVar[str] = "thidua.units.cycle-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -506,7 +510,7 @@ class CycleOpened(EventData):
 
 
 class CycleClosed(EventData):
-    """The cluster's year is finished; only corrections of awards and officers may follow."""
+    """A cycle (one year of a cluster) is closed; only corrections of awards and officers may follow."""
 
     TYPE: ClassVar[str] = "thidua.units.cycle-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -517,7 +521,8 @@ class RulebookAdopted(EventData):
     """
     The cluster's rules and scoring table for the year, adopted by the members.
 
-    A later version replaces an earlier one until score sheets are in; what is open keeps the version it was opened under.
+    A later version replaces an earlier one until a score sheet is submitted. A ballot that is already open
+    keeps the version under which it was opened.
     """
 
     TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v1"
@@ -533,9 +538,9 @@ class RulebookAdopted(EventData):
 
 class RulebookAdoptedV2(RulebookAdopted):
     """
-    The cluster's rules and scoring table for the year; its criteria have the numbers that people give them.
+    The cluster's rules and scoring table for the year; criterion codes use free-form numbering, such as ``2.1a``.
 
-    *by_hands* are the questions on which a conference may vote by a show of hands.
+    *by_hands* lists the questions on which a conference may vote by a show of hands.
     """
 
     TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v2"
@@ -546,7 +551,7 @@ class RulebookAdoptedV2(RulebookAdopted):
 
 
 class ExceptionGranted(EventData):
-    """A reasoned exception from one rule for one unit."""
+    """The authority exempts one unit from one eligibility rule and gives the reason."""
 
     TYPE: ClassVar[str] = "thidua.units.exception-granted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -557,7 +562,7 @@ class ExceptionGranted(EventData):
 
 
 class UnitSuspended(EventData):
-    """A unit is under inspection or the like: not considered for now (*chưa xét*), not rejected."""
+    """A unit is suspended, for example during an inspection: its consideration is deferred (*chưa xét*), not rejected."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-suspended.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -567,7 +572,7 @@ class UnitSuspended(EventData):
 
 
 class SuspensionLifted(EventData):
-    """The unit is cleared; it may be considered again."""
+    """A unit's suspension is lifted, so it may be considered for titles again."""
 
     TYPE: ClassVar[str] = "thidua.units.suspension-lifted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -577,7 +582,7 @@ class SuspensionLifted(EventData):
 
 
 class Aim(Value):
-    """A title the unit competes for, for itself or for *who* in it."""
+    """A title that a unit competes for; *who* is the intended recipient: the unit, a division or an individual."""
 
     title: Slug
     who: Literal["unit", "division", "individual"] = "unit"
@@ -585,7 +590,7 @@ class Aim(Value):
 
 
 class ParticipationRegistered(EventData):
-    """A unit registers for the year's emulation; without it no title (TT 07/2019 Art 3(1)b)."""
+    """A unit registers for the year's emulation, which is a precondition for any title (TT 07/2019 Art 3(1)b)."""
 
     TYPE: ClassVar[str] = "thidua.units.participation-registered.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -608,7 +613,7 @@ class ReportSubmitted(EventData):
 
 
 class ReportSubmittedV2(ReportSubmitted):
-    """A unit's half-year or yearly report; its ``figures`` are numbers of up to 15 digits, each under a name."""
+    """A unit's half-year or yearly report; ``figures`` maps names to numbers of up to 15 digits."""
 
     TYPE: ClassVar[str] = "thidua.units.report-submitted.v2"
     SINCE: ClassVar[int] = 2
@@ -617,7 +622,7 @@ class ReportSubmittedV2(ReportSubmitted):
 
 
 class ReportWithdrawn(EventData):
-    """A unit takes its last report back before it is cross-checked; the one it had replaced, if any, stands again."""
+    """A unit withdraws its latest report before the cross-check; the report that it replaced, if any, is current again."""
 
     TYPE: ClassVar[str] = "thidua.units.report-withdrawn.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -627,7 +632,7 @@ class ReportWithdrawn(EventData):
 
 
 class PeriodReported(EventData):
-    """A unit's report on a period that its cluster's organisation names, such as a quarter; a later one replaces it."""
+    """A unit's report on a reporting period of its cluster, such as a quarter; a later report replaces it."""
 
     TYPE: ClassVar[str] = "thidua.units.period-reported.v1"
     SINCE: ClassVar[int] = 2
@@ -641,10 +646,11 @@ class PeriodReported(EventData):
 
 class EvidenceStored(EventData):
     """
-    The evidence store holds this file for *unit*, a member or the authority; only this event makes it count as present.
+    The evidence store holds a file for *unit* (a member or the authority); a file counts as present only after this event.
 
-    Said by the store alone, with the door's key, once the file is whole and clean. ``name`` tells the
-    kind of file and no more: what its owner called it stays beside the log, where it can be erased.
+    Only the store publishes it, with the key of the door (ingestion gateway), once the file is complete and
+    has passed its checks. ``name`` gives only the file type; the original file name is kept outside the log,
+    where it can be erased.
     """
 
     TYPE: ClassVar[str] = "thidua.units.evidence-stored.v1"
@@ -655,11 +661,13 @@ class EvidenceStored(EventData):
 
 class EvidenceStoredV2(EvidenceStored):
     """
-    The evidence store holds this file for *unit*, and what the digital signatures inside it are worth, one word each.
+    The evidence store holds a file for *unit*; *signatures* gives the status of each digital signature in the file.
 
-    ``intact``: nothing was changed since; ``trusted``: so, and the operator trusts who issued the certificate; ``revoked``: so, but
-    a list of the operator revokes the certificate; ``partial``: what was added later is not signed; ``changed`` and
-    ``unreadable``. Whom a signature names stays in the file. Without the member nobody looked.
+    ``intact``: unchanged since signing. ``trusted``: intact, and the operator trusts the certificate's
+    issuer. ``revoked``: intact, but one of the operator's revocation lists contains the certificate.
+    ``partial``: content added later is not signed. ``changed``: modified since signing. ``unreadable``: the
+    signature cannot be read. Signers' names stay in the file. If *signatures* is absent, the file was not
+    checked.
     """
 
     TYPE: ClassVar[str] = "thidua.units.evidence-stored.v2"
@@ -669,7 +677,7 @@ class EvidenceStoredV2(EvidenceStored):
 
 
 class Mark(Value):
-    """Points given on one criterion; *value* is the measured figure where bands decide."""
+    """A unit's self-score on one criterion; *value* is the measured value if bands determine the points."""
 
     criterion: CriterionCode
     points: Points
@@ -689,13 +697,13 @@ class ScoreSheetSubmitted(EventData):
 
 
 class MarkV2(Mark):
-    """Points given on one criterion, by the number that people give it."""
+    """A unit's self-score on one criterion, whose code uses free-form numbering."""
 
     criterion: CriterionNumber
 
 
 class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
-    """A unit's self-score on every criterion of the table, by the numbers that people give them."""
+    """A unit's self-score on every criterion of the table; criterion codes use free-form numbering."""
 
     TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v2"
     SINCE: ClassVar[int] = 2
@@ -703,7 +711,7 @@ class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
 
 
 class Team(Value):
-    """A cross-check team: its members and the units it checks (the other group's)."""
+    """A cross-check team: its lead, its member units and the other units whose scores it verifies."""
 
     team: Slug
     lead: Code
@@ -712,7 +720,7 @@ class Team(Value):
 
 
 class CrossCheckPlanned(EventData):
-    """Who checks whom, where and when; no unit checks itself."""
+    """The cross-check plan: which team verifies which units, where and when; no unit checks itself."""
 
     TYPE: ClassVar[str] = "thidua.units.cross-check-planned.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -723,7 +731,7 @@ class CrossCheckPlanned(EventData):
 
 
 class Finding(Value):
-    """Verified points on one criterion; a change of the self-score needs a reason."""
+    """Verified points on one criterion; a reason is required if they differ from the self-score."""
 
     criterion: CriterionCode
     points: Points
@@ -735,7 +743,7 @@ class CrossCheckRecorded(EventData):
     """
     A team's verified points for one unit, published by a member of that team.
 
-    Criteria not named keep the self-score.
+    Criteria that are not listed keep the self-score.
     """
 
     TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v1"
@@ -746,13 +754,13 @@ class CrossCheckRecorded(EventData):
 
 
 class FindingV2(Finding):
-    """Verified points on one criterion, by the number that people give it."""
+    """Verified points on one criterion, whose code uses free-form numbering."""
 
     criterion: CriterionNumber
 
 
 class CrossCheckRecordedV2(CrossCheckRecorded):
-    """A team's verified points for one unit, by the numbers that people give the criteria."""
+    """A team's verified points for one unit; criterion codes use free-form numbering."""
 
     TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v2"
     SINCE: ClassVar[int] = 2
@@ -760,7 +768,7 @@ class CrossCheckRecordedV2(CrossCheckRecorded):
 
 
 class PointsAdjusted(EventData):
-    """Bonus or minus points for a unit with their ground, given by the cluster's secretariat."""
+    """The cluster's secretariat gives a unit bonus or penalty points, with the reason."""
 
     TYPE: ClassVar[str] = "thidua.units.points-adjusted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -785,7 +793,7 @@ class ScoreProtested(EventData):
 
 
 class ScoreProtestedV2(ScoreProtested):
-    """A unit protests against its verified points on one criterion, by the number that people give it."""
+    """A unit protests against its verified points on one criterion, whose code uses free-form numbering."""
 
     TYPE: ClassVar[str] = "thidua.units.score-protested.v2"
     SINCE: ClassVar[int] = 2
@@ -793,7 +801,7 @@ class ScoreProtestedV2(ScoreProtested):
 
 
 class ProtestResolved(EventData):
-    """The answer to a protest; *upheld* sets the points of the criterion."""
+    """The decision on a protest; an upheld protest sets the criterion's *points*."""
 
     TYPE: ClassVar[str] = "thidua.units.protest-resolved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -805,7 +813,7 @@ class ProtestResolved(EventData):
 
 
 class ScoringClosed(EventData):
-    """The secretariat closes scoring; the ranking follows from what stands in the log."""
+    """The cluster's secretariat closes scoring, and the service computes the ranking from the recorded scores."""
 
     TYPE: ClassVar[str] = "thidua.units.scoring-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -814,10 +822,10 @@ class ScoringClosed(EventData):
 
 class Standing(Value):
     """
-    One line of the ranking: total = base + bonus - minus.
+    One unit's row in the ranking: total = base + bonus - minus.
 
-    ``rank`` follows the whole tie-break list and is equal only where all of it is; ``tie``
-    names the step that separated the unit from the one before it.
+    ``rank`` applies every tie-break rule, so units share a rank only if no rule separates them. ``tie`` names
+    the rule that separated the unit from the previous one.
     """
 
     unit: Code
@@ -835,7 +843,7 @@ class Standing(Value):
 
 
 class RankingConsolidated(OwnEvent):
-    """The ranking, computed by the units service; a correction makes a new version."""
+    """The ranking, computed by the units service; each score correction produces a new version."""
 
     TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v1"
     version: Annotated[int, Field(ge=1)]
@@ -845,14 +853,14 @@ class RankingConsolidated(OwnEvent):
 
 
 class StandingV2(Standing):
-    """One line of the ranking, its groups by the numbers that people give them."""
+    """One unit's row in the ranking; group codes use free-form numbering."""
 
     groups: dict[CriterionNumber, Points]
     tie: TieStepV2 | Literal["equal"] | None = None  # type: ignore[assignment]  # a later version knows more steps
 
 
 class RankingConsolidatedV2(RankingConsolidated):
-    """The ranking, computed by the units service, of a table whose groups have the numbers that people give them."""
+    """The ranking, computed by the units service; group codes use free-form numbering."""
 
     TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v2"
     SINCE: ClassVar[int] = 2
@@ -860,7 +868,7 @@ class RankingConsolidatedV2(RankingConsolidated):
 
 
 class ScoreCorrected(EventData):
-    """After the ranking: verified points of one criterion are set anew, with reason and reference."""
+    """A unit's verified points on one criterion are corrected after the ranking, with a reason and a reference."""
 
     TYPE: ClassVar[str] = "thidua.units.score-corrected.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -872,7 +880,7 @@ class ScoreCorrected(EventData):
 
 
 class ScoreCorrectedV2(ScoreCorrected):
-    """After the ranking: verified points of one criterion, by the number that people give it, are set anew."""
+    """A unit's verified points on one criterion are corrected after the ranking; the code uses free-form numbering."""
 
     TYPE: ClassVar[str] = "thidua.units.score-corrected.v2"
     SINCE: ClassVar[int] = 2
@@ -893,11 +901,12 @@ class MidYearReviewHeld(EventData):
 
 class PaperAttached(EventData):
     """
-    The signed paper of an event has come back: a scan or a signed PDF, by the hash of the file.
+    A signed document (a scan or a signed PDF) is attached, by its hash, to the event from which it was generated.
 
-    *event* is the hash of the registration, report, score sheet, cross-check or ranking that the paper was made from. Its
-    publisher attaches it; for a ranking, which the service computes, the chair or the deputy. A further file stands beside
-    the one before. Pledge, minutes and dossier name their documents themselves.
+    *event* is the hash of a registration, report, score sheet, cross-check or ranking. That event's publisher
+    attaches the file; for a ranking, which the service computes, the chair or deputy does. A further file is
+    added and does not replace the earlier one. Pledges, minutes and dossiers reference their documents in
+    their own events.
     """
 
     TYPE: ClassVar[str] = "thidua.units.paper-attached.v1"

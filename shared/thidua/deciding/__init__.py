@@ -1,4 +1,4 @@
-"""How a judge decides: its contract, the state it reads, and the batches it is given; no I/O."""
+"""The decision framework: the interface of a judge (decider), the state it reads, and batch processing; no I/O."""
 
 from thidua.deciding.judge import (
     Facts,

@@ -1,10 +1,11 @@
 """
-When a log's entries arrived: never before the one before, but for a clock that was wrong and put right.
+Tracking of log entries' arrival times, which never decrease except after a clock correction.
 
-The clock of a server may jump ahead, and its stamps with it. The authority that founded the log then says what time
-it is (``clock-corrected``), and each service may go back once. Nothing else may be undone by that: only arrivals a
-week or more ahead are taken back, only where nothing had arrived for a week or more before them, and never to before
-what had. So a limit that has passed is not opened again for one late sender while others were at work.
+A server's clock can jump ahead, and its timestamps with it. The authority that initialised the log then
+publishes the correct time (``clock-corrected``), and each service may go back once. To keep a correction from
+undoing anything else, it applies only to arrivals that are at least a week ahead and follow a gap of at least
+a week, and never goes back beyond the last arrival before that gap. An expired deadline therefore cannot be
+reopened for one late sender while others were active.
 """
 
 from __future__ import annotations
@@ -16,50 +17,50 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 AHEAD_MS: Final = 7 * 86_400_000
-"""What is less far ahead is waited for."""
+"""Minimum clock error that can be corrected; a smaller error is left to pass with time."""
 
 
 class Arrivals:
-    """Takes the arrivals of a log's entries in order, by service; in a sandbox by service and subject."""
+    """The latest arrival times in a log, tracked per service (in a sandbox, per service and subject)."""
 
     def __init__(self) -> None:
         self.last: dict[str, int] = {}
-        self._opened = 0
+        self._first_ms = 0
         self._gaps: dict[str, list[tuple[int, int]]] = {}
         self._right_ms = self._wrong_ms = 0
-        self._back: set[str] = set()
+        self._went_back: set[str] = set()
 
     def document(self) -> dict[str, Any]:
-        """All that is known, for JSON."""
+        """Return the tracker's complete state as a JSON-serialisable dictionary."""
         return {
             "last": self.last,
-            "opened": self._opened,
+            "opened": self._first_ms,
             "gaps": self._gaps,
             "corrected": [self._right_ms, self._wrong_ms],
-            "back": sorted(self._back),
+            "back": sorted(self._went_back),
         }
 
     @classmethod
     def read(cls, document: Mapping[str, Any]) -> Self:
-        """What :meth:`document` told."""
+        """Restore a tracker from the output of :meth:`document`."""
         arrivals = cls()
-        arrivals.last, arrivals._opened = dict(document["last"]), document["opened"]
+        arrivals.last, arrivals._first_ms = dict(document["last"]), document["opened"]
         arrivals._gaps = {
             within: [(before, after) for before, after in gaps]
             for within, gaps in document["gaps"].items()
         }
         arrivals._right_ms, arrivals._wrong_ms = document["corrected"]
-        arrivals._back = set(document["back"])
+        arrivals._went_back = set(document["back"])
         return arrivals
 
     def take(self, within: str, rx_ms: int) -> bool:
-        """Note the next arrival; whether it may stand there."""
-        self._opened = self._opened or rx_ms
-        last = self.last.get(within, self._opened)
+        """Record the next arrival time for the key *within*; return ``False`` if it is earlier than allowed."""
+        self._first_ms = self._first_ms or rx_ms
+        last = self.last.get(within, self._first_ms)
         if rx_ms < last:
             if rx_ms < self.least(within):
                 return False
-            self._back.add(within)
+            self._went_back.add(within)
             self._gaps[within] = [gap for gap in self._gaps[within] if gap[1] <= rx_ms]
         elif rx_ms - last >= AHEAD_MS:
             self._gaps.setdefault(within, []).append((last, rx_ms))
@@ -67,20 +68,20 @@ class Arrivals:
         return True
 
     def correct(self, right_ms: int, wrong_ms: int) -> None:
-        """It was *right_ms* when the clock said *wrong_ms*: every service may go back once."""
-        self._right_ms, self._wrong_ms, self._back = right_ms, wrong_ms, set()
+        """Record that the clock showed *wrong_ms* at the real time *right_ms*, allowing each service to go back once."""
+        self._right_ms, self._wrong_ms, self._went_back = right_ms, wrong_ms, set()
 
     def least(self, within: str) -> int:
-        """The earliest that the next arrival may be."""
-        last = self.last.get(within, self._opened)
-        if within not in self._back and abs(last - self._wrong_ms) <= AHEAD_MS:
+        """Return the earliest allowed time of the next arrival for the key *within*."""
+        last = self.last.get(within, self._first_ms)
+        if within not in self._went_back and abs(last - self._wrong_ms) <= AHEAD_MS:
             for before, after in self._gaps.get(within, ()):
                 if before < self._right_ms + AHEAD_MS <= after:
                     return max(before, self._right_ms)
         return last
 
     def going_on(self, right_ms: int, wrong_ms: int, services: Iterable[str]) -> dict[str, int]:
-        """From when on each of *services* would go on after such a correction; those that it would not help are left out."""
+        """Return the time from which each service would resume after a clock correction, omitting those it would not help."""
         corrected = copy(self)
         corrected.correct(right_ms, wrong_ms)
         earliest = {service: corrected.least(service) for service in services}

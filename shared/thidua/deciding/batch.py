@@ -1,8 +1,8 @@
 """
-Judges a batch of inbox entries without writing anything: the result is a draft of the next append.
+Side-effect-free processing of a batch of inbox entries into a draft of the next log append.
 
-Deterministic, the service's Ed25519 signatures included: the same state and the same inbox give the same draft in
-every replica and every replay.
+Processing is deterministic, including the service's Ed25519 signatures: the same state and inbox produce the
+same draft in every replica and every replay.
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ if TYPE_CHECKING:
 S = TypeVar("S")
 
 DUE_ROUNDS = 64
-"""Most rounds of ``due`` for one subject. A judge that still returns events after that has a bug."""
+"""Maximum number of ``due`` calls for one subject. A judge that still returns events after that has a bug."""
 
 
 class InboxItem(NamedTuple):
-    """An inbox entry: an event, to be judged without recording it if ``dry``, or a wake-up for a subject."""
+    """An inbox entry: a signed event (a dry run if ``dry`` is true) or a timer wake-up for a subject."""
 
     id: str
     rx_ms: int
@@ -48,9 +48,9 @@ class InboxItem(NamedTuple):
 
 class DraftEntry(NamedTuple):
     """
-    An entry to append, with its event unless that is refused.
+    A log entry waiting to be appended; ``event`` is ``None`` if the event was refused.
 
-    ``kid`` is the key whose chain it continues, ``hash`` the hash of its event.
+    ``kid`` identifies the key whose hash chain the entry continues, and ``hash`` is the event's hash.
     """
 
     new: NewEntry
@@ -62,9 +62,9 @@ class DraftEntry(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class DraftAnswer:
     """
-    The answer to an event that is not written into the log.
+    The response to an event that is not written to the log.
 
-    For a dry run ``hash`` is the run's name, and ``trial`` says what sending the event would result in.
+    For a dry run, ``hash`` is the run's id and ``trial`` describes what submitting the event would do.
     """
 
     publisher: str
@@ -76,7 +76,7 @@ class DraftAnswer:
 
 @dataclass(slots=True)
 class Draft(Generic[S]):
-    """A judged batch: entries in order, subjects that were read, new chain links, answers, and the changed state."""
+    """The uncommitted result of a batch: log entries, responses, subjects read, new chain links and the new state."""
 
     fold: Folded[S]
     noted: set[str] = field(default_factory=set)
@@ -89,7 +89,7 @@ class Draft(Generic[S]):
 
 @dataclass(frozen=True, slots=True)
 class Signer:
-    """The key with which a service signs its own events, with the names of service and log."""
+    """The key with which a service signs its derived events, together with the service name and log origin."""
 
     service: str
     origin: str
@@ -97,16 +97,16 @@ class Signer:
 
     @property
     def kid(self) -> str:
-        """The name of the service's key."""
+        """The id of the service's signing key."""
         return own_kid(self.service)
 
 
 class ReadItem(NamedTuple):
     """
-    An inbox entry with its parsed event; the log was not consulted yet.
+    An inbox entry with its parsed event, before any check against the log.
 
-    A wake-up has neither ``parsed`` nor ``read``. ``event`` is missing if the envelope or the data is invalid;
-    ``read`` is then the fault.
+    A wake-up has neither ``parsed`` nor ``read``. If the envelope or the data is invalid, ``event`` is
+    ``None`` and ``read`` holds the error.
     """
 
     item: InboxItem
@@ -116,20 +116,20 @@ class ReadItem(NamedTuple):
 
 
 def read_item(item: InboxItem) -> ReadItem:
-    """Parses *item*."""
+    """Parse an inbox entry's JWS and envelope; validation errors are returned in the result."""
     if item.jws is None:
         return ReadItem(item)
     parsed = parse_jws(item.jws)
     try:
         envelope = read_envelope(parsed.payload)
-    except (EnvelopeError, FormError) as fault:
-        return ReadItem(item, parsed, fault)
+    except (EnvelopeError, FormError) as error:
+        return ReadItem(item, parsed, error)
     event = as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=moment(item.rx_ms))
     return ReadItem(item, parsed, envelope, event)
 
 
 class Drafting(Generic[S]):
-    """Drafts batches for one service, from its knowledge of the log."""
+    """A batch processor that turns one service's inbox entries into draft log entries, using its index of the log."""
 
     def __init__(self, knowledge: Knowledge[S], signer: Signer) -> None:
         self.knowledge = knowledge
@@ -137,45 +137,45 @@ class Drafting(Generic[S]):
         self.judge = knowledge.fold.judge
 
     def draft(self, items: Sequence[ReadItem]) -> Draft[S]:
-        """The entries and answers that result from judging *items* in order."""
+        """Decide *items* in order and return the resulting log entries and responses."""
         draft: Draft[S] = Draft(self.knowledge.fold.branch())
         for read in items:
             item = read.item
             if item.dry:
-                self._try(draft, read)
+                self._dry_run(draft, read)
             elif item.jws is not None:
                 self._judge(draft, read)
             elif item.wake is not None:
                 view = draft.fold.view(draft.noted)
-                self._due(draft, view, item.wake, moment(item.rx_ms))
+                self._record_due_events(draft, view, item.wake, moment(item.rx_ms))
         return draft
 
     def owed(self, subject: str, rx_ms: int) -> bool:
-        """Whether events of the service itself are due for *subject* at this time."""
+        """Return whether derived events are due for *subject* at the time *rx_ms*."""
         return bool(self.judge.due(self.knowledge.fold.view(), subject, moment(rx_ms)))
 
-    def _try(self, draft: Draft[S], read: ReadItem) -> None:
-        """Judges on a branch that is then discarded, and answers with the result."""
+    def _dry_run(self, draft: Draft[S], read: ReadItem) -> None:
+        """Perform a dry run: decide the event on a throwaway branch and add the result to the draft's responses."""
         item, parsed = read.item, read.parsed
         if parsed is None:
             return
         links = {kid: list(hashes) for kid, hashes in draft.links.items()}
         trial: Draft[S] = Draft(draft.fold.branch(), links=links, ids=set(draft.ids))
         self._judge(trial, read)
-        by = self._by(draft)
-        told: dict[str, object] = {"hash": parsed.hash, "by": by, "rx": format_ms(item.rx_ms)}
+        by = self._judge_label(draft)
+        result: dict[str, object] = {"hash": parsed.hash, "by": by, "rx": format_ms(item.rx_ms)}
         code, facts, outcome = None, {}, "known"
         for answer in trial.answers:
             code, facts, outcome = answer.code, answer.facts, "answered"
-        for judged in (one for one in trial.entries if one.hash == parsed.hash):
+        for judged in (drafted for drafted in trial.entries if drafted.hash == parsed.hash):
             entry = read_entry(1, judged.new.raw)
             outcome = "recorded" if entry.is_recorded else "refused"
             if entry.refused is not None:
                 code, facts = entry.refused["code"], entry.refused["facts"]
             if entry.said is not None:
-                told["type"] = entry.said["type"]
+                result["type"] = entry.said["type"]
         run = dry_run(self.judge.service, item.id)
-        draft.answers.append(DraftAnswer("", run, code, facts, {"outcome": outcome, **told}))
+        draft.answers.append(DraftAnswer("", run, code, facts, {"outcome": outcome, **result}))
 
     def _judge(self, draft: Draft[S], read: ReadItem) -> None:
         item, parsed, envelope, event = read
@@ -183,80 +183,89 @@ class Drafting(Generic[S]):
         if parsed is None or jws is None:
             return
         if event is None or not isinstance(envelope, Envelope):
-            self._unread(draft, read, parsed, jws)
+            self._handle_invalid(draft, read, parsed, jws)
             return
-        if not self._admits(draft, envelope, event.kid, event.hash):
+        if not self._check_key_and_chain(draft, envelope, event.kid, event.hash):
             return
-        # One view for all questions: a service's own events never change the judge version.
+        # One view serves every call below, because derived events never change the judge version.
         view = draft.fold.view(draft.noted)
         if event.since > view.version:
             unknown = FormError(envelope, Code.TYPE_UNKNOWN, {"path": "/type"})
-            self._said(draft, item, unknown, event.kid, event.hash, jws)
+            self._refuse_without_data(draft, item, unknown, event.kid, event.hash, jws)
             return
-        if type(event.data) in OF_THE_LOG and (kept := kept_out(event, self.knowledge.arrivals)):
-            told = DraftAnswer(event.source, event.hash, kept.code, dict(kept.facts))
-            draft.answers.append(told)
+        if type(event.data) in OF_THE_LOG and (refusal := kept_out(event, self.knowledge.arrivals)):
+            response = DraftAnswer(event.source, event.hash, refusal.code, dict(refusal.facts))
+            draft.answers.append(response)
             return
         used_id = id_key(event.source, event.id)
         is_used = used_id in self.knowledge.ids or used_id in draft.ids
         if not is_used:
-            self._due(draft, view, event.subject, event.rx)
+            self._record_due_events(draft, view, event.subject, event.rx)
         judgement = self.judge.judge(event, view, event.rx)
-        # Values such as a plain vote in a secret ballot must never be stored; version 1 does so under a used id.
+        # Values such as a plaintext vote in a secret ballot must never be stored. Version 1 stores them if
+        # the event id was already used.
         if (
             isinstance(judgement, Refused)
             and CATALOGUE[judgement.code].stage is Stage.FORM
             and not (is_used and view.version == 1)
         ):
-            fault = FormError(envelope, judgement.code, dict(judgement.facts))
-            self._said(draft, item, fault, event.kid, event.hash, None)
+            error = FormError(envelope, judgement.code, dict(judgement.facts))
+            self._refuse_without_data(draft, item, error, event.kid, event.hash, None)
         elif is_used:
             self._refuse(draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id}))
         elif isinstance(judgement, Refused):
-            # The ids in memory are only the latest; with a used one the refusal would be another.
+            # Only recent ids are in memory. If this one was used earlier, the refusal would be different.
             draft.unused_ids.append(used_id)
             self._refuse(draft, item, event, jws, judgement)
         else:
-            receipt = Receipt(_code(event.source), event.hash, "recorded")
-            raw = write_recorded(item.rx_ms, self._by(draft), jws)
+            receipt = Receipt(_publisher_code(event.source), event.hash, "recorded")
+            raw = write_recorded(item.rx_ms, self._judge_label(draft), jws)
             self._record(draft, raw, event, used_id, receipt)
             if judgement.follows:
-                self._own(draft, judgement.follows, event.rx, event.hash)
+                self._record_derived(draft, judgement.follows, event.rx, event.hash)
 
-    def _unread(self, draft: Draft[S], read: ReadItem, parsed: ParsedJws, jws: bytes) -> None:
-        """Handles an event that cannot be read: an invalid envelope is answered, invalid data is refused in the log without its values."""
-        fault = read.read
-        if isinstance(fault, EnvelopeError):
+    def _handle_invalid(
+        self, draft: Draft[S], read: ReadItem, parsed: ParsedJws, jws: bytes
+    ) -> None:
+        """
+        Handle an event that failed schema validation.
+
+        An invalid envelope gets only a response. Invalid data is logged as a refusal, without its values.
+        """
+        error = read.read
+        if isinstance(error, EnvelopeError):
             facts: dict[str, object] = {
-                "path": fault.path,
-                "expected": fault.expected,
-                "given": fault.given,
+                "path": error.path,
+                "expected": error.expected,
+                "given": error.given,
             }
             draft.answers.append(DraftAnswer("", parsed.hash, Code.ENVELOPE_INVALID, facts))
-        elif isinstance(fault, FormError) and self._admits(
-            draft, fault.envelope, parsed.kid, parsed.hash
+        elif isinstance(error, FormError) and self._check_key_and_chain(
+            draft, error.envelope, parsed.kid, parsed.hash
         ):
-            self._said(draft, read.item, fault, parsed.kid, parsed.hash, jws)
+            self._refuse_without_data(draft, read.item, error, parsed.kid, parsed.hash, jws)
 
-    def _by(self, draft: Draft[S]) -> str:
-        """The service and judge version for the next entry. The append depends on the registry that the version comes from."""
+    def _judge_label(self, draft: Draft[S]) -> str:
+        """Return ``service/version`` for the next entry, and make the append depend on the registry that sets the version."""
         fold = draft.fold
         if fold.founder:
             draft.noted.add(fold.founder)
         return f"{self.judge.service}/{fold.version()}"
 
-    def _admits(self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str) -> bool:
-        """Whether the event continues its key's chain and the key may sign it. If not, an answer is added to the draft."""
-        found = self.knowledge.key(kid, draft.fold)
+    def _check_key_and_chain(
+        self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str
+    ) -> bool:
+        """Check that the event continues its key's hash chain and that the key may sign it; if not, add an error response."""
+        registered = self.knowledge.key(kid, draft.fold)
         source = envelope.source
-        if found is None:
+        if registered is None:
             draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_UNKNOWN, {"kid": kid}))
             return False
-        subject, key = found
+        subject, key = registered
         draft.noted.add(subject)
-        seq, (last_seq, last_hash) = envelope.seq, self._head(draft, kid)
+        seq, (last_seq, last_hash) = envelope.seq, self._chain_head(draft, kid)
         if seq <= last_seq:
-            if fork := self._fork(draft, kid, seq, event_hash):
+            if fork := self._find_fork(draft, kid, seq, event_hash):
                 draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_FORK, fork))
             return False
         if seq != last_seq + 1 or envelope.prev != last_hash:
@@ -276,47 +285,47 @@ class Drafting(Generic[S]):
             )
             return False
         if not key.may_say(envelope.type):
-            prepares: dict[str, object] = {"kid": kid, "given": envelope.type}
-            draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_PREPARES, prepares))
+            key_facts: dict[str, object] = {"kid": kid, "given": envelope.type}
+            draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_PREPARES, key_facts))
             return False
         return True
 
-    def _fork(
+    def _find_fork(
         self, draft: Draft[S], kid: str, seq: int, event_hash: str
     ) -> dict[str, object] | None:
-        """The facts of a conflict if another event has the same number in the chain; ``None`` if it is the same event."""
+        """Return the conflict's details if a different event has number *seq* in the key's chain, else ``None``."""
         fork: dict[str, object] = {"kid": kid, "seq": seq}
         drafted = seq - self.knowledge.chain(kid).head.seq
         if drafted > 0:
             return None if draft.links[kid][drafted - 1] == event_hash else fork
-        stands = self.knowledge.at(kid, seq)
-        if stands.hash == event_hash:
+        recorded = self.knowledge.at(kid, seq)
+        if recorded.hash == event_hash:
             return None
-        return {**fork, "recorded_position": stands.position}
+        return {**fork, "recorded_position": recorded.position}
 
-    def _head(self, draft: Draft[S], kid: str) -> tuple[int, str]:
+    def _chain_head(self, draft: Draft[S], kid: str) -> tuple[int, str]:
         links, chain = draft.links.get(kid), self.knowledge.chain(kid)
         return (chain.seq + len(links), links[-1]) if links else chain.head
 
     def _refuse(
         self, draft: Draft[S], item: InboxItem, event: Event, jws: bytes, refused: Refused
     ) -> None:
-        raw = write_refused(item.rx_ms, self._by(draft), refused.code, refused.facts, jws)
-        receipt = Receipt(_code(event.source), event.hash, "refused", refused.code)
-        new = NewEntry(raw, receipt=receipt, chain=self._chain(event.kid))
-        self._link(draft, DraftEntry(new, event.kid, event.hash))
+        raw = write_refused(item.rx_ms, self._judge_label(draft), refused.code, refused.facts, jws)
+        receipt = Receipt(_publisher_code(event.source), event.hash, "refused", refused.code)
+        new = NewEntry(raw, receipt=receipt, chain=self._chain_name(event.kid))
+        self._add_entry(draft, DraftEntry(new, event.kid, event.hash))
 
-    def _said(
+    def _refuse_without_data(
         self,
         draft: Draft[S],
         item: InboxItem,
-        fault: FormError,
+        error: FormError,
         kid: str,
         event_hash: str,
         jws: bytes | None,
     ) -> None:
-        envelope = fault.envelope
-        said = {
+        envelope = error.envelope
+        metadata = {
             "hash": event_hash,
             "kid": kid,
             "seq": envelope.seq,
@@ -325,34 +334,40 @@ class Drafting(Generic[S]):
             "type": envelope.type,
             "subject": envelope.subject,
         }
-        raw = write_said(item.rx_ms, self._by(draft), fault.code, fault.facts, said)
-        receipt = Receipt(_code(envelope.source), event_hash, "refused", fault.code)
-        new = NewEntry(raw, receipt=receipt, erasable=jws, chain=self._chain(kid))
-        self._link(draft, DraftEntry(new, kid, event_hash))
+        raw = write_said(item.rx_ms, self._judge_label(draft), error.code, error.facts, metadata)
+        receipt = Receipt(_publisher_code(envelope.source), event_hash, "refused", error.code)
+        new = NewEntry(raw, receipt=receipt, erasable=jws, chain=self._chain_name(kid))
+        self._add_entry(draft, DraftEntry(new, kid, event_hash))
 
-    def _due(self, draft: Draft[S], view: View[S], subject: str, rx: datetime) -> None:
+    def _record_due_events(
+        self, draft: Draft[S], view: View[S], subject: str, rx: datetime
+    ) -> None:
         for _ in range(DUE_ROUNDS):
-            owed = self.judge.due(view, subject, rx)
-            if not owed:
+            due_events = self.judge.due(view, subject, rx)
+            if not due_events:
                 return
-            self._own(draft, owed, rx, "")
-        msg = f"{self._by(draft)} still owes events for {subject} after {DUE_ROUNDS} rounds"
+            self._record_derived(draft, due_events, rx, "")
+        msg = (
+            f"{self._judge_label(draft)} still owes events for {subject} after {DUE_ROUNDS} rounds"
+        )
         raise RuntimeError(msg)
 
-    def _own(self, draft: Draft[S], owned: Sequence[Own], rx: datetime, judged: str) -> None:
+    def _record_derived(
+        self, draft: Draft[S], derived_events: Sequence[Own], rx: datetime, judged_hash: str
+    ) -> None:
         rx_ms = to_ms(rx)
-        for ordinal, own in enumerate(owned):
-            cause = own.cause or judged
-            head = ChainHead(*self._head(draft, self.signer.kid))
+        for ordinal, derived in enumerate(derived_events):
+            cause = derived.cause or judged_hash
+            head = ChainHead(*self._chain_head(draft, self.signer.kid))
             payload = own_payload(
-                self.signer, own, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
+                self.signer, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
             )
             jws = sign(payload, self.signer.key, self.signer.kid).encode()
             event = open_jws(parse_jws(jws), rx).event
             used_id = id_key(event.source, event.id)
             if used_id in self.knowledge.ids or used_id in draft.ids:
-                raise OwnIdUsedError(own.data.TYPE, own.subject, cause)
-            raw = write_recorded(rx_ms, self._by(draft), jws)
+                raise OwnIdUsedError(derived.data.TYPE, derived.subject, cause)
+            raw = write_recorded(rx_ms, self._judge_label(draft), jws)
             self._record(draft, raw, event, used_id, None)
 
     def _record(
@@ -361,24 +376,24 @@ class Drafting(Generic[S]):
         subjects = draft.fold.apply(event)
         draft.noted.update(subjects)
         draft.ids.add(used_id)
-        new = NewEntry(raw, subjects, used_id, receipt, None, self._chain(event.kid))
-        self._link(draft, DraftEntry(new, event.kid, event.hash, event))
+        new = NewEntry(raw, subjects, used_id, receipt, None, self._chain_name(event.kid))
+        self._add_entry(draft, DraftEntry(new, event.kid, event.hash, event))
 
-    def _chain(self, kid: str) -> str:
-        """The name of a key's chain with this service."""
+    def _chain_name(self, kid: str) -> str:
+        """Return the name of the hash chain of key *kid* in this service."""
         return f"{self.judge.service}/{kid}"
 
-    def _link(self, draft: Draft[S], entry: DraftEntry) -> None:
+    def _add_entry(self, draft: Draft[S], entry: DraftEntry) -> None:
         draft.entries.append(entry)
         draft.links.setdefault(entry.kid, []).append(entry.hash)
 
 
-def _code(source: str) -> str:
+def _publisher_code(source: str) -> str:
     return source.rpartition("/")[2]
 
 
 def dry_run(service: str, inbox_id: str) -> str:
-    """The name under which a dry run is answered; made of service and inbox entry."""
+    """Return the id under which a dry run's result is reported, built from the service and the inbox entry id."""
     return f"dry:{service}/{inbox_id}"
 
 

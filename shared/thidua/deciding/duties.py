@@ -1,4 +1,4 @@
-"""What somebody owes and may say in all, by every judge and in every year; what ends first comes first."""
+"""A publisher's tasks and available actions across all services and years, ordered by deadline."""
 
 from __future__ import annotations
 
@@ -17,23 +17,23 @@ if TYPE_CHECKING:
     from thidua.deciding.state import Folded
 
 YEARS: Final = 2
-"""So many years after its own a cycle is still looked at: its awards are decided in the next, and corrected later."""
+"""Number of years for which a past cycle is still checked: its awards are decided a year later and corrected after that."""
 _DAY: Final = timedelta(days=1)
 
 
 def everything(folds: Collection[Folded[Any]], source: str, at: datetime) -> tuple[Offer, ...]:
-    """All offers to *source* at a moment by the judges whose states *folds* are, duties before the rest."""
-    found = [
+    """Return every action available to *source* at time *at* in the service states *folds*, tasks first."""
+    actions = [
         offer
         for subject in subjects_of(next(iter(folds)), source, local_day(at))
         for fold in folds
         for offer in offers(fold.judge, fold.view(), subject, source, at)
     ]
-    return tuple(sorted(found, key=_urgency))
+    return tuple(sorted(actions, key=_urgency_key))
 
 
 def source_of(fold: Folded[Any], code: str) -> str | None:
-    """The source that a code speaks as; ``None`` for a code that nobody has."""
+    """Return the event ``source`` of a unit or authority code, or ``None`` if the code is unknown."""
     authorities = _authorities(fold)
     if code in authorities:
         return f"/authorities/{code}"
@@ -42,9 +42,9 @@ def source_of(fold: Folded[Any], code: str) -> str | None:
 
 
 def subjects_of(fold: Folded[Any], source: str, day: date) -> Iterator[str]:
-    """The registry that *source* belongs to, and the cycles in which it may have something to say on *day*."""
+    """Yield the registry that *source* belongs to and the cycles in which it may have actions on *day*."""
     for authority in _authorities(fold):
-        clusters = _clusters(fold.registry(authority), source)
+        clusters = _clusters_of_source(fold.registry(authority), source)
         if clusters is None:
             continue
         yield authority
@@ -55,35 +55,35 @@ def subjects_of(fold: Folded[Any], source: str, day: date) -> Iterator[str]:
 
 
 def over_at(due: Deadline | datetime | None) -> datetime | None:
-    """The moment at which the time for an offer is over; ``None`` when nothing sets a limit."""
+    """Return the moment at which the deadline *due* expires, or ``None`` if there is no deadline."""
     if due is None or isinstance(due, datetime):
         return due
     return start_of_local_day(due.date) if due.kind == "before" else end_of_local_day(due.date)
 
 
 def last_day(due: Deadline | datetime | None) -> date | None:
-    """The last whole day for an offer; ``None`` where an hour ends it, or nothing does."""
-    over = None if isinstance(due, datetime) else over_at(due)
-    return None if over is None else local_day(over) - _DAY
+    """Return the last full day before *due* expires, or ``None`` if *due* is an exact time or absent."""
+    expiry = None if isinstance(due, datetime) else over_at(due)
+    return None if expiry is None else local_day(expiry) - _DAY
 
 
 def _authorities(fold: Folded[Any]) -> tuple[str, ...]:
-    """Every authority of the log, the founder first; none before it is founded."""
+    """Return the log's authorities, starting with the one that initialised it; empty before genesis."""
     founder = fold.founder
     return tuple(dict.fromkeys((founder, *fold.registry(founder).authorities))) if founder else ()
 
 
-def _clusters(registry: Registry, source: str) -> Collection[str] | None:
-    """The clusters of an authority, or of a unit and those that went over into it; ``None`` for a stranger."""
+def _clusters_of_source(registry: Registry, source: str) -> Collection[str] | None:
+    """Return the clusters of an authority, or of a unit and its predecessors; ``None`` if *source* is unknown."""
     if source == f"/authorities/{registry.authority}":
         return registry.clusters
     unit = registry.units.get(source.removeprefix("/units/"))
     if unit is None:
         return None
-    known = {unit.code, *unit.predecessors}
-    return {one.cluster for one in registry.memberships if one.unit in known}
+    codes = {unit.code, *unit.predecessors}
+    return {membership.cluster for membership in registry.memberships if membership.unit in codes}
 
 
-def _urgency(offer: Offer) -> tuple[bool, float]:
-    over = over_at(offer.due)
-    return not offer.owed, float("inf") if over is None else over.timestamp()
+def _urgency_key(offer: Offer) -> tuple[bool, float]:
+    expiry = over_at(offer.due)
+    return not offer.owed, float("inf") if expiry is None else expiry.timestamp()

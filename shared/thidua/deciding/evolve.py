@@ -1,7 +1,7 @@
 """
-How the state that all services share follows recorded events: registries and the frames of cycles.
+Functions that apply recorded events to the state shared by all services: registries and cycle frames.
 
-``BELIEVED`` are the event types that are looked at here; any other leaves both as they are.
+``BELIEVED`` lists the event types handled here; any other type leaves both unchanged.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ BELIEVED: Final = OF_FRAMES | OF_REGISTRIES
 
 
 def evolve_frame(frame: Frame, event: Event) -> Frame:
-    """The frame after *event*; events that do not concern it leave it as it is."""
+    """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
     match event.data:
@@ -62,23 +62,23 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:
 
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
-    """*frame* with what was last said of an officer; a deputy that another one joins or follows is kept beside it."""
+    """Return *frame* with *officer* updated; an earlier deputy of another unit is kept in ``further``."""
     if office == "chair":
         return replace(frame, chair=officer)
     last, further = frame.deputy, frame.further
     if last is None or last.unit == officer.unit:
         return replace(frame, deputy=officer)
     if officer.status in {"recognised", "refused"} and any(
-        one.unit == officer.unit for one in further
+        deputy.unit == officer.unit for deputy in further
     ):
-        changed = tuple(officer if one.unit == officer.unit else one for one in further)
+        changed = tuple(officer if deputy.unit == officer.unit else deputy for deputy in further)
         return replace(frame, further=changed)
-    kept = tuple(one for one in further if one.unit != officer.unit)
-    return replace(frame, deputy=officer, further=(*kept, last))
+    others = tuple(deputy for deputy in further if deputy.unit != officer.unit)
+    return replace(frame, deputy=officer, further=(*others, last))
 
 
 def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
-    """The registry after *event*; events that do not concern it leave it as it is."""
+    """Return *registry* after applying *event*; unrelated events leave it unchanged."""
     data = event.data
     match data:
         case u.LogOpened():
@@ -127,20 +127,20 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901
                 replace(registry.units[code], ended=data.on, into=(data.into,))
                 for code in data.units
             ]
-            heir = replace(into, predecessors=(*into.predecessors, *data.units))
-            return _with_units(registry, *ended, heir)
+            successor = replace(into, predecessors=(*into.predecessors, *data.units))
+            return _with_units(registry, *ended, successor)
         case u.UnitSplit():
             unit = registry.units[data.unit]
             parent = replace(unit, into=data.into, ended=unit.ended if data.continues else data.on)
-            born = [registry.units[code] for code in data.into]
+            new_units = [registry.units[code] for code in data.into]
             children = [
-                replace(child, predecessors=(*child.predecessors, data.unit)) for child in born
+                replace(child, predecessors=(*child.predecessors, data.unit)) for child in new_units
             ]
             return _with_units(registry, parent, *children)
         case u.UnitDissolved():
-            heirs = (data.receiving,) if data.receiving else ()
+            successors = (data.receiving,) if data.receiving else ()
             return _with_units(
-                registry, replace(registry.units[data.unit], ended=data.on, into=heirs)
+                registry, replace(registry.units[data.unit], ended=data.on, into=successors)
             )
         case u.KeyRegisteredV2():
             key = Key(data.kid, data.owner, data.alg, data.spki, use=data.use)
@@ -169,8 +169,8 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901
         case u.ClusterFormed():
             return replace(registry, clusters={**registry.clusters, data.cluster: data.name_vi})
         case u.ClusterOrganised():
-            said = {(data.cluster, data.year): data.organisation}
-            return replace(registry, organisations={**registry.organisations, **said})
+            organisation = {(data.cluster, data.year): data.organisation}
+            return replace(registry, organisations={**registry.organisations, **organisation})
         case u.MembershipStarted():
             started = Membership(data.cluster, data.unit, data.valid_from)
             return replace(registry, memberships=(*registry.memberships, started))

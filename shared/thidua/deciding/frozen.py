@@ -1,4 +1,4 @@
-"""Frozen dataclasses that are changed often: ``replace`` at a fifth of what ``dataclasses.replace`` costs."""
+"""A ``replace`` for frequently updated frozen dataclasses, about five times faster than ``dataclasses.replace``."""
 
 from __future__ import annotations
 
@@ -8,29 +8,29 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    # The type checker knows which members a state has.
+    # The type checker validates field names only for the standard function.
     from dataclasses import replace
 else:
 
     def replace(state: Any, /, **changes: Any) -> Any:
         """
-        A copy of a frozen dataclass with *changes* to its members.
+        Return a copy of a frozen dataclass with *changes* applied to its fields.
 
-        For states that have no ``slots`` and no ``__post_init__``: members are copied, not set one by one
-        through ``__init__``, and that they exist is the type checker's to see. Those with ``init=False`` start anew.
+        The class must have no ``slots`` and no ``__post_init__``, because fields are copied without calling
+        ``__init__``. Only the type checker verifies the field names. Fields with ``init=False`` are reset.
         """
         cls = type(state)
-        members = state.__dict__ | changes
-        for name, factory in _fresh(cls):
-            members[name] = factory()
+        values = state.__dict__ | changes
+        for name, factory in _non_init_factories(cls):
+            values[name] = factory()
         new = object.__new__(cls)
-        object.__setattr__(new, "__dict__", members)
+        object.__setattr__(new, "__dict__", values)
         return new
 
 
 @cache
-def _fresh(cls: type) -> tuple[tuple[str, Callable[[], Any]], ...]:
-    """The members that are not given but made, and what makes them."""
+def _non_init_factories(cls: type) -> tuple[tuple[str, Callable[[], Any]], ...]:
+    """Return the name and default factory of each ``init=False`` field of *cls*."""
     return tuple(
         (field.name, field.default_factory)
         for field in fields(cls)

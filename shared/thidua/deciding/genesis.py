@@ -1,9 +1,9 @@
 """
-The first entries of a log: its origin and root key, its authority, its judges and the services' keys.
+The genesis entries of a log: its origin, root key, first authority, judge versions and service keys.
 
-They are written in one call that requires an empty log, all signed by the root key. Their judging is
-the fixed rule of this module: exactly these types in this order, every proof of possession holding. A
-verifier takes the root key from outside.
+They are signed with the root key and written in one call that requires an empty log. A fixed rule validates
+them: exactly these types in this order, each key with a valid proof of possession. A verifier obtains the
+root key out of band.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ from thidua.signing import (
 )
 
 BY: Final = "genesis/1"
-"""Who judged the first entries."""
+"""The value of the ``by`` (deciding judge) field in genesis entries."""
 
 
 @dataclass(frozen=True, slots=True)
 class Founding:
-    """What a log is founded with. ``rx_ms`` is the moment of its first entry, ``judges`` the version that judges it."""
+    """The parameters for initialising a log; ``rx_ms`` is the first entry's time, ``judges`` the initial judge version."""
 
     origin: str
     authority: str
@@ -55,17 +55,17 @@ class Founding:
 
     @property
     def root_kid(self) -> str:
-        """The name of the root key."""
+        """The id of the log's root key."""
         return f"{self.authority}/root"
 
     @property
     def is_sandbox(self) -> bool:
-        """Whether the log may play a past year."""
+        """Whether the log is a sandbox, in which a past year can be simulated."""
         return self.origin.startswith("sandbox/")
 
 
 def founding_events(founding: Founding) -> list[EventData]:
-    """The data of the first events, in order."""
+    """Return the data of the log's genesis events, in order."""
     root = founding.root.verifying_key
     opened = LogOpened(
         origin=founding.origin,
@@ -101,22 +101,23 @@ def founding_events(founding: Founding) -> list[EventData]:
 
 class FoundingRule:
     """
-    The fixed rule by which the first entries are judged, and no other.
+    The fixed validation rule for a log's genesis entries.
 
-    The log's opening, its authority, a judge for each deciding service, then keys of services by name, all
-    at one moment and signed by the root key. Whoever reads a log gives it every entry that says ``genesis/1``.
+    The required order is: the log's opening, its authority, a judge for each deciding service, then the
+    service keys sorted by name. All have the same time and are signed with the root key. A log reader passes
+    this rule every entry marked ``genesis/1``.
     """
 
     def __init__(self) -> None:
-        self._taken = 0
+        self._last_position = 0
         self._opened: Event | None = None
-        self._spoke = ""
+        self._last_service = ""
 
     def fault(self, position: int, event: Event) -> str | None:
-        """What makes *event* at *position* no founding entry; ``None`` when it is the next one."""
-        if position != self._taken + 1:
-            return "the founding has ended"
-        self._taken = position
+        """Return why *event* at *position* is not the next valid genesis entry, or ``None`` if it is."""
+        if position != self._last_position + 1:
+            return "genesis entries must be at the start of the log"
+        self._last_position = position
         if self._opened is None:
             self._opened = event
         first = self._opened
@@ -126,39 +127,45 @@ class FoundingRule:
             first.kid,
             first.rx,
         ):
-            return "the founding is one authority's, by its root key, at one moment"
-        return self._said_wrong(position - 1, event.data, first.data)
+            return "genesis entries must have the same authority, root key and time"
+        return self._find_data_error(position - 1, event.data, first.data)
 
-    def _said_wrong(self, ordinal: int, data: EventData, opened: EventData) -> str | None:
-        """What is wrong with the data of the founding's event *ordinal*."""
+    def _find_data_error(self, ordinal: int, data: EventData, opened: EventData) -> str | None:
+        """Return the error in the data of genesis event number *ordinal*, or ``None``."""
         if not isinstance(opened, LogOpened):
-            return "a log begins with its opening"
+            return "a log must begin with log-opened"
         match data:
             case LogOpened() if ordinal == 0:
-                is_told = data.sandbox == data.origin.startswith("sandbox/")
-                return None if is_told else "a sandbox is named so"
+                is_valid = data.sandbox == data.origin.startswith("sandbox/")
+                return (
+                    None if is_valid else "the sandbox flag must match the origin's sandbox/ prefix"
+                )
             case AuthorityEstablished() if ordinal == 1:
-                is_told = data.authority == self._authority
-                return None if is_told else "the authority is the one that founds the log"
-            case JudgeActivatedV2() if 1 < ordinal < _KEYS_FROM:
+                is_valid = data.authority == self._authority
+                return (
+                    None
+                    if is_valid
+                    else "the first authority must be the one that initialises the log"
+                )
+            case JudgeActivatedV2() if 1 < ordinal < _FIRST_KEY_ORDINAL:
                 is_next = data.service == SERVICES[ordinal - 2]
-                return None if is_next else f"the judge of {SERVICES[ordinal - 2]} is next"
-            case KeyRegisteredV2() if ordinal >= _KEYS_FROM:
-                return self._key_fault(data, opened.origin)
+                return None if is_next else f"expected the judge of {SERVICES[ordinal - 2]}"
+            case KeyRegisteredV2() if ordinal >= _FIRST_KEY_ORDINAL:
+                return self._find_key_error(data, opened.origin)
             case _:
-                return f"{data.TYPE} has no place there"
+                return f"{data.TYPE} is not allowed at this position"
 
     @property
     def _authority(self) -> str:
         return self._opened.subject if self._opened else ""
 
-    def _key_fault(self, data: KeyRegisteredV2, origin: str) -> str | None:
+    def _find_key_error(self, data: KeyRegisteredV2, origin: str) -> str | None:
         service = data.owner.removeprefix("/services/")
         if data.owner != own_source(service) or data.kid != own_kid(service):
-            return "a founding registers keys of services alone"
-        if service <= self._spoke:
-            return "services' keys come once and by name"
-        self._spoke = service
+            return "genesis entries may register only service keys"
+        if service <= self._last_service:
+            return "service keys must be unique and sorted by name"
+        self._last_service = service
         try:
             check_possession(
                 data.proof, VerifyingKey.from_spki(data.spki, data.alg), origin, data.kid
@@ -168,12 +175,12 @@ class FoundingRule:
         return None
 
 
-_KEYS_FROM: Final = 2 + len(SERVICES)
+_FIRST_KEY_ORDINAL: Final = 2 + len(SERVICES)
 
 
 @dataclass(frozen=True, slots=True)
 class FirstEntry:
-    """One of the first entries: its bytes, the subject it moves, its event's source, id and hash."""
+    """A genesis entry: its serialised bytes, its subject, and its event's source, id and hash."""
 
     raw: bytes
     subject: str
@@ -183,7 +190,7 @@ class FirstEntry:
 
 
 def first_entries(founding: Founding) -> tuple[list[FirstEntry], ChainHead]:
-    """The entries of positions 1…k and the root key's chain after them."""
+    """Return the signed genesis entries and the head of the root key's hash chain after them."""
     head = ChainHead()
     source = f"/authorities/{founding.authority}"
     entries: list[FirstEntry] = []

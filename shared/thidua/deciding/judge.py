@@ -1,4 +1,4 @@
-"""What a judge is: the functions of a service that decide about events, and the results that they return."""
+"""The interface of a judge (a service's pure decider) and the results that it returns."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ S_co = TypeVar("S_co", covariant=True)
 S = TypeVar("S")
 
 Facts = Mapping[str, object]
-"""Public facts of a refusal: strings, integers, and lists of them; they stand in the log."""
+"""The public details of a refusal, stored in the log: strings, integers and lists of them."""
 
 
 @dataclass(frozen=True)
 class Own:
     """
-    An event that the service itself adds to the log.
+    A derived event, which the service itself adds to the log.
 
-    ``cause`` is the hash of the event that it follows from; empty means the event being judged. A cause has at most
-    one own event for each type and ordinal, because the event's id is derived from the three.
+    ``cause`` is the hash of the event that triggered it; empty means the event being decided. A cause has at
+    most one derived event per type and ordinal, because the event id is computed from these three values.
     """
 
     data: EventData
@@ -38,14 +38,14 @@ class Own:
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """The event is accepted. ``follows`` are own events, recorded after it in the same append."""
+    """The decision to accept an event; ``follows`` lists derived events to record after it in the same append."""
 
     follows: tuple[Own, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """The event is refused by a rule, with a code of the catalogue and public facts."""
+    """The decision to reject an event, with an error code from the catalogue and public details."""
 
     code: Code
     facts: Facts = field(default_factory=dict)
@@ -55,15 +55,16 @@ Judgement = Recorded | Refused
 
 
 def state_fault(state: str, needed: str) -> Refused:
-    """The refusal of an event that comes too early, too late or twice: the present state, and the one it needs."""
+    """Return the refusal for an event that is not allowed in the current *state* and requires the state *needed*."""
     return Refused(Code.STATE_FORBIDS, {"state": state, "needed": needed})
 
 
 def role_fault(event: Event, held: frozenset[Role], year: int | None) -> Refused | None:
     """
-    The refusal if the source has none of the roles that *event* needs; ``None`` if it has one.
+    Return a refusal if *held* includes none of the roles that *event* requires, else ``None``.
 
-    If the source is a unit that was no member of the cluster in *year*, the refusal says so.
+    If the publisher is a unit that was not a member of the cluster in *year*, the refusal reports that
+    instead.
     """
     required = event.data.ROLES
     if held.intersection(required):
@@ -74,7 +75,7 @@ def role_fault(event: Event, held: frozenset[Role], year: int | None) -> Refused
 
 
 def role_required(required: tuple[Role, ...], held: frozenset[Role]) -> Refused:
-    """The refusal that names the roles needed and the roles held."""
+    """Return a refusal that lists the required roles and the publisher's actual roles."""
     facts = {"required": [role.value for role in required], "held": sorted(held)}
     return Refused(Code.ROLE_REQUIRED, facts)
 
@@ -89,35 +90,38 @@ def naming_officers(
     presiding: str | None = None,
 ) -> Judgement:
     """
-    *judgement* with the unit that holds a missing officer's role today, from judge *version* 2 on.
+    Add to a missing-role refusal the unit that currently has the required office (from judge *version* 2).
 
-    *presiding* is the unit that leads the conference which the event is about; then only that unit is named.
+    *presiding* is the unit that presides over the event's conference; if it is given, only that unit is
+    named.
     """
     if version == 1 or not isinstance(judgement, Refused) or judgement.code != Code.ROLE_REQUIRED:
         return judgement
     required = judgement.facts["required"]
     roles: list[str] = required if isinstance(required, list) else [str(required)]
-    led = Role.PRESIDING in roles and presiding is not None
+    has_presiding = Role.PRESIDING in roles and presiding is not None
     chair = acting_chair(registry, frame, before, day, version)
     deputy = acting_deputy(registry, frame, before, day)
-    chosen = {officer.unit for officer in (frame.chair, before.chair) if officer is not None}
-    named: list[str] = []
+    elected_chairs = {
+        officer.unit for officer in (frame.chair, before.chair) if officer is not None
+    }
+    role_labels: list[str] = []
     for role in roles:
-        if role == Role.PRESIDING and led:
-            named.append(Fact.PRESIDING_UNIT(presiding))
-        elif role == Role.CHAIR and not led:
-            own = chair in chosen
-            acting = Fact.OFFICE_OF_UNIT(role, chair) if own else Fact.ACTING_CHAIR(chair)
-            named.append(Fact.VACANT_CHAIR if chair is None else acting)
-        elif role == Role.DEPUTY and not led and deputy not in {None, chair}:
-            named.append(Fact.OFFICE_OF_UNIT(role, deputy))
+        if role == Role.PRESIDING and has_presiding:
+            role_labels.append(Fact.PRESIDING_UNIT(presiding))
+        elif role == Role.CHAIR and not has_presiding:
+            is_elected = chair in elected_chairs
+            acting = Fact.OFFICE_OF_UNIT(role, chair) if is_elected else Fact.ACTING_CHAIR(chair)
+            role_labels.append(Fact.VACANT_CHAIR if chair is None else acting)
+        elif role == Role.DEPUTY and not has_presiding and deputy not in {None, chair}:
+            role_labels.append(Fact.OFFICE_OF_UNIT(role, deputy))
         elif role not in {Role.CHAIR, Role.DEPUTY, Role.SERVICE}:
-            named.append(role)
-    return Refused(judgement.code, {**judgement.facts, "required": named or roles})
+            role_labels.append(role)
+    return Refused(judgement.code, {**judgement.facts, "required": role_labels or roles})
 
 
 def merged_fault(event: Event, registry: Registry, day: date) -> Refused | None:
-    """The refusal if the publisher's unit has merged into another by *day*; it names the successor and the date."""
+    """Return a refusal naming the successor and the date if the publisher's unit has merged by *day*, else ``None``."""
     unit = registry.units.get(event.unit or "")
     if unit is None or unit.exists(day) or not unit.into:
         return None
@@ -127,9 +131,10 @@ def merged_fault(event: Event, registry: Registry, day: date) -> Refused | None:
 
 def stale_fault(day: date, year: int, version: int) -> Refused | None:
     """
-    The refusal if *day* is too early for anything in the cycle of *year*.
+    Return a refusal if *day* is too early for the cycle of *year*, else ``None``.
 
-    A cycle is prepared in the year before it. Judge version 1 accepted any past day.
+    The earliest valid day is in the previous year, when a cycle is prepared. Judge version 1 accepted any
+    past day.
     """
     first = date(year - 1, 1, 1)
     if version == 1 or day >= first:
@@ -139,10 +144,11 @@ def stale_fault(day: date, year: int, version: int) -> Refused | None:
 
 class View(Protocol[S_co]):
     """
-    The log's state at one moment, read by subject.
+    A read-only view of the log's state at one moment, queried by subject.
 
-    Every subject that is read is noted. The append names the last entry of each, and is rejected if one of them has
-    changed: a decision is only recorded on the state that it was made on.
+    The view records every subject that is read. The append names the last entry of each and is rejected if
+    any has changed, so a decision is recorded only on the state that it was based on (optimistic concurrency
+    control).
     """
 
     @property
@@ -150,10 +156,10 @@ class View(Protocol[S_co]):
         """The judge version in force, for rules that differ between versions."""
 
     def registry(self, subject: str) -> Registry:
-        """The registry of the authority that *subject* belongs to; *subject* is a cycle or the authority itself."""
+        """Return the registry of the authority that owns *subject*, which is a cycle or the authority itself."""
 
     def cycle(self, subject: str) -> S_co:
-        """The service's state of a cycle; the initial state if nothing of it is in the log."""
+        """Return the service's state of a cycle, or the initial state if the cycle has no events."""
 
 
 def _no_candidates(
@@ -169,26 +175,27 @@ def _never_over(_cycle: Any) -> bool:
 @dataclass(frozen=True, slots=True)
 class Judge(Generic[S]):
     """
-    The pure functions of one service: the same for the running service and for an auditor who judges the log again.
+    A service's pure decision functions, used both by the running service and by an auditor replaying the log.
 
     ``version`` is the newest judge version that this code supports; ``view.version`` is the one in force.
 
-    ``judge(event, view, rx)`` returns a judgement for every event of the service's types and never raises.
+    ``judge(event, view, rx)`` returns a decision for every event of the service's types and never raises.
 
-    ``evolve(state, event)`` updates a cycle's state with a recorded event of any service, without checking it again.
-    The state holds facts that are the same in all versions; rules draw the conclusions.
+    ``evolve(state, event)`` applies a recorded event of any service to a cycle's state, without validating it
+    again. The state holds facts that are the same in all versions; the rules draw the conclusions.
 
-    ``due(view, subject, rx)`` returns the own events that are due at *rx*, such as closings at a deadline. Once they
-    are recorded it returns ``()``. ``alarm(view, subject)`` is the next time at which something becomes due by time
-    alone.
+    ``due(view, subject, rx)`` returns the derived events that are due at *rx*, such as closings at a
+    deadline, and ``()`` once they are recorded. ``alarm(view, subject)`` returns the next time at which an
+    event becomes due through time alone.
 
-    ``believes`` are the event types whose data ``evolve`` uses, besides those of :mod:`thidua.deciding.evolve`. The
-    data of other events is not parsed when the log is read.
+    ``believes`` lists the event types whose data ``evolve`` uses, besides those of
+    :mod:`thidua.deciding.evolve`. The data of other events is not parsed when the log is read.
 
-    ``offers(view, subject, source, rx)`` returns candidates for :func:`thidua.deciding.offers.offers`: events that
-    *source* could publish under *subject*, possibly more than would be accepted.
+    ``offers(view, subject, source, rx)`` returns candidates for :func:`thidua.deciding.offers.offers`: events
+    that *source* might publish under *subject*, possibly more than would be accepted.
 
-    ``over(state)`` says whether a closed cycle can change only at its alarm. Its state then need not stay in memory.
+    ``over(state)`` returns whether a closed cycle can change only at its alarm, so that its state can be
+    evicted from memory.
     """
 
     service: str

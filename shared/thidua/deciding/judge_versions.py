@@ -1,9 +1,10 @@
 """
-Which version of the judges decides, and what changed in each.
+Judge (decision rule) versions: which one is in force, and what changed in each.
 
-An answer is in the log for ever, so a judge never answers an old event anew: what is to be answered
-otherwise gets a new version here, and the authority that founded the log says from when it holds
-(``judge-activated``). Whatever follows is decided by it; a verifier holds every entry to the version in force there.
+Decisions stay in the log permanently, so an old event must always get the same decision. Any rule change
+therefore needs a new version, which the authority that initialised the log activates with
+``judge-activated``. Later events are decided by that version, and a verifier checks each entry against the
+version in force at its position.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class Change(NamedTuple):
-    """One thing that a version answers otherwise than the one before it."""
+    """A bilingual description of one rule change between two consecutive judge versions."""
 
     vi: str
     en: str
@@ -189,14 +190,14 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
     ),
 }
-"""Every version with its changes. A released version is never changed; a new one is added."""
+"""The rule changes of each judge version. Never modify a released version; add a new one."""
 
 NEWEST: Final = max(CHANGES)
-"""The version that this release founds logs with, and the last one it can judge by."""
+"""The newest judge version that this release supports; new logs start with it."""
 
 
 class JudgeTooOldError(StopError):
-    """The log is judged by a version that this release does not know."""
+    """Raised when the log requires a judge version that this release does not support."""
 
     def __init__(self, service: str, known: int, active: int) -> None:
         super().__init__(
@@ -208,11 +209,11 @@ class JudgeTooOldError(StopError):
 
 def version_in_force(root: Registry, service: str, known: int) -> int:
     """
-    The version by which *service* judges the next entry, as the founding authority's registry has it.
+    Return the judge version that *service* must use for the next entry, according to the root registry.
 
-    *known* is the newest one that this release can judge by. An activation that binds asks for exactly its version;
-    one said to the first release, which went on with version 1, leaves the step to whoever knows it.
-    Raises :class:`JudgeTooOldError`.
+    *known* is the newest version that this release supports. A binding activation requires exactly its
+    version. A non-binding one, published under the first release (which continued with version 1), takes
+    effect once a release supports it. Raise :class:`JudgeTooOldError` if a binding version is not supported.
     """
     active = root.judges.get(service, 1)
     if active <= known:
@@ -224,9 +225,10 @@ def version_in_force(root: Registry, service: str, known: int) -> int:
 
 def may_decide(root: Registry, service: str, version: int, before: int) -> bool:
     """
-    Whether an entry of *service* may be by *version*, when the last one before it was by version *before*.
+    Return whether an entry of *service* may use judge *version* when its previous entry used version *before*.
 
-    After an activation that does not bind, the version before goes on until the first newer one, and never returns.
+    After a non-binding activation, the old version stays valid until the first entry with a newer one, and
+    never afterwards.
     """
     active = root.judges.get(service, 1)
     if service in root.binding:

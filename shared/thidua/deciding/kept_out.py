@@ -1,4 +1,4 @@
-"""Events that a judge would accept and a service answers without recording them, since they would do harm or nothing."""
+"""Rejection, without a log entry, of events that pass the rules but would be harmful or have no effect."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from thidua.deciding.arrivals import Arrivals
 
 OF_THE_LOG: Final = frozenset({JudgeActivatedV2, ClockCorrected})
-"""The only events that may be kept out: those that change how the log itself goes on."""
+"""The event types that may be rejected without a log entry: those that change how the log itself operates."""
 
 
 def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:
-    """Why *event* is answered and does not enter the log, whose entries arrived so far as *arrivals* knows."""
+    """Return a refusal if *event* must not enter the log, given the *arrivals* so far; otherwise ``None``."""
     data = event.data
     if isinstance(data, JudgeActivatedV2) and data.version > NEWEST:
-        # Recorded, it would stop every service until a release that knows it is installed.
+        # Recording it would stop every service until a release that supports the version is installed.
         facts = {"what": Fact.JUDGE, "given": f"{data.service}/{data.version}"}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if not isinstance(data, ClockCorrected):

@@ -1,4 +1,4 @@
-"""What one service knows of the log up to a position: states, last entries of subjects, key chains, used ids."""
+"""A service's in-memory index of the log: states, each subject's last position, key hash chains and used event ids."""
 
 from __future__ import annotations
 
@@ -37,19 +37,19 @@ S = TypeVar("S")
 
 
 class ChainHead(NamedTuple):
-    """The last event of a key's chain with one service: its number ``seq`` and its hash."""
+    """The sequence number and hash of the last event in a key's hash chain in one service."""
 
     seq: int = 0
     hash: str = EMPTY_HASH
 
     def text(self) -> str:
-        """The form in which the log stores it; empty before the first event."""
+        """Return the chain head as the log stores it: ``"<seq> <hash>"``, or an empty string before the first event."""
         return f"{self.seq} {self.hash}" if self.seq else ""
 
 
 @dataclass(slots=True)
 class Chain:
-    """A key's chain with one service: hash and position of each event after number ``before``."""
+    """A key's hash chain in one service: the hash and log position of each event after ``before``."""
 
     hashes: list[str] = field(default_factory=list)
     positions: list[int] = field(default_factory=list)
@@ -57,59 +57,59 @@ class Chain:
 
     @property
     def seq(self) -> int:
-        """The number of the last link."""
+        """The sequence number of the chain's last event."""
         return self.before.seq + len(self.hashes)
 
     @property
     def head(self) -> ChainHead:
-        """The last link."""
+        """The sequence number and hash of the chain's last event."""
         return ChainHead(self.seq, self.hashes[-1]) if self.hashes else self.before
 
     def forget(self) -> None:
-        """Drops all links but the last."""
+        """Free memory by discarding everything except the chain's head."""
         self.before = self.head
         self.hashes.clear()
         self.positions.clear()
 
 
 class Link(NamedTuple):
-    """An event of a chain, with its position in the log."""
+    """The hash and log position of one event in a key's hash chain."""
 
     hash: str
     position: int
 
 
 def id_key(source: str, event_id: str) -> str:
-    """The 19 hex digits under which the log remembers a source's event id."""
+    """Return the 19-digit hexadecimal key under which the log stores a source's event id for deduplication."""
     return hashlib.sha256(f"{source}\0{event_id}".encode()).hexdigest()[:19]
 
 
-# The events of one request arrive in one millisecond.
+# Cached because the events of one request share an arrival time.
 @lru_cache(maxsize=16)
 def moment(rx_ms: int) -> datetime:
-    """An arrival in milliseconds since 1970 as UTC."""
+    """Convert an arrival time in milliseconds since the Unix epoch to a UTC datetime."""
     return datetime.fromtimestamp(rx_ms / 1000, UTC)
 
 
 def judged_by(entry: Entry) -> str:
-    """The service whose chains an entry stands in; the first entries stand in those of units."""
+    """Return the name of the service that decided *entry*; genesis entries belong to the units service."""
     name = entry.by.partition("/")[0]
     return "units" if name == "genesis" else name
 
 
 @cache
 def own_source(service: str) -> str:
-    """The ``source`` of events that a service publishes itself."""
+    """Return the ``source`` of the derived events that *service* publishes."""
     return Fact.SERVICE_SOURCE(service)
 
 
 def own_kid(service: str) -> str:
-    """The name of a service's first key."""
+    """Return the id of a service's initial signing key."""
     return f"services/{service}"
 
 
 class Opened(NamedTuple):
-    """A signed event with parsed envelope and typed data."""
+    """A parsed signed event: the domain event with typed data, and its envelope."""
 
     event: Event
     envelope: Envelope
@@ -117,16 +117,16 @@ class Opened(NamedTuple):
 
 def open_jws(parsed: ParsedJws, rx: datetime) -> Opened:
     """
-    The event of a JWS that passed the door; its signature was checked there.
+    Parse the event in a JWS whose signature the door (ingestion gateway) has already verified.
 
-    Raises ``EnvelopeError`` or ``FormError`` as :func:`read_envelope` does.
+    Raise ``EnvelopeError`` or ``FormError`` as :func:`read_envelope` does.
     """
     envelope = read_envelope(parsed.payload)
     return Opened(as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=rx), envelope)
 
 
 def recorded_event(entry: Entry) -> Event:
-    """The event of a recorded entry; it was judged, and is believed."""
+    """Return the event of a recorded log entry, without repeating the checks that it has already passed."""
     kid, event_hash, payload = believe_jws(entry.jws or b"")
     envelope = believe_envelope(payload)
     return as_event(envelope, event_hash=event_hash, kid=kid, rx=moment(entry.rx_ms))
@@ -134,13 +134,14 @@ def recorded_event(entry: Entry) -> Event:
 
 class Knowledge(Generic[S]):
     """
-    The fold of all entries up to ``position`` that one service decides on.
+    The state and indexes that one service decides on, built from all log entries up to ``position``.
 
-    ``heads`` are the positions of each subject's last recorded entry; ``chains`` run per key over what
-    entered the log through this service, recorded or refused; ``ids`` are the recorded events' ids.
+    ``heads`` holds the position of each subject's last recorded entry. ``chains`` holds, per key, the events
+    that entered the log through this service, whether recorded or refused. ``ids`` holds the ids of recorded
+    events.
 
-    Whoever has a log to ask need not keep all of it: ``forget`` lets go of what only an event asks for that comes again,
-    and ``recalled`` are the links that were looked up since.
+    A caller that can query the log need not keep everything in memory: ``forget`` discards the data that only
+    a resubmitted event needs, and ``recalled`` holds the chain links that have been fetched since.
     """
 
     def __init__(self, judge: Judge[S]) -> None:
@@ -158,7 +159,7 @@ class Knowledge(Generic[S]):
     def begin(
         self, position: int, clock_ms: int, heads: Mapping[str, int], chains: Mapping[str, str]
     ) -> None:
-        """Stand at *position*, as what the log keeps beside its entries tells it; no state is folded by that."""
+        """Start at *position* from the indexes stored alongside the log, without computing any state."""
         self.position, self.clock_ms, self.heads = position, clock_ms, dict(heads)
         for chain, text in chains.items():
             service, _, kid = chain.partition("/")
@@ -167,7 +168,7 @@ class Knowledge(Generic[S]):
                 self.chains[kid] = Chain(before=ChainHead(int(seq), event_hash))
 
     def forget(self) -> None:
-        """Keep no ids, and of each chain its head."""
+        """Free memory by discarding the used event ids and all but the head of each hash chain."""
         self.ids.clear()
         self.recalled.clear()
         for chain in self.chains.values():
@@ -175,9 +176,9 @@ class Knowledge(Generic[S]):
 
     def take(self, entry: Entry) -> tuple[str, ...]:
         """
-        Take in the next entry; the subjects it stands under or touches, none when it is no recorded one.
+        Apply the next log entry and return the subjects that it affects (none for a refusal).
 
-        Raises ``LogCorruptError`` when an entry is not the next one or cannot be read.
+        Raise ``LogCorruptError`` if the entry is out of order or cannot be read.
         """
         if entry.position != self.position + 1:
             raise LogCorruptError(entry.position, f"the entry after {self.position}")
@@ -197,37 +198,37 @@ class Knowledge(Generic[S]):
         return subjects
 
     def refold(self, entry: Entry, subjects: Container[str]) -> None:
-        """Evolve the states of *subjects* alone by a recorded entry that was passed over before."""
+        """Apply a previously skipped recorded entry to the states of *subjects* only."""
         if outline(payload_of(entry.jws or b""), self.fold.wanted) is None:
             event = recorded_event(entry)
             self.fold.apply(event, subjects)
-            self._note_keys(event)
+            self._index_keys(event)
 
     def _record(self, entry: Entry, *, mine: bool) -> tuple[str, ...]:
-        # Most events of other services change no state here, so their data is not read.
-        passed = None if mine else outline(payload_of(entry.jws or b""), self.fold.wanted)
-        if passed is None:
+        # Most events of other services change no state here, so their data is not parsed.
+        skipped = None if mine else outline(payload_of(entry.jws or b""), self.fold.wanted)
+        if skipped is None:
             event = recorded_event(entry)
             if mine:
                 self.link(event.kid, event.hash, entry.position)
             subjects = self.fold.apply(event)
             self.note(event, subjects, entry.position, id_key(event.source, event.id))
             return subjects
-        self.fold.pass_by(passed.subject)
-        self.heads[passed.subject] = entry.position
-        self.ids.add(id_key(passed.source, passed.id))
-        return (passed.subject,)
+        self.fold.pass_by(skipped.subject)
+        self.heads[skipped.subject] = entry.position
+        self.ids.add(id_key(skipped.source, skipped.id))
+        return (skipped.subject,)
 
     def note(self, event: Event, subjects: Sequence[str], position: int, used_id: str) -> None:
-        """Remember where a recorded event stands: heads, its id's key, and which registry a new key is in."""
+        """Index a recorded event: update its subjects' last positions, the used ids and the registry of any new key."""
         for subject in subjects:
             self.heads[subject] = position
         self.ids.add(used_id)
         if isinstance(event.data, ClockCorrected):
             self.arrivals.correct(to_ms(event.time), to_ms(event.rx))
-        self._note_keys(event)
+        self._index_keys(event)
 
-    def _note_keys(self, event: Event) -> None:
+    def _index_keys(self, event: Event) -> None:
         if "/" not in event.subject:
             for kid in (
                 getattr(event.data, "kid", None),
@@ -238,7 +239,7 @@ class Knowledge(Generic[S]):
                     self.keys_in.setdefault(kid, event.subject)
 
     def key(self, kid: str, fold: Folded[S] | None = None) -> tuple[str, Key] | None:
-        """The registry's subject and the key registered under *kid*; ``None`` when there is none."""
+        """Return the registry subject and the key registered as *kid*, or ``None`` if there is no such key."""
         subject = self.keys_in.get(kid)
         if subject is None:
             return None
@@ -246,22 +247,22 @@ class Knowledge(Generic[S]):
         return None if key is None else (subject, key)
 
     def chain(self, kid: str) -> Chain:
-        """The chain of a key with this service, begun when there is none."""
-        found = self.chains.get(kid)
-        if found is None:
-            found = self.chains[kid] = Chain()
-        return found
+        """Return the hash chain of key *kid* in this service, creating an empty one if necessary."""
+        chain = self.chains.get(kid)
+        if chain is None:
+            chain = self.chains[kid] = Chain()
+        return chain
 
     def at(self, kid: str, seq: int) -> Link:
-        """The event that entered the log as number *seq* of a chain; one that was forgotten must have been recalled."""
+        """Return event number *seq* of a key's hash chain; a discarded link must first be loaded into ``recalled``."""
         chain = self.chain(kid)
-        place = seq - chain.before.seq - 1
-        if place < 0:
+        index = seq - chain.before.seq - 1
+        if index < 0:
             return self.recalled[kid, seq]
-        return Link(chain.hashes[place], chain.positions[place])
+        return Link(chain.hashes[index], chain.positions[index])
 
     def link(self, kid: str, event_hash: str, position: int) -> None:
-        """Continue a key's chain with this service by what entered the log at *position*."""
+        """Append the event at log *position* to the hash chain of key *kid*."""
         chain = self.chain(kid)
         chain.hashes.append(event_hash)
         chain.positions.append(position)

@@ -1,8 +1,8 @@
 """
-What a publisher may say now, and what it owes until when: asked of the judges, for there is no second rulebook.
+Available actions and tasks of a publisher, computed by the judges (deciders) so that no rule is duplicated.
 
-A service writes down candidates, each an event complete as it stands; its judge decides which of them it would record.
-Whoever shows a person what comes next (pages, reminders, commands) asks here.
+A service lists candidate events with complete data, and its judge decides which of them it would record.
+Pages, reminders and commands use this module to show a user what to do next.
 """
 
 from __future__ import annotations
@@ -22,25 +22,31 @@ if TYPE_CHECKING:
     from thidua.deciding.judge import Judge, S, View
 
 TEXT: Final = "(chưa điền)"
-"""Stands for any text that a person has still to write."""
+"""Placeholder for text that the user has yet to enter."""
 HASH: Final = "0" * 64
-"""Stands for a document that a person has still to choose."""
+"""Placeholder for the hash of a document that the user has yet to choose."""
 NOTHING: Final = EventData.model_construct()
-"""The data of an event of which no more is known than who says it, where and when."""
-_PROOFS: Final = frozenset({Code.BALLOT_INVALID, Code.KEY_INVALID, Code.POSSESSION_UNPROVEN})
-"""Refusals of what only the publisher's own key can make: a judge that comes to look at it finds the rest right."""
+"""Empty event data, for an event of which only the source, subject and time are known."""
+_PROOF_REFUSALS: Final = frozenset(
+    {Code.BALLOT_INVALID, Code.KEY_INVALID, Code.POSSESSION_UNPROVEN}
+)
+"""
+Refusal codes for proofs that only the publisher's key can produce.
+
+Judges check these proofs last, so such a refusal means that the rest of the candidate is valid.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Offer:
     """
-    Something a publisher may say now: the event with what is known filled in, and what a person has still to say.
+    An action available to a publisher: a prefilled event and the fields that the user must fill in.
 
-    ``data`` is complete, so that it can be judged as it stands; its members in ``asked`` are for a person to
-    give, and hold what stands in the log where something does, else an example. With any other value of another
-    member it would be another offer, or be refused; names of new things alone are free.
-    ``due`` is until when it is owed, or the hour that ends it for everybody; ``None`` where nothing sets a limit.
-    ``owed`` marks a duty.
+    ``data`` is complete, so the judge can check it unchanged. The fields named in ``asked`` are user input;
+    they are prefilled from the log where possible, otherwise with an example. Changing any other field gives
+    a different action or a refusal, except that names of new objects can be chosen freely. ``due`` is the
+    task's deadline or the time at which the action ends for everyone, and ``None`` if there is no limit.
+    ``owed`` is true if the action is a task (required rather than optional).
     """
 
     data: EventData
@@ -54,53 +60,56 @@ def offers(
     judge: Judge[S], view: View[S], subject: str, source: str, rx: datetime
 ) -> tuple[Offer, ...]:
     """
-    The candidates of *judge* that it accepts from *source* now.
+    Return the candidate actions that *judge* would accept from *source* at time *rx*.
 
-    *subject* is an authority's registry or a cycle that stands in the log. An offer may be for another subject: the
-    next cycle, of which nothing stands in the log, is opened from the registry.
-    Of candidates that differ in what is asked alone, the first that is accepted stands for all. ``data`` is of the
-    version of its type that the judge in force takes, so that it can be published.
+    *subject* is an authority's registry or a cycle that exists in the log. An action may target another
+    subject: the next cycle has no events yet, so it is opened from the registry.
+
+    Of candidates that differ only in user input fields, the first accepted one is returned. Its ``data`` has
+    the event version that the judge in force accepts, so it can be published.
     """
     accepted: dict[tuple[object, ...], Offer] = {}
-    for one in judge.offers(view, subject, source, rx):
-        known = _known(one)
-        if known in accepted or not _is_taken(one.data, view.version):
+    for candidate in judge.offers(view, subject, source, rx):
+        identity = _identity_key(candidate)
+        if identity in accepted or not _is_supported(candidate.data, view.version):
             continue
-        data = taken_by(one.data, view.version)
-        event = said(source, one.subject, rx, one.data)._replace(type=data.TYPE)
+        data = taken_by(candidate.data, view.version)
+        event = said(source, candidate.subject, rx, candidate.data)._replace(type=data.TYPE)
         judgement = judge.judge(event, view, rx)
-        if isinstance(judgement, Recorded) or (one.asked and judgement.code in _PROOFS):
-            due = one.due if one.owed or isinstance(one.due, datetime) else None
-            accepted[known] = replace(one, data=data, due=due)
+        if isinstance(judgement, Recorded) or (
+            candidate.asked and judgement.code in _PROOF_REFUSALS
+        ):
+            due = candidate.due if candidate.owed or isinstance(candidate.due, datetime) else None
+            accepted[identity] = replace(candidate, data=data, due=due)
     return tuple(accepted.values())
 
 
 def said(source: str, subject: str, rx: datetime, data: EventData) -> Event:
-    """*data* as if *source* said it at *rx*; a key that speaks of itself has signed it."""
+    """Build a hypothetical event in which *source* publishes *data* at *rx*; if *data* names a key, that key is the signer."""
     return Event("", "", source, subject, rx, rx, getattr(data, "kid", ""), data)
 
 
 def may_too(offers: Iterable[Offer]) -> Iterator[Offer]:
-    """*offers* for somebody who may say the same, though another one owes it."""
-    return (replace(one, owed=False) for one in offers)
+    """Return *offers* as optional actions, for a publisher who may perform another publisher's tasks."""
+    return (replace(offer, owed=False) for offer in offers)
 
 
 def free_name(stem: str, taken: Container[str]) -> str:
-    """The first name of a new thing that is free: the stem and a number."""
+    """Return the first name of the form ``<stem>-<number>`` that is not in *taken*."""
     number = 1
     while (name := f"{stem}-{number}") in taken:
         number += 1
     return name
 
 
-def _known(offer: Offer) -> tuple[object, ...]:
-    """What makes it another offer: its type, its subject and the members that nobody is asked for."""
-    members = (str(value) for name, value in offer.data if name not in offer.asked)
-    return type(offer.data), offer.subject, *members
+def _identity_key(offer: Offer) -> tuple[object, ...]:
+    """Return an action's identity: its event type, its subject and the fields that are not user input."""
+    fixed_values = (str(value) for name, value in offer.data if name not in offer.asked)
+    return type(offer.data), offer.subject, *fixed_values
 
 
-def _is_taken(data: EventData, version: int) -> bool:
-    """Whether judge *version* knows the type of *data*, in whichever version of it."""
+def _is_supported(data: EventData, version: int) -> bool:
+    """Return whether judge *version* supports any version of the event type of *data*."""
     return version >= data.SINCE or any(
         version >= CONTRACTS[name].data.SINCE for name in wire_names(type(data))
     )

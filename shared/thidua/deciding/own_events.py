@@ -1,4 +1,4 @@
-"""What a service says itself: payloads that hold no chance, so that every replica and every replay gives the same bytes."""
+"""Deterministic payloads for derived events, so that every replica and every replay produces the same bytes."""
 
 from __future__ import annotations
 
@@ -19,33 +19,33 @@ if TYPE_CHECKING:
 
 MOST_DATA_BYTES: Final = 47_000
 """
-How long the data of an own event may be so that the entry fits into the log.
+Maximum size in bytes of a derived event's data for its entry to fit in the log.
 
-A third is added by the encoding; the longest envelope, header and signature take the rest.
+Encoding adds a third; the longest envelope, header and signature use the rest.
 """
 
 
 def fits_an_entry(data: EventData) -> bool:
-    """Whether a service can say *data*, whatever stands around it in the entry."""
+    """Return whether a derived event with *data* fits in a log entry, even with the largest envelope."""
     return len(data.model_dump_json(exclude_none=True).encode()) <= MOST_DATA_BYTES
 
 
 class OwnIdUsedError(StopError):
     """
-    A judge owes an event that it recorded before from the same cause.
+    Raised when a judge returns a derived event that was already recorded for the same cause.
 
-    Its id follows from cause and type, so the log would refuse it again and again.
+    The event id is computed from the cause and type, so the log would refuse the event on every retry.
     """
 
     def __init__(self, kind: str, subject: str, cause: str) -> None:
         super().__init__(
             f"{subject}: {kind} đã được ghi từ cùng nguyên nhân {cause}; bộ quy tắc xét có lỗi / "
-            "was recorded before from the same cause; the judge has a fault"
+            "was already recorded for the same cause; this is a bug in the judge"
         )
 
 
 class Voice(Protocol):
-    """Who speaks in an own event: the service and the log's origin."""
+    """The publisher of a derived event: a service name and a log origin."""
 
     @property
     def service(self) -> str:
@@ -59,7 +59,7 @@ class Voice(Protocol):
 def own_payload(
     voice: Voice, own: Own, *, cause: str, ordinal: int, rx_ms: int, after: ChainHead
 ) -> bytes:
-    """The exact payload of a service's own event: no chance in it, ``time`` is the arrival it follows from."""
+    """Return the deterministic JSON payload of a derived event; its ``time`` is the arrival time *rx_ms* of its trigger."""
     kind = own.data.TYPE
     seed = "\0".join((voice.origin, voice.service, cause, kind, str(ordinal)))
     payload = {
@@ -80,7 +80,7 @@ def own_payload(
 
 
 def derived_id(seed: str) -> uuid.UUID:
-    """UUIDv8 (RFC 9562 section 5.8) of the SHA-256 of *seed*."""
+    """Return the UUIDv8 (RFC 9562 section 5.8) built from the SHA-256 hash of *seed*."""
     digest = bytearray(hashlib.sha256(seed.encode()).digest()[:16])
     digest[6] = (digest[6] & 0x0F) | 0x80
     digest[8] = (digest[8] & 0x3F) | 0x80

@@ -1,8 +1,8 @@
 """
-Who stands where, as the log says: units, members, officers and the rules in force.
+State shared by all services: units, memberships, officers and the rules in force.
 
-All services fold the same entries into the same :class:`Registry` (one per authority) and
-:class:`Frame` (one per cycle), so that roles are checked alike everywhere.
+Every service computes the same :class:`Registry` (one per authority) and :class:`Frame` (one per cycle) from
+the log, so roles are checked the same way everywhere.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ __all__ = [
 
 @dataclass(frozen=True)
 class Name:
-    """A unit's names from a day on."""
+    """A unit's full, short and English names, valid from a given date."""
 
     name_vi: str
     short_vi: str
@@ -49,7 +49,7 @@ class Name:
 
 @dataclass(frozen=True)
 class Unit:
-    """A department: identity is the code, names and validity are dated. ``ended`` is its first day of not existing."""
+    """A registered organisation, identified by its code; ``ended`` is the first day on which it no longer exists."""
 
     code: str
     kind: str
@@ -61,13 +61,13 @@ class Unit:
     predecessors: tuple[str, ...] = ()
 
     def exists(self, day: date) -> bool:
-        """Whether the unit exists on *day*."""
+        """Return whether the unit exists on *day*."""
         return self.valid_from <= day and (self.ended is None or day < self.ended)
 
 
 @dataclass(frozen=True)
 class Membership:
-    """A unit's belonging to a cluster; ``last_day`` is its last day as a member."""
+    """A unit's membership of a cluster; ``last_day`` is inclusive."""
 
     cluster: str
     unit: str
@@ -75,16 +75,16 @@ class Membership:
     last_day: date | None = None
 
     def holds(self, day: date) -> bool:
-        """Whether it is in force on *day*."""
+        """Return whether the membership is in force on *day*."""
         return self.valid_from <= day and (self.last_day is None or day <= self.last_day)
 
 
-_OF_PREPARING: Final = wire_names(u.KeyRotated)
+_PREPARE_KEY_EVENT_TYPES: Final = wire_names(u.KeyRotated)
 
 
 @dataclass(frozen=True)
 class Key:
-    """A public key as registered; ``status`` tells whether it may still sign, ``use`` what for."""
+    """A registered public key; ``status`` shows whether it may still sign, and ``use`` what it is for."""
 
     kid: str
     owner: str
@@ -94,22 +94,23 @@ class Key:
     use: u.KeyUse = "sign"
 
     def may_say(self, wire_type: str) -> bool:
-        """Whether it signs events of a type: a key to prepare signs nothing but the change to its successor."""
-        return self.use == "sign" or wire_type in _OF_PREPARING
+        """Return whether the key may sign events of *wire_type*; a ``prepare`` key may sign only its own rotation."""
+        return self.use == "sign" or wire_type in _PREPARE_KEY_EVENT_TYPES
 
 
 @dataclass(frozen=True)
 class Registry:
     """
-    The registry of one authority, folded from the events under its code.
+    One authority's units, clusters, keys and rules, computed from the events whose subject is its code.
 
-    ``genesis`` is the authority that established this one; empty for the one that founded the log,
-    whose registry alone holds ``origin``, ``sandbox`` and ``authorities``. ``delegates`` are commitments by unit
-    and name, ``erased`` the units' commitments that nobody can open any more, ``direct`` the units that may
-    publish straight into Redis. ``papers`` are what a year's dossiers need. ``calendars`` are the holidays and ``worked`` the worked weekend days of a year.
-    ``organisations`` say by cluster and first year how it is organised.
-    ``judges`` are the services' judge versions in force, ``binding`` the services
-    whose version holds from the very next entry on.
+    ``genesis`` is the authority that established this one. It is empty for the authority that initialised the
+    log, whose registry alone has ``origin``, ``sandbox`` and ``authorities``.
+
+    ``delegates`` holds commitments by unit and delegate name, and ``erased`` the units' commitments whose
+    personal data was erased. ``direct`` lists the units that may publish directly to Redis. ``papers`` holds
+    each year's required dossier documents, ``calendars`` its holidays and ``worked`` its working weekend
+    days. ``organisations`` is keyed by cluster and first year of validity. ``judges`` holds each service's
+    active judge version, and ``binding`` the services whose version applies from the very next entry.
     """
 
     authority: str
@@ -139,11 +140,11 @@ class Registry:
     organisations: Mapping[tuple[str, int], Organisation] = field(default_factory=dict)
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:
-        """The units of a cluster on *day*, in order of code."""
-        # Every event of a cycle asks for this, of the same registry and mostly of the same day.
-        found = self._members.get((cluster, day))
-        if found is None:
-            found = self._members[cluster, day] = tuple(
+        """Return the sorted codes of a cluster's member units on *day*."""
+        # Cached because every cycle event needs this, usually for the same registry and day.
+        members = self._members.get((cluster, day))
+        if members is None:
+            members = self._members[cluster, day] = tuple(
                 sorted(
                     m.unit
                     for m in self.memberships
@@ -153,35 +154,37 @@ class Registry:
                     and self.units[m.unit].exists(day)
                 )
             )
-        return found
+        return members
 
     def organised(self, cluster: str, year: int) -> Organisation:
-        """How *cluster* is organised in the cycle of *year*: as was last said for it or a year before it."""
-        said = [since for of, since in self.organisations if of == cluster and since <= year]
-        return self.organisations[cluster, max(said)] if said else UNSAID
+        """Return the organisation of *cluster* in *year*: the latest one set for that year or an earlier one."""
+        start_years = [
+            since for code, since in self.organisations if code == cluster and since <= year
+        ]
+        return self.organisations[cluster, max(start_years)] if start_years else UNSAID
 
     def terms(self, cluster: str, year: int) -> Terms:
-        """What the people of *cluster* call it; by its registered name alone while no authority has said it."""
+        """Return the terms that *cluster* uses for itself and its officers; without an organisation, infer them from its name."""
         organised = self.organised(cluster, year)
         return by_name(self.clusters.get(cluster, "")) if organised is UNSAID else organised.terms
 
     def salary(self, day: date) -> int | None:
-        """The base salary in đồng on *day*, ``None`` when none is set."""
+        """Return the base salary in đồng on *day*, or ``None`` if none is set."""
         in_force = [amount for since, amount in self.salaries if since <= day]
         return in_force[-1] if in_force else None
 
     def holidays(self) -> frozenset[date]:
-        """All published holidays."""
+        """Return the published holidays of all years."""
         return frozenset().union(*self.calendars.values())
 
     def worked_days(self) -> frozenset[date]:
-        """All weekend days that are worked instead of others."""
+        """Return the weekend days of all years that are worked to make up for a day off."""
         return frozenset().union(*self.worked.values())
 
 
 @dataclass(frozen=True)
 class Officer:
-    """The chair or deputy of a cycle and how far that is: elected here or carried over, recognised or refused."""
+    """A cycle's chair or deputy, with its status: carried over, elected, recognised or refused."""
 
     unit: str
     status: Literal["carried-over", "elected", "recognised", "refused"]
@@ -191,9 +194,10 @@ class Officer:
 @dataclass(frozen=True)
 class Frame:
     """
-    What every service knows of a cycle: whether it is open, its rulebook and its officers.
+    The state of a cycle that every service tracks: whether it is open, its rulebook and its officers.
 
-    ``deputy`` is the one named last, ``further`` those named before it; :func:`more_deputies` says which of them stand.
+    ``deputy`` is the most recently named deputy and ``further`` lists the earlier ones; :func:`more_deputies`
+    returns those still in office.
     """
 
     subject: str
@@ -227,7 +231,7 @@ class Frame:
 
     @property
     def before(self) -> str:
-        """The subject of the year before in the same cluster."""
+        """The subject of the same cluster's previous year."""
         return _year_before(self.subject)
 
 
@@ -239,29 +243,29 @@ def _year_before(subject: str) -> str:
 
 def heirs(registry: Registry, unit: str, day: date) -> tuple[str, ...]:
     """
-    The units that answer for *unit* on *day*: itself while it exists, else those it has gone over into.
+    Return the units responsible for *unit* on *day*: the unit itself while it exists, otherwise its successors.
 
-    Several after a split; none when it ended without a successor.
+    There are several after a split, and none if the unit ended without a successor.
     """
-    found = registry.units.get(unit)
-    if found is None or found.exists(day):
-        return () if found is None else (unit,)
-    return tuple(dict.fromkeys(heir for into in found.into for heir in heirs(registry, into, day)))
+    record = registry.units.get(unit)
+    if record is None or record.exists(day):
+        return () if record is None else (unit,)
+    return tuple(dict.fromkeys(heir for into in record.into for heir in heirs(registry, into, day)))
 
 
 def acting_chair(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int = 1
 ) -> str | None:
     """
-    The unit that acts as chair of *frame*'s cycle on *day*, ``None`` when nobody does.
+    Return the unit that acts as chair of *frame*'s cycle on *day*, or ``None`` if there is none.
 
-    A recognised or carried-over chair acts; before recognition the year's regulation says whether
-    the elected unit or the chair of the year *before* does; with no chair elected it is the latter.
-    When the chair's unit no longer exists or has left the cluster, the deputy acts at once; from judge
-    *version* 2 on also where there is no chair, and when both are gone the unit that took one of them over.
+    A recognised or carried-over chair acts. Before recognition, the year's regulation decides between the
+    elected unit and the chair of the previous year (*before*); if no chair was elected, the previous chair
+    acts. If the chair's unit has ended or left the cluster, the deputy acts immediately. From judge *version*
+    2, the deputy also acts when there is no chair, and if both are gone, the successor of one of them acts.
     """
     if version > 1:
-        return _leading(registry, frame, before, day)
+        return _acting_chair_v2(registry, frame, before, day)
     chair = frame.chair
     if chair is None or chair.status == "refused":
         outgoing = before.chair
@@ -275,62 +279,67 @@ def acting_chair(
     return acting_deputy(registry, frame, before, day) if chair is not None else None
 
 
-def _leading(registry: Registry, frame: Frame, before: Frame, day: date) -> str | None:
-    """The first of chair and deputy that is a member on *day*, else the first whose one heir is."""
-    own, regulation = frame.chair, registry.regulations.get(frame.year)
-    chairs: tuple[Officer | None, ...] = (own,)
-    if own is None or own.status == "refused":
+def _acting_chair_v2(registry: Registry, frame: Frame, before: Frame, day: date) -> str | None:
+    """Return the first of chair and deputies that is a member on *day*, else the first sole successor that is a member."""
+    current_chair, regulation = frame.chair, registry.regulations.get(frame.year)
+    chairs: tuple[Officer | None, ...] = (current_chair,)
+    if current_chair is None or current_chair.status == "refused":
         chairs = (before.chair,)
-    elif own.status == "elected" and regulation is not None and regulation.acting == "outgoing":
-        chairs = (before.chair, own)
+    elif (
+        current_chair.status == "elected"
+        and regulation is not None
+        and regulation.acting == "outgoing"
+    ):
+        chairs = (before.chair, current_chair)
     officers = [
         officer.unit
-        for officer in (*chairs, _deputy(frame, before))
+        for officer in (*chairs, _current_deputy(frame, before))
         if officer is not None and officer.status != "refused"
     ]
-    officers += more_deputies(registry, _year_of_deputies(frame, before), day)
+    officers += more_deputies(registry, _frame_for_deputies(frame, before), day)
     members = registry.members(frame.cluster, day)
     for unit in officers:
         if unit in members:
             return unit
     for unit in officers:
-        taken_over = [heir for heir in heirs(registry, unit, day) if heir in members]
-        if len(taken_over) == 1:
-            return taken_over[0]
+        successors = [heir for heir in heirs(registry, unit, day) if heir in members]
+        if len(successors) == 1:
+            return successors[0]
     return None
 
 
 def acting_deputy(registry: Registry, frame: Frame, before: Frame, day: date) -> str | None:
     """
-    The unit that is deputy of *frame*'s cycle on *day*, ``None`` when nobody is.
+    Return the unit that is deputy of *frame*'s cycle on *day*, or ``None`` if there is none.
 
-    With no deputy elected, the deputy of the year *before* goes on as long as that year's chair does.
+    If no deputy was elected, the deputy of the previous year (*before*) stays in office as long as that
+    year's chair does.
     """
-    deputy = _deputy(frame, before)
+    deputy = _current_deputy(frame, before)
     if deputy is None or deputy.status == "refused":
         return None
     return deputy.unit if deputy.unit in registry.members(frame.cluster, day) else None
 
 
 def more_deputies(registry: Registry, frame: Frame, day: date) -> tuple[str, ...]:
-    """The deputies of a cycle beside the one named last, where its cluster has more than one."""
+    """Return a cycle's deputies other than the most recently named one, for a cluster that has several."""
     if not frame.further:
         return ()
     members = registry.members(frame.cluster, day)
-    standing = [
+    in_office = [
         officer.unit
         for officer in reversed(frame.further)
         if officer.status != "refused" and officer.unit in members
     ]
-    return tuple(standing[: registry.organised(frame.cluster, frame.year).deputies - 1])
+    return tuple(in_office[: registry.organised(frame.cluster, frame.year).deputies - 1])
 
 
-def _year_of_deputies(frame: Frame, before: Frame) -> Frame:
-    """The year whose deputies act: the one before while a new year has no officers."""
+def _frame_for_deputies(frame: Frame, before: Frame) -> Frame:
+    """Return the cycle whose deputies are in office: the previous one until the new year has officers."""
     return before if frame.chair is None and frame.deputy is None else frame
 
 
-def _deputy(frame: Frame, before: Frame) -> Officer | None:
+def _current_deputy(frame: Frame, before: Frame) -> Officer | None:
     deputy, chair = frame.deputy, frame.chair
     if deputy is None or deputy.status == "refused":
         outgoing = chair is None or chair.status == "refused"
@@ -347,23 +356,23 @@ def roles_held(
     version: int = 1,
 ) -> frozenset[Role]:
     """
-    The roles *source* holds on *day* by registry and frame, as judge *version* has it.
+    Return the roles that *source* has on *day* under judge *version*.
 
-    ``PRESIDING``, ``BOARD`` and ``TEAM`` are known to one service only, which adds them;
-    ``OWNER`` is held by every registered owner of its own key, units and authorities alike.
+    ``PRESIDING``, ``BOARD`` and ``TEAM`` are each known to only one service, which adds them. Every
+    registered key owner, unit or authority, has ``OWNER``.
     """
     if source.startswith("/services/"):
         return frozenset({Role.SERVICE})
     if source == f"/authorities/{registry.authority}":
         return frozenset({Role.AUTHORITY, Role.OWNER})
-    held = {Role.OWNER}
+    roles = {Role.OWNER}
     unit = source.removeprefix("/units/")
     if frame is not None and before is not None and source.startswith("/units/"):
         if unit in registry.members(frame.cluster, day):
-            held.add(Role.MEMBER)
+            roles.add(Role.MEMBER)
         if unit == acting_chair(registry, frame, before, day, version):
-            held.add(Role.CHAIR)
-        deputies = more_deputies(registry, _year_of_deputies(frame, before), day)
+            roles.add(Role.CHAIR)
+        deputies = more_deputies(registry, _frame_for_deputies(frame, before), day)
         if unit in (acting_deputy(registry, frame, before, day), *deputies):
-            held.add(Role.DEPUTY)
-    return frozenset(held)
+            roles.add(Role.DEPUTY)
+    return frozenset(roles)

@@ -18,17 +18,17 @@ S = TypeVar("S")
 
 
 def touched(event: Event) -> tuple[str, ...]:
-    """All subjects whose state *event* changes, its own first."""
+    """Return every subject whose state *event* changes, starting with the event's own subject."""
     return (event.subject, *event.data.touches(event.subject))
 
 
 def registry_of(subject: str) -> str:
-    """The registry of *subject*: the authority's code, with which every subject begins."""
+    """Return the code of the authority that owns *subject*, which is the subject's first segment."""
     return subject.partition("/")[0]
 
 
 def touching() -> set[type[EventData]]:
-    """The event types that can change other subjects than their own."""
+    """Return the event types that can change subjects other than their own."""
     return {
         contract.data
         for contract in CONTRACTS.values()
@@ -38,13 +38,13 @@ def touching() -> set[type[EventData]]:
 
 @cache
 def wanted(judge: Judge[Any]) -> frozenset[bytes]:
-    """Names of all event types that can change a state of *judge*."""
+    """Return the wire names of all event types that can change the state that *judge* reads."""
     believed = judge.believes | BELIEVED | touching() | {ClockCorrected}
     return frozenset(name.encode() for name in wire_names(*believed))
 
 
 class CycleAtRestError(LookupError):
-    """The state of a closed cycle is needed and not in memory. The caller loads it from the log and tries again."""
+    """Raised when a closed cycle's state was evicted from memory; the caller must reload it from the log and retry."""
 
     def __init__(self, subject: str) -> None:
         super().__init__(subject)
@@ -53,15 +53,15 @@ class CycleAtRestError(LookupError):
 
 class Folded(Generic[S]):
     """
-    The states of all subjects, for one service.
+    One service's current state of every subject, computed from recorded events.
 
-    ``branch()`` returns a copy for judging a batch. Its changes become visible here only after ``adopt()``. States
-    are immutable, so a branch copies nothing but what changes.
+    ``branch()`` returns a copy for deciding a batch. Its changes become visible here only after ``adopt()``.
+    States are immutable, so a branch stores only what changes.
 
-    Closed cycles can be put to rest: only the most recently used ones stay in memory, and reading another raises
-    :class:`CycleAtRestError`.
+    Closed cycles can be moved to a bounded cache with ``rest()``: only the most recently used stay in memory,
+    and reading an evicted one raises :class:`CycleAtRestError`.
 
-    Whoever begins in the middle of a log gives the cycles' states up to there as *earlier*.
+    To start in the middle of a log, pass the cycles' states up to that position as *earlier*.
     """
 
     def __init__(
@@ -74,7 +74,7 @@ class Folded(Generic[S]):
         self.judge = judge
         self._parent = parent
         self._earlier: Mapping[str, S] = earlier if parent is None else parent._earlier
-        # Every event also reads the year before its own, which may not exist.
+        # Cached because every event also reads the previous year, which may not exist.
         self._start: Callable[[str], S] = (
             lru_cache(maxsize=256)(judge.start) if parent is None else parent._start
         )
@@ -83,16 +83,16 @@ class Folded(Generic[S]):
         self._resting: dict[str, S | None] = {}
         self._version: int | None = None if parent is None else parent._version
         self.founder: str = "" if parent is None else parent.founder
-        """The authority that founded the log; empty before its first entry."""
+        """The code of the authority that initialised the log; empty before the first entry."""
         self.wanted: frozenset[bytes] = wanted(judge) if parent is None else parent.wanted
-        """Wire names of the events that change a state."""
+        """Wire names of the event types that change this service's state."""
 
     def branch(self) -> Folded[S]:
-        """A branch on top of this state."""
+        """Return a copy-on-write branch of this state."""
         return Folded(self.judge, self)
 
     def copy(self) -> Folded[S]:
-        """An independent copy."""
+        """Return an independent copy of this state."""
         copied = Folded(self.judge, earlier=self._earlier)
         copied._start, copied.wanted, copied.founder = self._start, self.wanted, self.founder
         copied._registries, copied._cycles = dict(self._registries), dict(self._cycles)
@@ -100,7 +100,7 @@ class Folded(Generic[S]):
         return copied
 
     def adopt(self, branch: Folded[S]) -> None:
-        """Takes over the changes of *branch*."""
+        """Merge the changes of *branch* into this state."""
         if branch._registries:
             self._registries.update(branch._registries)
             self._version = None
@@ -109,26 +109,26 @@ class Folded(Generic[S]):
         self.founder = branch.founder
 
     def registry(self, authority: str) -> Registry:
-        """The registry of *authority*; empty if nothing of it is in the log."""
+        """Return the registry of *authority*, or an empty one if it has no events."""
         fold: Folded[S] | None = self
         while fold is not None:
-            if (found := fold._registries.get(authority)) is not None:
-                return found
+            if (registry := fold._registries.get(authority)) is not None:
+                return registry
             fold = fold._parent
         return Registry(authority)
 
     def cycle(self, subject: str) -> S:
-        """The state of a cycle; the initial state if nothing of it is in the log."""
+        """Return the state of a cycle, or the initial state if it has no events."""
         fold: Folded[S] | None = self
         while fold is not None:
-            if (found := fold._cycles.get(subject)) is not None:
-                return found
+            if (state := fold._cycles.get(subject)) is not None:
+                return state
             if subject in fold._resting:
-                return fold._rested(subject)
+                return fold._read_cached(subject)
             fold = fold._parent
         return self._earlier[subject] if subject in self._earlier else self._start(subject)
 
-    def _rested(self, subject: str) -> S:
+    def _read_cached(self, subject: str) -> S:
         state = self._resting.pop(subject)
         self._resting[subject] = state
         if state is None:
@@ -136,23 +136,23 @@ class Folded(Generic[S]):
         return state
 
     def rest(self, subject: str, most: int) -> None:
-        """Puts a cycle to rest. Of all cycles at rest, *most* states stay in memory."""
+        """Move a cycle to the cache of closed cycles, which keeps at most *most* states in memory."""
         self._resting.pop(subject, None)
         self._resting[subject] = self._cycles.pop(subject, None)
-        held = [one for one, state in self._resting.items() if state is not None]
-        for one in held[: max(0, len(held) - most)]:
-            self._resting[one] = None
+        in_memory = [cached for cached, state in self._resting.items() if state is not None]
+        for cached in in_memory[: max(0, len(in_memory) - most)]:
+            self._resting[cached] = None
 
     def hold(self, subject: str, state: S) -> None:
-        """Sets the state of a cycle and keeps it in memory."""
+        """Set the state of a cycle and keep it in memory."""
         self._resting.pop(subject, None)
         self._cycles[subject] = state
 
     def apply(self, event: Event, only: Container[str] | None = None) -> tuple[str, ...]:
         """
-        Updates the states that a recorded *event* changes, or *only* those of some subjects. Returns all its subjects.
+        Apply a recorded *event* to the subjects that it changes, limited to *only* if given; return all its subjects.
 
-        A state that is not in memory is skipped; it is computed with this event when it is needed.
+        An evicted state is skipped; it will include this event when it is reloaded.
         """
         subjects = touched(event)
         for subject in subjects:
@@ -170,17 +170,17 @@ class Folded(Generic[S]):
         return subjects
 
     def pass_by(self, subject: str) -> None:
-        """Notes that *subject* exists, for a recorded event that changes no state here."""
+        """Register that *subject* exists, for a recorded event that changes no state in this service."""
         if subject not in self._cycles and subject not in self._resting and "/" in subject:
             self._cycles[subject] = self.cycle(subject)
 
     def apply_all(self, events: Iterable[Event]) -> None:
-        """Applies *events* in order."""
+        """Apply the recorded *events* in order."""
         for event in events:
             self.apply(event)
 
     def version(self) -> int:
-        """The judge version for the next entry; the newest one if no log was founded, as in trials."""
+        """Return the judge version for the next entry; the newest if the log is not initialised, as in simulations."""
         if not self.founder:
             return self.judge.version
         if self._version is None:
@@ -190,7 +190,7 @@ class Folded(Generic[S]):
 
     def view(self, noted: set[str] | None = None, version: int | None = None) -> NotedView[S]:
         """
-        A view that adds every subject read through it to *noted*.
+        Return a view that adds every subject read through it to *noted*.
 
         *version* overrides the judge version in force.
         """
@@ -200,16 +200,16 @@ class Folded(Generic[S]):
         return NotedView(self, noted, version)
 
     def subjects(self) -> Iterable[str]:
-        """All cycles that were seen, those at rest included."""
+        """Return the subjects of all known cycles, including those evicted from memory."""
         return tuple(dict.fromkeys((*self._earlier, *self._cycles, *self._resting)))
 
     def active(self) -> Iterable[str]:
-        """The cycles that are not at rest."""
+        """Return the subjects of the cycles that have not been moved to the cache of closed cycles."""
         return tuple(self._cycles)
 
 
 class NotedView(Generic[S]):
-    """A :class:`thidua.deciding.View` of a state; ``noted`` holds every subject that was read."""
+    """A :class:`thidua.deciding.View` that records in ``noted`` every subject read through it."""
 
     __slots__ = ("_fold", "noted", "version")
 
@@ -219,26 +219,26 @@ class NotedView(Generic[S]):
         self.version = fold.version() if version is None else version
 
     def registry(self, subject: str) -> Registry:
-        """The registry that *subject* belongs to."""
+        """Return the registry that *subject* belongs to, and record the read."""
         authority = registry_of(subject)
         self.noted.add(authority)
         return self._fold.registry(authority)
 
     def cycle(self, subject: str) -> S:
-        """The state of the cycle *subject*."""
+        """Return the state of the cycle *subject*, and record the read."""
         self.noted.add(subject)
         return self._fold.cycle(subject)
 
 
 class Registries(dict[str, Registry]):
-    """Each registry by its authority's code, for who keeps no other state: the door and the verifier."""
+    """Registries by authority code, for components that need no other state: the ingestion gateway and the verifier."""
 
     def __init__(self) -> None:
         super().__init__()
         self._keys_in: dict[str, str] = {}
 
     def take(self, event: Event) -> bool:
-        """Take in what a recorded event changes in them; whether it stands under one."""
+        """Apply a recorded event to the registries; return whether it concerns any registry."""
         registries = [subject for subject in touched(event) if "/" not in subject]
         for subject in registries:
             before = self.get(subject, Registry(registry_of(subject)))
@@ -248,6 +248,6 @@ class Registries(dict[str, Registry]):
         return bool(registries)
 
     def key(self, kid: str) -> Key | None:
-        """The key registered under a name, with whichever authority."""
+        """Return the key registered as *kid* with any authority, or ``None``."""
         registry = self.get(self._keys_in.get(kid, ""))
         return None if registry is None else registry.keys.get(kid)

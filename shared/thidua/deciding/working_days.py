@@ -1,8 +1,8 @@
 """
-Working days (*ngày làm việc*).
+Working-day (*ngày làm việc*) arithmetic.
 
-Published holidays do not count, and of Saturdays and Sundays only those that are worked instead of
-another day (*làm bù*).
+Published holidays are not working days. A Saturday or Sunday is a working day only if it makes up for a day
+off (*làm bù*).
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ _SATURDAY: Final = 5
 
 
 def is_weekend(day: date) -> bool:
-    """Whether *day* is a Saturday or a Sunday."""
+    """Return whether *day* is a Saturday or a Sunday."""
     return day.weekday() >= _SATURDAY
 
 
 def is_working_day(
     day: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> bool:
-    """Whether *day* counts: none of *holidays*, and no weekend unless it is *worked*."""
+    """Return whether *day* is a working day: not in *holidays*, and a weekday or listed in *worked*."""
     return day not in holidays and (not is_weekend(day) or day in worked)
 
 
@@ -34,7 +34,7 @@ def add_working_days(
     start: date, days: int, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> date:
     """
-    The last day of a period of *days* working days that began on *start*.
+    Return the last day of a period of *days* working days that began on *start*.
 
     The first day is excluded (Civil Code 2015, Art 147); a period of 0 days ends on *start*.
     """
@@ -49,7 +49,7 @@ def add_working_days(
 def working_days_between(
     start: date, end: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> int:
-    """How many working days have passed on *end* since *start*, the first day excluded."""
+    """Return the number of working days after *start*, up to and including *end*."""
     return sum(
         is_working_day(start + offset * _DAY, holidays, worked)
         for offset in range(1, (end - start).days + 1)
@@ -58,9 +58,9 @@ def working_days_between(
 
 def unpublished_year(start: date, end: date, published: Container[int]) -> int | None:
     """
-    The first year in which the period after *start* up to *end* has a day, and whose holidays are not *published*.
+    Return the first year in the period after *start* up to *end* whose holidays are not *published*, or ``None``.
 
-    While there is one, nobody can say that the period is over.
+    While such a year exists, the end of the period cannot be determined.
     """
     years = range((start + _DAY).year, end.year + 1)
     return next((year for year in years if year not in published), None)
@@ -69,7 +69,7 @@ def unpublished_year(start: date, end: date, published: Container[int]) -> int |
 def next_working_day(
     day: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> date:
-    """*day* itself if it counts, else the next one that does (Civil Code 2015, Art 148)."""
+    """Return *day* if it is a working day, otherwise the next working day (Civil Code 2015, Art 148)."""
     while not is_working_day(day, holidays, worked):
         day += _DAY
     return day

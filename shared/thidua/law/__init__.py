@@ -1,1 +1,1 @@
-"""What the law sets for a cluster's year, as data: each figure with its basis, its time and how sure it is."""
+"""Legal reference data for a cluster's year; each value has its legal basis, validity period and reliability."""

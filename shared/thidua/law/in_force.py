@@ -1,8 +1,9 @@
 """
-The law's figures by the day for which they hold.
+Lookup of legal values (holidays, base salary, regulations) by the date on which they apply.
 
-The files beside this one are written by people who read the texts. A figure that nobody read in the text in force is
-left out, and forms ask for it; ``sure`` says where the others were read.
+The JSON files in this package are compiled by hand from the legal texts. A value that was not checked against
+the text in force is omitted, and forms ask the user for it. ``sure`` records the source of each included
+value.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
 Sure = Literal["text", "quoted", "reported"]
-"""Read in the legal text, in an official quotation of it, or in what others say of it."""
+"""The source of a value: the legal text itself, an official quotation of it, or a secondary report."""
 
 
 class _Row(BaseModel):
@@ -27,19 +28,19 @@ class _Row(BaseModel):
 
 
 class Dated(_Row):
-    """Something that holds from a day on, and until a last day where that is known."""
+    """A legal provision that is valid from a start date and, if known, until an end date."""
 
     since: Annotated[date, Field(alias="from")]
     last: Annotated[date | None, Field(alias="to")] = None
     basis: str
 
     def holds(self, day: date) -> bool:
-        """Whether it is in force on *day*."""
+        """Return whether the provision is in force on *day*."""
         return self.since <= day and (self.last is None or day <= self.last)
 
 
 class DayOff(_Row):
-    """A holiday, or a weekend day that is worked, with its reason."""
+    """A public holiday or a working weekend day, with its reason and legal basis."""
 
     day: date
     why: str
@@ -48,7 +49,7 @@ class DayOff(_Row):
 
 
 class Calendar(_Row):
-    """The holidays of a year that fall on working days, and the weekend days worked instead of others."""
+    """A year's holidays that fall on working days, and the weekend days worked to make up for days off."""
 
     basis: str
     holidays: tuple[DayOff, ...]
@@ -63,7 +64,7 @@ class Salary(Dated):
 
 
 class LawFigure(_Row):
-    """What the law says of a member of the regulation, ``of``, in words."""
+    """A bilingual description of what the law prescribes for the regulation field named in ``of``."""
 
     of: str
     vi: str
@@ -73,16 +74,16 @@ class LawFigure(_Row):
 
 
 class Regime(Dated):
-    """A law with its decree and circular; only figures that were read in them stand here."""
+    """A law with its implementing decree and circular, and the values that were checked against those texts."""
 
     figures: tuple[LawFigure, ...]
 
 
 class Template(_Row):
     """
-    What clusters of a kind have in common, as members of the events that say it.
+    Default event fields for one kind of cluster.
 
-    Names alone: figures, days and shares are for the authority and the cluster to write.
+    A template contains only names; the authority and the cluster supply numbers, dates and shares.
     """
 
     name_vi: str
@@ -93,7 +94,7 @@ class Template(_Row):
 
 
 USUAL: Final = "cum-so"
-"""The template of who chose none."""
+"""The code of the default cluster template."""
 
 
 class _Calendars(_Row):
@@ -107,76 +108,88 @@ _SALARIES: Final = TypeAdapter(tuple[Salary, ...])
 
 
 def calendar(year: int) -> Calendar | None:
-    """The holidays of a year as far as they were announced; ``None`` for a year of which nothing is known."""
+    """Return the holidays announced so far for *year*, or ``None`` if there is no data for that year."""
     return _calendars().years.get(year)
 
 
 def calendars_as_of() -> date:
-    """The day up to which announcements of holidays were looked for."""
+    """Return the date up to which holiday announcements were checked."""
     return _calendars().as_of
 
 
 def salary(day: date) -> Salary | None:
-    """The base salary in force on *day*."""
-    return _newest(_SALARIES.validate_json(_text("salaries")), day)
+    """Return the base salary in force on *day*, or ``None``."""
+    return _latest_in_force(_SALARIES.validate_json(_read_json_text("salaries")), day)
 
 
 def regime(day: date) -> Regime | None:
-    """The law on emulation and commendation in force on *day*."""
-    return _newest(_regimes(), day)
+    """Return the law on emulation and commendation in force on *day*, or ``None``."""
+    return _latest_in_force(_regimes(), day)
 
 
 def figures_before(day: date) -> Regime | None:
-    """The last regime before the one of *day* of which figures were read."""
-    now = regime(day)
-    known = [one for one in _regimes() if one.figures and now is not None and one.since < now.since]
-    return known[-1] if known else None
+    """Return the latest law that has recorded values and precedes the one in force on *day*, or ``None``."""
+    current = regime(day)
+    earlier = [
+        candidate
+        for candidate in _regimes()
+        if candidate.figures and current is not None and candidate.since < current.since
+    ]
+    return earlier[-1] if earlier else None
 
 
 @cache
 def templates() -> Mapping[str, Template]:
-    """The kinds of clusters with which one may start, by code; the usual one first."""
+    """Return the cluster templates by code, with the default first."""
     folder = files("thidua.law").joinpath("templates")
-    codes = sorted((path.name.removesuffix(".json") for path in folder.iterdir()), key=_in_order)
-    return {code: Template.model_validate_json(_text(f"templates/{code}")) for code in codes}
+    codes = sorted(
+        (path.name.removesuffix(".json") for path in folder.iterdir()), key=_template_sort_key
+    )
+    return {
+        code: Template.model_validate_json(_read_json_text(f"templates/{code}")) for code in codes
+    }
 
 
 def starting_point(
     event: Literal["organisation", "regulation", "rulebook"], template: str = USUAL
 ) -> dict[str, Any]:
-    """Where the first regulation of an authority, or rulebook of a cluster, may start: members as JSON has them."""
+    """Return a template's initial JSON fields for a first organisation, regulation or rulebook."""
     return deepcopy(getattr(templates()[template], event))
 
 
 def template_with(titles: Collection[str]) -> str:
-    """The template with the titles of a regulation, so that a cluster's rulebook starts where its authority did."""
+    """
+    Return the code of the template that matches a regulation's *titles*, or the default template.
+
+    A cluster's rulebook can then start from the same template as its authority's regulation.
+    """
     return next(
         (
             code
-            for code, one in templates().items()
-            if {*titles} >= {title["code"] for title in one.regulation["titles"]}
+            for code, template in templates().items()
+            if {*titles} >= {title["code"] for title in template.regulation["titles"]}
         ),
         USUAL,
     )
 
 
-def _in_order(code: str) -> tuple[bool, str]:
+def _template_sort_key(code: str) -> tuple[bool, str]:
     return code != USUAL, code
 
 
-def _newest(rows: Iterable[_D], day: date) -> _D | None:
-    return next((one for one in reversed([*rows]) if one.holds(day)), None)
+def _latest_in_force(rows: Iterable[_D], day: date) -> _D | None:
+    return next((row for row in reversed([*rows]) if row.holds(day)), None)
 
 
 @cache
 def _regimes() -> tuple[Regime, ...]:
-    return _REGIMES.validate_json(_text("regimes"))
+    return _REGIMES.validate_json(_read_json_text("regimes"))
 
 
 @cache
 def _calendars() -> _Calendars:
-    return _Calendars.model_validate_json(_text("calendars"))
+    return _Calendars.model_validate_json(_read_json_text("calendars"))
 
 
-def _text(name: str) -> str:
+def _read_json_text(name: str) -> str:
     return files("thidua.law").joinpath(f"{name}.json").read_text(encoding="utf-8")
