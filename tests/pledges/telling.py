@@ -1,4 +1,4 @@
-"""The pledge of 2020 told up to a stage: what other services say stands, every step of pledges is judged."""
+"""Test scenarios for the 2020 pledge at each stage; other services' events are given, pledge events are validated."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ BORDER: Final = "cua-khau"
 def accept(
     story: Story[Cycle], at: str, source: str, data: EventData, subject: str | None = None
 ) -> Recorded:
-    """The judge records *data*."""
+    """Submit *data* and assert that the judge records it."""
     judgement = story.when(at, source, data, subject)
     assert isinstance(judgement, Recorded), judgement
     return judgement
@@ -43,7 +43,7 @@ def accept(
 
 @told_once
 def registry(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
-    """The seven departments in their cluster, and the regulation of 2020."""
+    """Return a scenario with the seven departments in their cluster and the 2020 regulation."""
     story = Story(JUDGE, authority=year.AUTHORITY, cycle=year.CYCLE)
     at = "2020-01-03 08:00"
     established = u.AuthorityEstablished(authority=year.AUTHORITY, name_vi="Bộ")
@@ -60,7 +60,7 @@ def registry(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
 
 @told_once
 def opened_year(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
-    """The cycle 2020 with Lai Châu as chair and Lào Cai as deputy."""
+    """Return a scenario with the 2020 cycle open, Lai Châu as chair and Lào Cai as deputy."""
     story = registry(regulation)
     story.given("2020-01-10 08:00", MINISTRY, u.CycleOpened())
     for office, unit in (("chair", "LCH"), ("deputy", "LCA")):
@@ -69,14 +69,14 @@ def opened_year(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
 
 
 def carried(office: str, unit: str) -> b.OfficerCarriedOver:
-    """An officer on the authority's word."""
+    """Build the event in which the authority names *unit* for *office*."""
     return b.OfficerCarriedOver.model_validate(
         {"office": office, "unit": unit, "elected_on": date(2019, 11, 21), "basis": "Biên bản"}
     )
 
 
 def target(name: str = VISITORS, *of: str, value: str = "10") -> p.Target:
-    """A target of the pledge that all units answer for, or only *of*."""
+    """Build a pledge target that applies to all units, or only to those in *of*."""
     return p.Target(
         target=name,
         name_vi="Tăng lượng khách du lịch",
@@ -88,7 +88,7 @@ def target(name: str = VISITORS, *of: str, value: str = "10") -> p.Target:
 
 
 def draft(version: int = 1, *targets: p.Target) -> p.PledgeDrafted:
-    """The pledge's text with one target of all and one of Lào Cai and Lạng Sơn."""
+    """Build a pledge draft; by default it has one target for all units and one for Lào Cai and Lạng Sơn."""
     return p.PledgeDrafted(
         version=version,
         theme="Giao ước thi đua năm 2020",
@@ -99,7 +99,7 @@ def draft(version: int = 1, *targets: p.Target) -> p.PledgeDrafted:
 
 @told_once
 def opened(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
-    """The draft is opened for signing."""
+    """Return a scenario in which the pledge is open for signing."""
     story = opened_year(regulation)
     accept(story, "2020-03-20 08:30", CHAIR, draft())
     story.due(at="2020-03-20 08:30")
@@ -107,36 +107,36 @@ def opened(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
 
 
 def signed(unit: str, version: int = 1) -> p.PledgeSigned:
-    """A unit's signature."""
+    """Build the event in which *unit* signs the pledge."""
     return p.PledgeSigned(unit=unit, version=version, signer_role="Giám đốc")
 
 
 def declined(unit: str, version: int = 1) -> p.PledgeDeclined:
-    """A unit's refusal to sign."""
+    """Build the event in which *unit* declines to sign the pledge."""
     return p.PledgeDeclined(unit=unit, version=version, reason="Chưa thống nhất chỉ tiêu")
 
 
 def answer(story: Story[Cycle], units: Iterable[str], at: str = SIGNING) -> None:
-    """Each of *units* signs."""
+    """Sign the pledge as each of *units*."""
     for code in units:
         accept(story, at, f"/units/{code}", signed(code))
 
 
 @told_once
 def concluded(regulation: u.RegulationIssued | None = None) -> Story[Cycle]:
-    """All seven have signed."""
+    """Return a scenario in which all seven units have signed the pledge."""
     story = opened(regulation)
     answer(story, UNITS)
     return story
 
 
 def conclusions(story: Story[Cycle]) -> list[EventData]:
-    """Every conclusion that stands."""
+    """Return the scenario's recorded ``pledge-concluded`` events."""
     return story.told(p.PledgeConcluded)
 
 
 def merged(story: Story[Cycle], code: str, on: date) -> None:
-    """*code* merges into Tuyên Quang, a department outside the cluster."""
+    """Merge the unit *code* into Tuyên Quang, a department outside the cluster."""
     at = story.events[-1].rx
     for data in (
         year.unit("TQU", "Tuyên Quang"),
@@ -147,14 +147,14 @@ def merged(story: Story[Cycle], code: str, on: date) -> None:
 
 
 def left(story: Story[Cycle], code: str, last_day: date) -> None:
-    """*code* leaves the cluster after *last_day*."""
+    """End the cluster membership of the unit *code* after *last_day*."""
     ended = u.MembershipEnded(cluster=year.CLUSTER, unit=code, last_day=last_day, basis="QĐ 12")
     story.fold.apply(event := story.event(story.events[-1].rx, MINISTRY, ended))
     story.events.append(event)
 
 
 def revision(*noticed: str, name: str = VISITORS, value: str = "-30") -> p.TargetRevised:
-    """A target revised with the notice of *noticed*, all seven when none is named."""
+    """Build a target revision of which the units in *noticed* (by default all seven) were notified."""
     return p.TargetRevised(
         target=name,
         value=Decimal(value),
@@ -166,13 +166,13 @@ def revision(*noticed: str, name: str = VISITORS, value: str = "-30") -> p.Targe
 def result(
     unit: str, name: str = VISITORS, value: str = "12", as_of: date = date(2020, 10, 31)
 ) -> p.TargetResultReported:
-    """A unit's result against a target."""
+    """Build a unit's reported result for a target."""
     return p.TargetResultReported(unit=unit, target=name, value=Decimal(value), as_of=as_of)
 
 
 @cache
 def whole_year() -> tuple[Event, ...]:
-    """The pledge of 2020 from the registry to a revised target and its results."""
+    """Return the events of the 2020 pledge, from the registry to a revised target and its result."""
     story = concluded()
     for at, source, data in (
         ("2020-03-27 10:00", CHAIR, p.PledgeSent(version=1)),

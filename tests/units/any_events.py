@@ -1,4 +1,4 @@
-"""Strategies for any schema-valid data of an event type, drawn from its own JSON schema."""
+"""Hypothesis strategies that generate schema-valid event data from an event type's JSON schema."""
 
 from __future__ import annotations
 
@@ -53,20 +53,20 @@ POOLS: Final[dict[str, tuple[object, ...]]] = {
 
 @cache
 def any_data(data: type[EventData]) -> SearchStrategy[EventData]:
-    """Any data of one event type, as it would come off the wire."""
+    """Return a strategy for arbitrary data of one event type, parsed from JSON as in production."""
     schema = data.model_json_schema()
-    drawn = _of(schema, schema.get("$defs", {}), "")
+    drawn = _strategy_for(schema, schema.get("$defs", {}), "")
     if issubclass(data, JudgeActivated):
-        # A version that this release does not know is answered before any judge sees it.
-        drawn = drawn.map(lambda given: {**given, "version": min(given["version"], NEWEST)})
-    return drawn.map(lambda given: data.model_validate_json(json.dumps(given)))
+        # A version that this release does not support is rejected before it reaches a judge.
+        drawn = drawn.map(lambda fields: {**fields, "version": min(fields["version"], NEWEST)})
+    return drawn.map(lambda fields: data.model_validate_json(json.dumps(fields)))
 
 
-def _of(schema: dict[str, Any], defs: dict[str, Any], name: str) -> SearchStrategy[Any]:
+def _strategy_for(schema: dict[str, Any], defs: dict[str, Any], name: str) -> SearchStrategy[Any]:
     if "$ref" in schema:
-        return _of(defs[schema["$ref"].rsplit("/", 1)[1]], defs, name)
+        return _strategy_for(defs[schema["$ref"].rsplit("/", 1)[1]], defs, name)
     if "anyOf" in schema:
-        return st.one_of([_of(choice, defs, name) for choice in schema["anyOf"]])
+        return st.one_of([_strategy_for(choice, defs, name) for choice in schema["anyOf"]])
     if "const" in schema:
         return st.just(schema["const"])
     if "enum" in schema:
@@ -86,19 +86,21 @@ def _of(schema: dict[str, Any], defs: dict[str, Any], name: str) -> SearchStrate
 
 def _array(schema: dict[str, Any], defs: dict[str, Any], name: str) -> SearchStrategy[Any]:
     least = schema.get("minItems", 0)
-    return st.lists(_of(schema["items"], defs, name), min_size=least, max_size=max(3, least))
+    return st.lists(
+        _strategy_for(schema["items"], defs, name), min_size=least, max_size=max(3, least)
+    )
 
 
 def _object(schema: dict[str, Any], defs: dict[str, Any]) -> SearchStrategy[Any]:
     if "properties" not in schema:
         return st.just({})
     required = {
-        key: _of(part, defs, key)
+        key: _strategy_for(part, defs, key)
         for key, part in schema["properties"].items()
         if key in schema.get("required", ())
     }
     optional = {
-        key: _of(part, defs, key)
+        key: _strategy_for(part, defs, key)
         for key, part in schema["properties"].items()
         if key not in schema.get("required", ())
     }
@@ -106,7 +108,7 @@ def _object(schema: dict[str, Any], defs: dict[str, Any]) -> SearchStrategy[Any]
 
 
 def _scalar(kind: str, schema: dict[str, Any], name: str) -> SearchStrategy[Any]:
-    if fitting := [value for value in POOLS.get(name, ()) if _fits(value, kind, schema)]:
+    if fitting := [value for value in POOLS.get(name, ()) if _matches_schema(value, kind, schema)]:
         return st.sampled_from(fitting)
     if kind == "integer":
         low, high = schema.get("minimum", 0), schema.get("maximum", 10**6)
@@ -120,7 +122,7 @@ def _scalar(kind: str, schema: dict[str, Any], name: str) -> SearchStrategy[Any]
     return st.sampled_from(("Theo quy định", "x" * schema.get("minLength", 1)))
 
 
-def _fits(value: object, kind: str, schema: dict[str, Any]) -> bool:
+def _matches_schema(value: object, kind: str, schema: dict[str, Any]) -> bool:
     if isinstance(value, str):
         return kind == "string" and re.search(schema.get("pattern", ""), value) is not None
     return kind == "integer"

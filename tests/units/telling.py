@@ -1,4 +1,4 @@
-"""The year 2020 told up to a stage; every step is judged and must be recorded."""
+"""Test scenarios for the year 2020 at each stage of scoring; the judge must record every step."""
 
 from __future__ import annotations
 
@@ -26,21 +26,21 @@ ORIGIN = "sandbox/border/p0"
 def accept(
     story: Story[Cycle], at: str, source: str, data: EventData, subject: str | None = None
 ) -> Recorded:
-    """The judge records *data*."""
+    """Submit *data* and assert that the judge records it."""
     judgement = story.when(at, source, data, subject)
     assert isinstance(judgement, Recorded), judgement
     return judgement
 
 
 def assert_refused(judgement: Judgement, code: Code, **facts: object) -> None:
-    """The judgement is a refusal with *code* and at least these facts."""
+    """Assert that *judgement* is a refusal with *code* and at least the given *facts*."""
     assert isinstance(judgement, Refused), judgement
     assert judgement.code is code, judgement
     assert facts.items() <= dict(judgement.facts).items(), judgement
 
 
 def log_opened(*, sandbox: bool = True) -> u.LogOpened:
-    """Position 1 of a log."""
+    """Build the first event of a log."""
     return u.LogOpened(
         origin=ORIGIN,
         format=1,
@@ -53,7 +53,7 @@ def log_opened(*, sandbox: bool = True) -> u.LogOpened:
 
 
 def founded(*, sandbox: bool = True, version: int = NEWEST) -> Story[Cycle]:
-    """A log with the ministry, judged by *version*, and nothing else."""
+    """Return a scenario with a new log that has only the ministry and uses judge *version*."""
     story = Story(JUDGE, authority=year.AUTHORITY, cycle=year.CYCLE)
     story.given("2020-01-02 08:00", year.MINISTRY, log_opened(sandbox=sandbox))
     established = u.AuthorityEstablished(
@@ -65,13 +65,13 @@ def founded(*, sandbox: bool = True, version: int = NEWEST) -> Story[Cycle]:
 
 
 def activated(version: int) -> u.JudgeActivatedV2:
-    """From here on the story's judge decides by *version*."""
+    """Build the event that activates judge *version* for the units service immediately."""
     return u.JudgeActivatedV2(service="units", version=version, at_once=True)
 
 
 @told_once
 def with_units() -> Story[Cycle]:
-    """The seven departments in their cluster, and the regulation of 2020."""
+    """Return a scenario with the seven departments in their cluster and the 2020 regulation."""
     story = founded()
     at = "2020-01-03 08:00"
     cluster = u.ClusterFormed(
@@ -89,7 +89,7 @@ def with_units() -> Story[Cycle]:
 
 
 def joined(code: str, since: date = date(2009, 2, 13)) -> u.MembershipStarted:
-    """A unit's belonging to the cluster."""
+    """Build the event that makes the unit *code* a member of the cluster."""
     return u.MembershipStarted(
         cluster=year.CLUSTER, unit=code, valid_from=since, basis="QĐ 486/QĐ-BVHTTDL 13/02/2009"
     )
@@ -97,7 +97,7 @@ def joined(code: str, since: date = date(2009, 2, 13)) -> u.MembershipStarted:
 
 @told_once
 def opened() -> Story[Cycle]:
-    """The cycle 2020 with Lai Châu as chair and Lào Cai as deputy."""
+    """Return a scenario with the 2020 cycle open, Lai Châu as chair and Lào Cai as deputy."""
     story = with_units()
     accept(story, "2020-01-10 08:00", year.MINISTRY, u.CycleOpened())
     for office, unit in (("chair", "LCH"), ("deputy", "LCA")):
@@ -115,7 +115,7 @@ def opened() -> Story[Cycle]:
 
 @told_once
 def ruled(rulebook: u.RulebookAdopted | None = None) -> Story[Cycle]:
-    """The rulebook of 2020 is adopted; nobody has registered."""
+    """Return a scenario in which the 2020 rulebook is adopted and no unit has registered."""
     story = opened()
     accept(story, "2020-03-20 09:00", year.CHAIR, rulebook or year.rulebook())
     return story
@@ -125,7 +125,7 @@ def ruled(rulebook: u.RulebookAdopted | None = None) -> Story[Cycle]:
 def registered(
     units: Iterable[str] = year.UNITS, rulebook: u.RulebookAdopted | None = None
 ) -> Story[Cycle]:
-    """*units* have registered in time."""
+    """Return a scenario in which *units* have registered on time."""
     story = ruled(rulebook)
     for code in units:
         data = year.participation(code)
@@ -137,7 +137,7 @@ def registered(
 def reported(
     units: Iterable[str] = year.UNITS, rulebook: u.RulebookAdopted | None = None
 ) -> Story[Cycle]:
-    """*units* have registered, are planned to be cross-checked and have reported."""
+    """Return a scenario in which *units* have registered, are in the cross-check plan and have submitted reports."""
     story = registered(units, rulebook)
     accept(story, "2020-08-17 10:00", year.CHAIR, planned(units))
     for code in units:
@@ -147,7 +147,7 @@ def reported(
 
 
 def planned(units: Iterable[str] = year.UNITS) -> u.CrossCheckPlanned:
-    """The plan of 17 August for *units*."""
+    """Build the cross-check plan of 17 August for *units*."""
     chosen = tuple(units)
     teams = tuple(
         team.model_copy(update={"checks": tuple(code for code in team.checks if code in chosen)})
@@ -164,7 +164,7 @@ def planned(units: Iterable[str] = year.UNITS) -> u.CrossCheckPlanned:
 def scored(
     units: Iterable[str] = year.UNITS, rulebook: u.RulebookAdopted | None = None
 ) -> Story[Cycle]:
-    """*units* have handed in their score sheets."""
+    """Return a scenario in which *units* have submitted their score sheets."""
     story = reported(units, rulebook)
     for code in units:
         accept(story, "2020-11-02 09:00", f"/units/{code}", year.sheet(code))
@@ -175,7 +175,7 @@ def scored(
 def checked(
     units: Iterable[str] = year.UNITS, rulebook: u.RulebookAdopted | None = None
 ) -> Story[Cycle]:
-    """*units* are cross-checked; bonus and minus are given."""
+    """Return a scenario in which *units* are cross-checked and have their bonus and penalty points."""
     story = scored(units, rulebook)
     chosen = tuple(units)
     for code in chosen:
@@ -191,7 +191,7 @@ def checked(
 def closed(
     units: Iterable[str] = year.UNITS, rulebook: u.RulebookAdopted | None = None
 ) -> Story[Cycle]:
-    """Cao Bằng's protest is rejected and scoring is closed: the ranking stands."""
+    """Return a scenario in which Cao Bằng's protest is rejected, scoring is closed and the ranking exists."""
     story = checked(units, rulebook)
     if "CBG" in tuple(units):
         accept(story, "2020-11-12 09:00", "/units/CBG", protest())
@@ -201,7 +201,7 @@ def closed(
 
 
 def protest(line: str = "I.4", claimed: str = "11") -> u.ScoreProtested:
-    """Cao Bằng's protest."""
+    """Build Cao Bằng's protest against its points on one criterion."""
     return u.ScoreProtested.model_validate(
         {
             "unit": "CBG",
@@ -214,7 +214,7 @@ def protest(line: str = "I.4", claimed: str = "11") -> u.ScoreProtested:
 
 
 def answer(outcome: str, points: str | None = None) -> u.ProtestResolved:
-    """The answer to Cao Bằng's protest."""
+    """Build the resolution of Cao Bằng's protest."""
     return u.ProtestResolved.model_validate(
         {
             "unit": "CBG",
@@ -227,18 +227,18 @@ def answer(outcome: str, points: str | None = None) -> u.ProtestResolved:
 
 
 def ranking(story: Story[Cycle]) -> u.RankingConsolidated:
-    """The ranking that stands."""
-    found = story.state.ranking
-    assert found is not None
-    return found
+    """Return the scenario's current ranking, which must exist."""
+    current = story.state.ranking
+    assert current is not None
+    return current
 
 
 def totals(story: Story[Cycle]) -> dict[str, str]:
-    """Unit → total, in the ranking's order."""
+    """Return each unit's total score, in ranking order."""
     return {row.unit: str(row.total) for row in ranking(story).rows}
 
 
 @cache
 def whole_year() -> tuple[Event, ...]:
-    """The year 2020 from the registry to its ranking."""
+    """Return the events of 2020, from the registry to the ranking."""
     return tuple(closed().events)

@@ -1,8 +1,8 @@
 """
-The seed year 2020 of the seven border provinces, as data.
+Test data for the year 2020 of the cluster of seven border provinces.
 
-Group sums, totals and ranks are those of the worked example; the figures of the single criteria
-are chosen to give them.
+Group sums, totals and ranks match the worked example; the points for individual criteria were chosen to
+produce them.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ TEAMS: Final = (
 
 
 def ladder() -> Ladder:
-    """On time 5; 1-2 days late 4.5; 3-5 days 4; 6-10 days 2.5; later 0."""
+    """Build the lateness ladder: 5 points on time, 4.5 for 1-2 days late, 4 for 3-5, 2.5 for 6-10, then 0."""
     steps = ((0, "5"), (2, "4.5"), (5, "4"), (10, "2.5"))
     return Ladder(
         report="yearly",
@@ -146,31 +146,31 @@ def ladder() -> Ladder:
 
 
 def criterion(code: str, maximum: str, **more: object) -> Criterion:
-    """A line of a scoring table in the group of its first numeral."""
-    given: dict[str, object] = {
+    """Build a scoring criterion whose group is the first segment of its code."""
+    fields: dict[str, object] = {
         "code": code,
         "group": code.split(".", maxsplit=1)[0],
         "name_vi": NAMES_OF_CRITERIA.get(code, code),
         "maximum": Decimal(maximum),
     }
-    return Criterion.model_validate({**given, **more})
+    return Criterion.model_validate({**fields, **more})
 
 
 def table(**changed: object) -> ScoringTable:
-    """The table of 2020, with parts *changed*."""
+    """Build the 2020 scoring table, overriding the fields in *changed*."""
     lines = tuple(
         criterion(
             code, MAXIMA[code], ladder=ladder() if code == "III.3" else None, evidence=code == "I.5"
         )
         for code in CODES
     )
-    given: dict[str, object] = {
+    fields: dict[str, object] = {
         "total": Decimal(100),
         "step": Decimal("0.5"),
         "bonus_cap": Decimal(5),
         "criteria": lines,
     }
-    return ScoringTable.model_validate({**given, **changed})
+    return ScoringTable.model_validate({**fields, **changed})
 
 
 TIES: Final = (
@@ -184,7 +184,7 @@ TIES: Final = (
 
 
 def voting() -> VotingRules:
-    """Quorum 5 of 7; flags need two thirds of all members, the rest more than half."""
+    """Build the voting rules: a quorum of 5 of 7; flags need two thirds of all members, other questions a majority."""
     half = Share(num=1, den=2, op="more-than")
     questions = (
         Question(
@@ -208,8 +208,8 @@ def voting() -> VotingRules:
 
 
 def rulebook(version: int = 1, **changed: object) -> u.RulebookAdopted:
-    """The cluster's rulebook of 2020, with parts *changed*."""
-    given: dict[str, object] = {
+    """Build the cluster's 2020 rulebook, overriding the fields in *changed*."""
+    fields: dict[str, object] = {
         "version": version,
         "adopted_on": date(2020, 3, 20),
         "basis": "Quy chế hoạt động của Cụm năm 2020",
@@ -218,11 +218,11 @@ def rulebook(version: int = 1, **changed: object) -> u.RulebookAdopted:
         "voting": voting(),
         "requirements": Requirements(),
     }
-    return u.RulebookAdopted.model_validate({**given, **changed})
+    return u.RulebookAdopted.model_validate({**fields, **changed})
 
 
 def titles() -> tuple[Title, ...]:
-    """The ministry's flag and certificate, and the government's flag that is only suggested."""
+    """Build the titles: the ministry's flag and certificate, and the government's flag, which has no ballot."""
     return (
         Title(
             code="co-bo",
@@ -254,8 +254,8 @@ def titles() -> tuple[Title, ...]:
 
 
 def regulation(year: int = 2020, **changed: object) -> u.RegulationIssued:
-    """The ministry's rules of the year (TT 07/2019/TT-BVHTTDL), with parts *changed*."""
-    given: dict[str, object] = {
+    """Build the ministry's regulation for *year* (TT 07/2019/TT-BVHTTDL), overriding the fields in *changed*."""
+    fields: dict[str, object] = {
         "year": year,
         "basis": "TT 07/2019/TT-BVHTTDL",
         "deadlines": Deadlines(
@@ -282,11 +282,11 @@ def regulation(year: int = 2020, **changed: object) -> u.RegulationIssued:
         "suspended": "considered",
         "reward_step": 10_000,
     }
-    return u.RegulationIssued.model_validate({**given, **changed})
+    return u.RegulationIssued.model_validate({**fields, **changed})
 
 
 def unit(code: str, name: str, since: date = date(2008, 3, 1)) -> u.UnitRegistered:
-    """A department of culture, sports and tourism as it enters the registry."""
+    """Build the event that registers a department of culture, sports and tourism."""
     return u.UnitRegistered(
         unit=code,
         name_vi=f"Sở Văn hóa, Thể thao và Du lịch tỉnh {name}",
@@ -299,50 +299,50 @@ def unit(code: str, name: str, since: date = date(2008, 3, 1)) -> u.UnitRegister
 
 
 def participation(code: str, women: str | None = None) -> u.ParticipationRegistered:
-    """A registration that aims at the ministry's flag."""
+    """Build a unit's registration to compete for the ministry's flag."""
     aims = (u.Aim(title="co-bo"), u.Aim(title="cstd-co-so", who="individual", number=4))
     share = None if women is None else Decimal(women)
     return u.ParticipationRegistered(unit=code, aims=aims, women_percent=share)
 
 
 def sheet(code: str, **changed: str) -> u.ScoreSheetSubmitted:
-    """A unit's self-score of 2020; *changed* criteria are written with ``_`` for the dot."""
+    """Build a unit's 2020 score sheet; keywords override criteria, with ``_`` in place of the dot."""
     points = dict(zip(CODES, SELF[code], strict=True))
-    points |= {name.replace("_", "."): given for name, given in changed.items()}
+    points |= {name.replace("_", "."): value for name, value in changed.items()}
     marks = tuple(
         u.Mark(
             criterion=line,
-            points=Decimal(given),
+            points=Decimal(value),
             note="Theo báo cáo năm" if line == "I.5" else None,
         )
-        for line, given in points.items()
+        for line, value in points.items()
     )
     return u.ScoreSheetSubmitted(unit=code, rulebook=1, marks=marks)
 
 
 def finding(line: str, points: str, reason: str | None = "Minh chứng chưa đủ") -> u.Finding:
-    """Verified points of one criterion."""
+    """Build a cross-check finding for one criterion."""
     return u.Finding(criterion=line, points=Decimal(points), reason=reason)
 
 
 def check(code: str, *findings: u.Finding) -> u.CrossCheckRecorded:
-    """A unit's cross-check of 2020, or one with *findings* of its own."""
+    """Build a unit's 2020 cross-check, with *findings* in place of the default ones if given."""
     changes = findings or tuple(finding(line, points) for line, points in CHANGES[code].items())
     return u.CrossCheckRecorded(unit=code, team=team_of(code), findings=changes)
 
 
 def team_of(code: str) -> str:
-    """The team that checks a unit."""
+    """Return the name of the team that checks the unit *code*."""
     return next(team.team for team in TEAMS if code in team.checks)
 
 
 def lead_of(code: str) -> str:
-    """Who publishes the cross-check of a unit: the lead of its team."""
+    """Return the source that publishes a unit's cross-check: the lead of the checking team."""
     return next(f"/units/{team.lead}" for team in TEAMS if code in team.checks)
 
 
 def adjustment(code: str, name: str, kind: str, points: str) -> u.PointsAdjusted:
-    """Bonus or minus points."""
+    """Build an adjustment that gives a unit bonus or penalty points."""
     return u.PointsAdjusted.model_validate(
         {
             "unit": code,
