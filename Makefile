@@ -22,8 +22,8 @@ help:
 	@echo "make test-system     what starts many processes or takes long: kills, backups, restores"
 	@echo "make test-rules      years told in other words, with units that merge or stay away, and of every kind of cluster"
 	@echo "make test-postgres   the reporting tests and the seed year on PostgreSQL"
-	@echo "make servers         fetch the oldest Redis and the newest Valkey that are supported; needs micromamba"
-	@echo "make test-redis      the oldest Redis and the newest Valkey, the first release's data, the one site through nginx; needs micromamba"
+	@echo "make servers         fetch the oldest Redis and the newest Valkey that are supported"
+	@echo "make test-redis      the oldest Redis and the newest Valkey, the first release's data, the one site through nginx"
 	@echo "make test-asyncapi   the AsyncAPI document by AsyncAPI's own parser, needs npm"
 	@echo "make test-audit      programs of others and a second verifier check the archive"
 	@echo "make check           lint, types, import rules"
@@ -59,22 +59,19 @@ $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --compile-bytecode -e shared -e . 1>&2
 	@touch $@
 
-# The bounds of what is supported: Debian has one version of Redis, conda-forge the others.
-SERVERS := valkey-9:valkey-server=9.1.0 redis-6.2:redis-server=6.2.6
-.PHONY: servers
-servers: $(STAMP)
-	@command -v micromamba >/dev/null || { \
-	  echo "Cần micromamba để tải các bản Redis và Valkey từ conda-forge." >&2; \
-	  echo "micromamba is needed: it brings versions of Redis and Valkey from conda-forge." >&2; exit 1; }
-	@for server in $(SERVERS); do \
-	  folder=$(VENV)/servers/$${server%%:*}; \
-	  [ -d $$folder/conda-meta ] || micromamba create -qy -p $$folder -c conda-forge --override-channels $${server#*:} >/dev/null || exit 1; \
-	done
+.PHONY: server servers
+# The machine's Redis or Valkey, or else the pinned Valkey, installed into the environment.
+server: $(STAMP)
+	@$(BIN)/python -m services.tools.servers
 
-demo: $(STAMP)
+# The oldest Redis and the newest Valkey that are supported.
+servers: $(STAMP)
+	@$(BIN)/python -m services.tools.servers --all
+
+demo: server
 	@$(BIN)/thidua demo $(ARGS)
 
-test: $(STAMP)
+test: server
 	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q $(WORKERS) -m "not system and $(HERE)" $(ARGS)
 
 test-quick: $(STAMP)

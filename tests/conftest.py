@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hypothesis import settings
 
+from services.tools.servers.installer import InstallError, ensure_server
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import said
@@ -58,6 +59,16 @@ def pytest_configure(config: pytest.Config) -> None:
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))
+
+
+def pytest_sessionstart() -> None:
+    """Get a server first: without one, hundreds of tests would each fail with the same error."""
+    if os.environ.keys() & {"THIDUA_TEST_REDIS_URL", "THIDUA_TEST_REDIS_BIN"}:
+        return
+    try:
+        ensure_server(print)
+    except InstallError as error:
+        raise pytest.UsageError(f"{error}\n{error.diagnostics()}") from None
 
 
 ROOT = Path(__file__).parent.parent

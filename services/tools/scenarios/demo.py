@@ -103,11 +103,13 @@ def _run(
     from services.tools.scenarios.results import places, say_outcome, what_comes  # noqa: PLC0415 - see above
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
     from services.tools.scenarios.secret_ballots import in_secret  # noqa: PLC0415 - see above
+    from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
 
     whole = read_scenario(path)
     if secret:
         whole = in_secret(whole)
     year, left = (whole, ()) if until is None else before(whole, until)
+    ensure_server(progress.say)
     with sandbox(year, folder, port=port, say=progress.say) as box:
         box.play(progress.play)
         progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")

@@ -8,6 +8,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -64,7 +65,7 @@ class NoServerError(StopError):
 
 def installed_server() -> Path:
     """
-    The machine's own Valkey or Redis.
+    Return the Valkey or Redis on the PATH, or else the one installed in this Python environment.
 
     An environment that release 0.1 made holds a Valkey 9 as a package. It goes on with that one: what it wrote, an
     older server of the machine does not open.
@@ -74,6 +75,9 @@ def installed_server() -> Path:
     for name in ("valkey-server", "redis-server"):
         if found := shutil.which(name):
             return Path(found)
+    downloaded = Path(sys.prefix, "servers", "valkey-9", "bin", "valkey-server")
+    if downloaded.is_file():
+        return downloaded
     raise NoServerError
 
 

@@ -1,0 +1,1 @@
+"""Installation of a pinned Redis or Valkey server into the Python environment."""
