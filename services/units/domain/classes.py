@@ -88,8 +88,8 @@ def _check_deciding_role(context: CycleContext) -> Refused | None:
     """Refuse a publisher whose role (cluster officer or authority) does not decide on performance classes."""
     if context.cycle.classes is None:
         return None
-    entitled, held = _DECIDING_ROLES[context.cycle.classes.decided_by], publisher_roles(context)
-    return None if held.intersection(entitled) else role_required(entitled, held)
+    entitled, roles = _DECIDING_ROLES[context.cycle.classes.decided_by], publisher_roles(context)
+    return None if roles.intersection(entitled) else role_required(entitled, roles)
 
 
 def _find_classes_error(data: c.ClassesAdopted, context: CycleContext) -> str | None:

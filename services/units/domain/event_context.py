@@ -115,10 +115,10 @@ def check_genesis_authority(context: RegistryContext) -> Refused | None:
     """Refuse the event unless it belongs to the authority that initialised the log."""
     if context.by_genesis:
         return None
-    held = [str(Role.AUTHORITY)]
+    roles = [str(Role.AUTHORITY)]
     return Refused(
         Code.ROLE_REQUIRED,
-        {"required": [Fact.AUTHORITY_NAMED(context.root.authority)], "held": held},
+        {"required": [Fact.AUTHORITY_NAMED(context.root.authority)], "held": roles},
     )
 
 

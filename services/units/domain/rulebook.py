@@ -67,13 +67,13 @@ def _check_sums(table: ScoringTable) -> Refused | None:
         below = [line.maximum for code, line in scored.items() if criterion.code in parents(code)]
         if below and sum(below, ZERO) != criterion.maximum:
             return _wrong_sum_refusal(criterion.maximum, sum(below, ZERO), criterion.code)
-    given = sum((line.maximum for line in scored.values()), ZERO)
-    return None if given == table.total else _wrong_sum_refusal(table.total, given, "total")
+    actual = sum((line.maximum for line in scored.values()), ZERO)
+    return None if actual == table.total else _wrong_sum_refusal(table.total, actual, "total")
 
 
-def _wrong_sum_refusal(expected: Decimal, given: Decimal, of: str) -> Refused:
+def _wrong_sum_refusal(expected: Decimal, actual: Decimal, of: str) -> Refused:
     return Refused(
-        Code.TABLE_SUM_WRONG, {"expected": format_points(expected), "given": str(given), "of": of}
+        Code.TABLE_SUM_WRONG, {"expected": format_points(expected), "given": str(actual), "of": of}
     )
 
 
