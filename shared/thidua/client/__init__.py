@@ -1,1 +1,1 @@
-"""Publishing: events signed, kept until the log holds them, and sent; files, receipts and personal data."""
+"""The publisher's client library: signing, queueing and sending events; evidence files, receipts and personal data."""

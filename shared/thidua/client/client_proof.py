@@ -1,4 +1,4 @@
-"""What a publisher shows a door beside its events' signatures: a bearer token and a client certificate, each from a file."""
+"""Client credentials for the door (ingestion gateway): a bearer token and a TLS client certificate, read from files."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 _TOKEN: Final = re.compile(r"[\x21-\x7e]+")
-"""What a header can carry, without a space."""
+"""The pattern of a bearer token: printable ASCII without spaces, so that it fits in an HTTP header."""
 
 
 class ProofFileError(RejectError):
-    """A token or a client certificate cannot be used; what the file holds is never quoted."""
+    """A token file or client certificate is unusable. The message never quotes the file's content."""
 
     remedy = (
         "Lấy lại từ người vận hành cổng tiếp nhận, hoặc sửa đường dẫn; chưa gửi gì. / "
@@ -33,24 +33,28 @@ class ProofFileError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class ClientProof:
-    """A token and the TLS settings that hold a certificate; without either, the signature alone speaks."""
+    """
+    A bearer token and a TLS context with a client certificate, both optional.
+
+    Without either, only the event's signature authenticates the publisher.
+    """
 
     token: str | None = field(default=None, repr=False)
     tls: ssl.SSLContext | None = None
 
     @property
     def headers(self) -> dict[str, str]:
-        """The token as a request carries it (RFC 6750)."""
+        """The HTTP ``Authorization`` header that carries the token (RFC 6750); empty if there is no token."""
         return {} if self.token is None else {"authorization": f"Bearer {self.token}"}
 
     @property
     def verify(self) -> ssl.SSLContext | bool:
-        """How a server's certificate is checked, and which one is shown to it."""
+        """The httpx ``verify`` argument: the TLS context with the client certificate, or ``True`` for the defaults."""
         return self.tls or True
 
 
 def read_token(path: Path) -> str:
-    """The token in a file, on a line of its own; raises :class:`ProofFileError`."""
+    """Read a one-line bearer token from a file; raise :class:`ProofFileError` on failure."""
     try:
         text = as_utf8(path.read_bytes()).decode("utf-8", "replace").strip()
     except OSError as error:
@@ -61,17 +65,21 @@ def read_token(path: Path) -> str:
 
 
 def read_certificate(path: Path, key: Path | None) -> ssl.SSLContext:
-    """TLS settings that show the certificate in *path*, its key beside it or in *key*; raises :class:`ProofFileError`."""
+    """
+    Return a TLS context that presents the client certificate in *path*.
+
+    The private key is read from *key*, or from *path* if *key* is ``None``. Raises :class:`ProofFileError`.
+    """
     tls = httpx.create_ssl_context()
     try:
-        # Without a passphrase given here, OpenSSL would ask whoever sits there, or wait for ever.
+        # Without an explicit password, OpenSSL would prompt on the terminal or block forever.
         tls.load_cert_chain(path, key, password="")
     except ssl.SSLError:
-        fault = (
+        reason = (
             "cần chứng thư PEM và đúng khóa của nó, không có câu mật khẩu / "
-            "expected a certificate in PEM with the key that belongs to it, under no passphrase"
+            "expected a certificate in PEM with its matching key, without a passphrase"
         )
-        raise ProofFileError(path, fault) from None
+        raise ProofFileError(path, reason) from None
     except OSError as error:
         missing = key if key is not None and path.exists() else path
         raise ProofFileError(missing, error.strerror or str(error)) from None

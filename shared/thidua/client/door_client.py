@@ -1,4 +1,4 @@
-"""A publisher's side of the log: signing the next event of a chain and sending it over HTTP."""
+"""Event signing and the HTTP client for the door (ingestion gateway)."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ if TYPE_CHECKING:
 JOSE = "application/jose"
 _NO_PROOF = ClientProof()
 _OK = 200
-_SERVER_FAULT = 500
+_SERVER_ERROR = 500
 
 
 class DoorUnreachableError(RetryError):
-    """The door did not answer."""
+    """The door (ingestion gateway) did not respond."""
 
     remedy = "Không nối được máy chủ; hãy gửi lại chính sự kiện này. / Send the same event again when the server answers."
 
@@ -41,7 +41,7 @@ class DoorUnreachableError(RetryError):
 
 
 class DoorBusyError(RetryError):
-    """The door answers that it cannot serve now; ``seconds`` is when it wants to be asked again."""
+    """The door is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
 
     remedy = "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này. / Send the same event again later."
 
@@ -52,14 +52,14 @@ class DoorBusyError(RetryError):
 
 
 class NoTypeError(RejectError):
-    """A wire type that no deciding service owns."""
+    """The event type does not belong to any of the services that decide on events."""
 
     def __init__(self, wire_type: str) -> None:
-        super().__init__(f"{wire_type} is no type of units, ballots or pledges")
+        super().__init__(f"{wire_type} is not an event type of units, ballots or pledges")
 
 
 class NoReceiptError(RejectError):
-    """The door gives no signed receipt for an event."""
+    """The server did not return a signed receipt for an event."""
 
     remedy = (
         "Sự kiện không có trong sổ, hoặc cổng chưa có khóa ký biên nhận. / "
@@ -68,16 +68,16 @@ class NoReceiptError(RejectError):
 
     def __init__(self, event_hash: str) -> None:
         super().__init__(
-            f"{event_hash[:64]}: cổng chưa có biên nhận đã ký / the door gives no signed receipt"
+            f"{event_hash[:64]}: cổng chưa có biên nhận đã ký / the door returned no signed receipt"
         )
 
 
 @dataclass(slots=True)
 class Publisher:
     """
-    One system with one key: it signs each next event of its chains.
+    A publishing system with one signing key and the head of each of its event chains.
 
-    One key has one writer; two systems with one key would fork its chain.
+    A key must have a single writer: two systems that share a key would fork its chain.
     """
 
     origin: str
@@ -95,7 +95,11 @@ class Publisher:
         time: datetime | None = None,
         event_id: str | None = None,
     ) -> str:
-        """The next event of the chain with the type's service as compact JWS; the chain has not moved yet."""
+        """
+        Sign the next event in the chain of the service that handles *wire_type*, and return the compact JWS.
+
+        The chain head does not advance until :meth:`entered` is called.
+        """
         service = service_of(wire_type)
         if service is None:
             raise NoTypeError(wire_type)
@@ -120,7 +124,7 @@ class Publisher:
         )
 
     def entered(self, wire_type: str, jws: str) -> None:
-        """The event entered the log, recorded or refused: the next one follows it."""
+        """Advance the chain head after an event was written to the log, whether recorded or refused."""
         service = service_of(wire_type) or ""
         head = self.heads.get(service, ChainHead())
         self.heads[service] = ChainHead(head.seq + 1, parse_jws(jws).hash)
@@ -128,7 +132,7 @@ class Publisher:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """The door's answer: HTTP status and its JSON document."""
+    """An HTTP response from the door: status code, JSON body and retry delay."""
 
     status: int
     document: dict[str, Any]
@@ -136,31 +140,31 @@ class Reply:
 
     @property
     def outcome(self) -> str:
-        """``recorded``, ``refused``, ``pending`` or ``answered`` (not in the log)."""
+        """The event's outcome: ``recorded``, ``refused``, ``pending`` or ``answered`` (rejected and not logged)."""
         return str(self.document.get("outcome") or self.document.get("status") or "answered")
 
     @property
     def in_log(self) -> bool:
-        """Whether the event stands in the log, recorded or refused."""
+        """Whether the event is stored in the log, as recorded or refused."""
         return self.document.get("position") is not None
 
     @property
     def is_pending(self) -> bool:
-        """Whether the door has stored the event and its judgement is still to come."""
+        """Whether the server has stored the event but not yet decided on it."""
         return self.outcome == "pending"
 
     @property
     def is_retryable(self) -> bool:
-        """Whether the same bytes may enter the log later: nobody has said that they never can."""
-        return bool(self.document.get("retryable", self.status >= _SERVER_FAULT))
+        """Whether resending the same bytes may succeed later."""
+        return bool(self.document.get("retryable", self.status >= _SERVER_ERROR))
 
 
 class DoorClient:
     """
-    The door over HTTP.
+    An HTTP client for the door (ingestion gateway).
 
-    Raises ``DoorUnreachableError`` when it does not answer, ``DoorBusyError`` when it says that it cannot.
-    *proof* is what it is shown beside signatures, where its operator asks for that.
+    Methods raise ``DoorUnreachableError`` if the door does not respond and ``DoorBusyError`` if it is
+    temporarily unavailable. *proof* holds the client credentials, if the door's operator requires any.
     """
 
     def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
@@ -170,15 +174,15 @@ class DoorClient:
         )
 
     def send(self, jws: str, *, wait: int = 10, arrival: datetime | None = None) -> Reply:
-        """Send one event and wait for its judgement; *arrival* is for sandboxes only."""
+        """Send one event and wait for the decision on it. *arrival* is for sandboxes only."""
         headers = {"content-type": JOSE, "prefer": f"wait={wait}"}
         if arrival is not None:
             headers["thidua-arrival"] = format_instant(arrival)
-        return self._ask("POST", "/v1/events", content=jws, headers=headers)
+        return self._request("POST", "/v1/events", content=jws, headers=headers)
 
     def rehearse(self, jws: str) -> Reply:
-        """What sending the event now would be answered; nothing is recorded."""
-        return self._ask(
+        """Submit an event as a dry run and return the response; nothing is recorded."""
+        return self._request(
             "POST",
             "/v1/events",
             content=jws,
@@ -187,71 +191,73 @@ class DoorClient:
         )
 
     def send_all(self, tokens: Sequence[str], *, wait: int = 10) -> list[Reply]:
-        """Send events in order as one request; the reply to each."""
+        """Send events in order in one request and return the reply for each."""
         if len(tokens) == 1:
             return [self.send(tokens[0], wait=wait)]
         headers = {"content-type": "application/json", "prefer": f"wait={wait}"}
-        reply = self._ask("POST", "/v1/events", content=json.dumps(tokens), headers=headers)
+        reply = self._request("POST", "/v1/events", content=json.dumps(tokens), headers=headers)
         results = reply.document.get("results")
         if not isinstance(results, list) or len(results) != len(tokens):
-            raise DoorBusyError(self.url, _said(reply), reply.retry_after)
+            raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
         return [
             Reply(int(result.get("http_status", reply.status)), result, reply.retry_after)
             for result in results
         ]
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Where a key's chain with a service stands."""
-        reply = self._ask("GET", f"/v1/keys/{kid}/head", params={"service": service})
+        """Fetch the latest sequence number and hash in the chain of events that a key sent to a service."""
+        reply = self._request("GET", f"/v1/keys/{kid}/head", params={"service": service})
         if reply.status != _OK:
-            raise DoorBusyError(self.url, _said(reply), reply.retry_after)
+            raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
         document = reply.document
-        found = document.get("heads", document)
-        of_service = found.get(service, found) if isinstance(found, dict) else {}
-        seq = int(of_service.get("seq", 0))
-        return ChainHead(seq, of_service["hash"]) if seq else ChainHead()
+        heads = document.get("heads", document)
+        service_head = heads.get(service, heads) if isinstance(heads, dict) else {}
+        seq = int(service_head.get("seq", 0))
+        return ChainHead(seq, service_head["hash"]) if seq else ChainHead()
 
     def receipt(self, event_hash: str) -> Reply:
-        """The receipt of an event by its hash."""
-        return self._ask("GET", f"/v1/receipts/{event_hash}")
+        """Fetch an event's receipt by the event's hash."""
+        return self._request("GET", f"/v1/receipts/{event_hash}")
 
     def signed_receipt(self, event_hash: str) -> str:
-        """The receipt of an event as the door signs it; raises ``NoReceiptError`` when it gives none."""
+        """Fetch an event's signed receipt as a JWS; raise ``NoReceiptError`` if there is none."""
         path = f"/v1/receipts/{event_hash}"
         try:
             response = self._http.get(path, params={"signed": "true"}, headers={"accept": JOSE})
         except httpx.HTTPError as error:
             raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
-        if response.status_code >= _SERVER_FAULT:
+        if response.status_code >= _SERVER_ERROR:
             raise DoorBusyError(self.url, f"HTTP {response.status_code}", 0)
         if response.status_code != _OK or not response.headers["content-type"].startswith(JOSE):
             raise NoReceiptError(event_hash)
         return response.text.strip()
 
     def status(self) -> dict[str, Any]:
-        """How far the log and everybody who follows it are."""
-        return self._ask("GET", "/v1/status").document
+        """Fetch the log's current position and the progress of its consumers."""
+        return self._request("GET", "/v1/status").document
 
     def close(self) -> None:
         """Close the connection."""
         self._http.close()
 
-    def _ask(self, method: str, path: str, **options: Any) -> Reply:
+    def _request(self, method: str, path: str, **options: Any) -> Reply:
         try:
             response = self._http.request(method, path, **options)
             document = response.json()
         except (httpx.HTTPError, ValueError) as error:
             raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
         if not isinstance(document, dict):
-            raise DoorUnreachableError(self.url, "another answer than a JSON object")
-        return Reply(response.status_code, document, _seconds(response.headers.get("retry-after")))
+            raise DoorUnreachableError(self.url, "the response is not a JSON object")
+        return Reply(
+            response.status_code, document, _parse_retry_after(response.headers.get("retry-after"))
+        )
 
 
-def _said(reply: Reply) -> str:
+def _error_code(reply: Reply) -> str:
     return str(reply.document.get("code") or f"HTTP {reply.status}")
 
 
-def _seconds(retry_after: str | None) -> float:
-    """``Retry-After`` in seconds; its other form, a date, is not waited for."""
+def _parse_retry_after(retry_after: str | None) -> float:
+    """Parse a ``Retry-After`` header as seconds. The HTTP-date form is treated as 0."""
     text = (retry_after or "").strip()
     return float(text[:6]) if text.isdecimal() else 0.0

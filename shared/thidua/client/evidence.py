@@ -1,8 +1,8 @@
 """
-Files beside the log, as publishers and the store speak of them: names, types, and what a key says about them.
+Evidence files, which are stored outside the log: file names, hashes and signed authorization statements.
 
-A publisher has a key and no password: each request carries a short statement signed by it, good for
-this log, this file and a day at most. Requests about drafts carry one, too.
+A publisher has a key and no password. Each request carries a short statement signed with that key, valid for
+one log, one file and at most one day. Requests about drafts carry a statement too.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ REQUEST: Final = "thidua-request+jws"
 SCHEME: Final = "Thidua"
 """The ``Authorization`` scheme that carries a statement."""
 MOST_SECONDS: Final = 24 * 3600
-"""How far ahead a statement's end may lie."""
+"""The maximum lifetime of a signed statement, in seconds."""
 CHUNK: Final = 1 << 20
 
 
 class UploadStatement(Value):
-    """A unit says: this file of ours, in this cycle, until *exp* (seconds since 1970)."""
+    """A unit's signed request to upload a file for a cycle, valid until *exp* (Unix time)."""
 
     aud: Annotated[str, StringConstraints(min_length=3, max_length=128)]
     unit: UnitCode
@@ -53,7 +53,7 @@ class UploadStatement(Value):
 
 
 class DownloadStatement(Value):
-    """The owner of a key asks for a file by its hash, until *exp*."""
+    """A key owner's signed request to download a file by its hash, valid until *exp* (Unix time)."""
 
     aud: Annotated[str, StringConstraints(min_length=3, max_length=128)]
     hash: Sha256
@@ -61,7 +61,7 @@ class DownloadStatement(Value):
 
 
 class RequestStatement(Value):
-    """The owner of a key makes this very request, such as ``GET /v1/drafts``; *hash* is that of its body."""
+    """A signed authorization for one HTTP request, such as ``GET /v1/drafts``; *hash* is the hash of its body."""
 
     aud: Annotated[str, StringConstraints(min_length=3, max_length=128)]
     request: Annotated[str, StringConstraints(min_length=5, max_length=200)]
@@ -70,8 +70,12 @@ class RequestStatement(Value):
 
 
 S = TypeVar("S", UploadStatement, DownloadStatement, RequestStatement)
-_KINDS: Final = {UploadStatement: UPLOAD, DownloadStatement: DOWNLOAD, RequestStatement: REQUEST}
-_FAULTS: Final = {
+_JWS_TYPES: Final = {
+    UploadStatement: UPLOAD,
+    DownloadStatement: DOWNLOAD,
+    RequestStatement: REQUEST,
+}
+_ERROR_CODES: Final = {
     UploadStatement: Code.UPLOAD_INVALID,
     DownloadStatement: Code.UPLOAD_INVALID,
     RequestStatement: Code.REQUEST_INVALID,
@@ -79,7 +83,7 @@ _FAULTS: Final = {
 
 
 class EvidenceFileError(RejectError):
-    """A file that cannot be put forward as evidence."""
+    """A file cannot be submitted or saved as evidence."""
 
     remedy = "Kiểm tra đường dẫn và tệp. / Check the path and the file."
 
@@ -90,24 +94,24 @@ class EvidenceFileError(RejectError):
 def say(
     statement: UploadStatement | DownloadStatement | RequestStatement, key: SigningKey, kid: str
 ) -> str:
-    """The value of the ``Authorization`` header that carries *statement*."""
+    """Sign *statement* and return it as the value of an ``Authorization`` header."""
     payload = json.dumps(
         statement.model_dump(mode="json"), ensure_ascii=False, separators=(",", ":")
     )
-    return f"{SCHEME} {sign(payload.encode(), key, kid, _KINDS[type(statement)])}"
+    return f"{SCHEME} {sign(payload.encode(), key, kid, _JWS_TYPES[type(statement)])}"
 
 
 def heard(header: str | None, kind: type[S]) -> tuple[S, ParsedJws]:
     """
-    The statement in an ``Authorization`` header; nobody has verified it yet.
+    Parse the statement in an ``Authorization`` header without verifying its signature.
 
-    Raises :class:`MalformedError` for anything else.
+    Raises :class:`MalformedError` if the header does not contain a statement of the given *kind*.
     """
-    typ, fault = _KINDS[kind], _FAULTS[kind]
+    typ, error_code = _JWS_TYPES[kind], _ERROR_CODES[kind]
     scheme, _, token = (header or "").partition(" ")
     if scheme.lower() != SCHEME.lower():
         raise MalformedError(
-            fault,
+            error_code,
             "Authorization",
             given=ascii(scheme[:20]),
             expected=f"{SCHEME} <{typ}>",
@@ -117,20 +121,21 @@ def heard(header: str | None, kind: type[S]) -> tuple[S, ParsedJws]:
     try:
         return kind.model_validate_json(parsed.payload), parsed
     except ValidationError as error:
-        raise _misstated(error, fault) from None
+        raise _to_malformed_error(error, error_code) from None
 
 
-def _misstated(error: ValidationError, fault: Code) -> MalformedError:
+def _to_malformed_error(error: ValidationError, error_code: Code) -> MalformedError:
     first = error.errors(include_url=False, include_context=False, include_input=False)[0]
     path = "/".join(("Authorization", *(str(part) for part in first["loc"])))
-    return MalformedError(fault, path, given=Shape.OTHER_VALUE, expected=first["msg"])
+    return MalformedError(error_code, path, given=Shape.OTHER_VALUE, expected=first["msg"])
 
 
 def name_fault(name: str) -> str | None:
     """
-    Why *name* may not name a file, ``None`` when it may.
+    Return the reason why *name* is not a valid file name, or ``None`` if it is valid.
 
-    A name is shown and never opened; still it has no path, no control character and no letter out of order.
+    The name is only displayed, never opened. Even so it must not contain a path, control characters or
+    characters that reorder text.
     """
     if not unicodedata.is_normalized("NFC", name):
         return Shape.UNICODE_NFC
@@ -142,29 +147,29 @@ def name_fault(name: str) -> str | None:
 
 
 def pieces(path: Path) -> Iterator[bytes]:
-    """The bytes of a file, a piece at a time."""
+    """Yield a file's content in chunks."""
     with path.open("rb") as file:
-        while piece := file.read(CHUNK):
-            yield piece
+        while chunk := file.read(CHUNK):
+            yield chunk
 
 
 def sha256_of(path: Path) -> str:
-    """The hash that names the file's bytes."""
+    """Return the hexadecimal SHA-256 digest of a file's content."""
     digest = hashlib.sha256()
-    for piece in pieces(path):
-        digest.update(piece)
+    for chunk in pieces(path):
+        digest.update(chunk)
     return digest.hexdigest()
 
 
 def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> UploadStatement:
     """
-    What *unit* says of a file on this machine.
+    Build the upload statement of *unit* for a local file.
 
-    Raises :class:`EvidenceFileError` when there is no such file, or what it is said of is no unit or cycle.
+    Raises :class:`EvidenceFileError` if the file cannot be read or its name, *unit* or *subject* is invalid.
     """
     name = unicodedata.normalize("NFC", path.name)
-    if wrong := name_fault(name):
-        raise EvidenceFileError(path, f"tên tệp chưa được / expected {wrong}")
+    if name_error := name_fault(name):
+        raise EvidenceFileError(path, f"tên tệp chưa được / expected {name_error}")
     try:
         size, sha256 = path.stat().st_size, sha256_of(path)
         return UploadStatement(
@@ -173,5 +178,5 @@ def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> Upl
     except OSError as error:
         raise EvidenceFileError(path, error.strerror or str(error)) from None
     except ValidationError as error:
-        fault = error.errors(include_url=False, include_context=False)[0]
-        raise EvidenceFileError(path, f"{fault['loc'][0]}: {fault['msg']}") from None
+        first_error = error.errors(include_url=False, include_context=False)[0]
+        raise EvidenceFileError(path, f"{first_error['loc'][0]}: {first_error['msg']}") from None

@@ -1,8 +1,8 @@
 """
-Who publishes, to which log, from where: the settings of a publisher's commands, and where they are kept.
+Settings for a publisher's commands: the publisher's identity, the target log and local file locations.
 
-A flag stands before the environment, that before ``thidua.toml`` of the folder one works in, that before
-the user's own file (``$XDG_CONFIG_HOME/thidua/config.toml``).
+In order of precedence, a setting comes from a flag, the environment, ``thidua.toml`` in the working
+directory, or the user's configuration file (``$XDG_CONFIG_HOME/thidua/config.toml``).
 """
 
 from __future__ import annotations
@@ -42,9 +42,9 @@ NAMES: Final = (
     "certificate_file",
     "certificate_key_file",
 )
-"""What may be set; ``THIDUA_ORIGIN`` and so on in the environment."""
+"""The names of all settings. The environment variables are ``THIDUA_ORIGIN`` and so on."""
 KEY_STORES: Final = ("none", "os")
-_PATHS: Final = frozenset(
+_PATH_SETTINGS: Final = frozenset(
     {
         "key_file",
         "key_passphrase_file",
@@ -56,27 +56,27 @@ _PATHS: Final = frozenset(
         "certificate_key_file",
     }
 )
-"""Settings that name a file or folder, from where the settings file lies."""
+"""Settings whose values are paths, resolved relative to the settings file."""
 PROJECT_FILE: Final = "thidua.toml"
 DEFAULT_URL: Final = "http://127.0.0.1:8081"
-_WHAT: Final = {
+_DESCRIPTIONS: Final = {
     "origin": "tên sổ / the log's name, such as so.example.vn/p0",
-    "source": "bên công bố / who says it, such as /units/LCA",
+    "source": "bên công bố / the publisher, such as /units/LCA",
     "kid": "tên khóa đã đăng ký / the key's registered name, such as LCA/2026-1",
     "key_file": "tệp khóa riêng / the file with the private key",
     "url": "địa chỉ cổng tiếp nhận / the door's address, such as http://127.0.0.1:8081",
     "key_passphrase_file": "tệp có câu mật khẩu của khóa riêng / the file with the private key's passphrase",
     "archive": "kho lưu của sổ, thư mục hoặc địa chỉ / the log's archive, a folder or an address",
-    "policy": "tệp chính sách nhận bằng đường khác / the policy file, got on another way",
+    "policy": "tệp chính sách nhận bằng đường khác / the policy file, obtained through a separate channel",
     "door_key": "khóa công khai của cổng tiếp nhận (SPKI) / the door's public key (SPKI)",
 }
 
 _WINDOWS_PATH: Final = re.compile(
     r'''^\s*(?P<name>\w+)\s*=\s*"(?P<path>(?:[^"\\'\n]|\\\\)*\\(?!\\)[^"'\n]*)"''', re.MULTILINE
 )
-"""A backslash that stands alone: between double quotes it begins an escape sequence."""
-_SEALED: Final = b"-----BEGIN ENCRYPTED PRIVATE KEY-----"
-_FORMS: Final = {
+"""A double-quoted TOML value with an unescaped backslash, which TOML reads as the start of an escape sequence."""
+_ENCRYPTED_KEY_HEADER: Final = b"-----BEGIN ENCRYPTED PRIVATE KEY-----"
+_VALUE_PATTERNS: Final = {
     "origin": re.compile(r"\S{3,128}"),
     "source": re.compile(r"/(units|authorities|services)/[A-Za-z0-9-]{2,16}"),
     "kid": re.compile(r"[A-Za-z0-9._/-]{1,64}"),
@@ -85,70 +85,70 @@ _FORMS: Final = {
 
 
 class UnsetError(RejectError):
-    """A setting is needed and nowhere given."""
+    """A required setting is missing."""
 
     def __init__(self, name: str) -> None:
-        super().__init__(f"thiếu {name}: {_WHAT[name]}")
+        super().__init__(f"thiếu {name}: {_DESCRIPTIONS[name]}")
         self.name = name
 
     def diagnostics(self) -> str:
-        """Name the three places."""
+        """Return a hint that lists the flag, environment variable and file that can supply the setting."""
         flag = self.name.replace("_", "-")
         return (
             f'Dùng --{flag}, biến THIDUA_{self.name.upper()}, hoặc {self.name} = "…" trong {PROJECT_FILE}. / '
-            "Give it in one of these places."
+            "Set it with the flag, the environment variable or the file."
         )
 
 
 class SettingValueError(RejectError):
-    """A setting has a value that it cannot have."""
+    """A setting has an invalid value."""
 
     def __init__(self, name: str, expected: str, given: str) -> None:
         super().__init__(f"{name}: cần / expected {expected}; có / given {given[:40] or '–'}")
         self.name = name
 
     def diagnostics(self) -> str:
-        """Name the setting to correct."""
+        """Return a hint that names the setting to correct."""
         return f"Sửa {self.name}; chưa ghi gì. / Correct {self.name}; nothing was written."
 
 
 class SettingsFileError(RejectError):
-    """A settings file cannot be read, or has a name that is none."""
+    """A settings file is unreadable or contains an unknown setting."""
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(f"{path}: {fault}")
 
     def diagnostics(self) -> str:
-        """Name what may stand there."""
+        """Return a hint that lists the valid setting names."""
         return f"Chỉ dùng / only: {', '.join(NAMES)}"
 
 
 class BackslashError(SettingsFileError):
-    """A path of Windows stands between double quotes, where a backslash means something else."""
+    """A settings file has a Windows path in double quotes, where TOML treats a backslash as an escape character."""
 
     def __init__(self, path: Path, line: str) -> None:
         super().__init__(
             path,
-            'dấu \\ trong ngoặc kép "…" có nghĩa khác / a \\ in double quotes means something else',
+            'dấu \\ trong ngoặc kép "…" có nghĩa khác / a \\ in double quotes starts an escape sequence',
         )
         self.line = line
 
     def diagnostics(self) -> str:
-        """Show the line as it has to be."""
+        """Return a hint that shows the corrected line."""
         return f"Dùng ngoặc đơn, hoặc dấu / / use single quotes, or /:  {self.line}"
 
 
 class KeyFileError(RejectError):
     """The private key cannot be read."""
 
-    remedy = "Tạo khóa mới: thidua keygen FILE / make one with thidua keygen."
+    remedy = "Tạo khóa mới: thidua keygen FILE / create one with thidua keygen."
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(f"không đọc được khóa {path} / cannot read the key: {fault}")
 
 
 class WrongKeyPassphraseError(KeyFileError):
-    """The file with the private key is under another passphrase."""
+    """The passphrase does not decrypt the private key file."""
 
     remedy = (
         "Gõ lại; không ai lấy lại được câu mật khẩu. Đã quên thì thu hồi khóa này bằng khóa khác của đơn vị và tạo khóa mới. / "
@@ -160,24 +160,24 @@ class WrongKeyPassphraseError(KeyFileError):
 
 
 def of_form(name: str, value: str) -> str:
-    """The value, when the setting *name* can have it; raises ``SettingValueError``."""
-    if name in _FORMS and not _FORMS[name].fullmatch(value):
-        raise SettingValueError(name, _WHAT[name], value)
+    """Validate *value* for the setting *name* and return it; raise ``SettingValueError`` if it is invalid."""
+    if name in _VALUE_PATTERNS and not _VALUE_PATTERNS[name].fullmatch(value):
+        raise SettingValueError(name, _DESCRIPTIONS[name], value)
     return value
 
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """A publisher's settings as found, and which file each of them came from."""
+    """A publisher's resolved settings, and the file that each setting came from."""
 
     values: Mapping[str, str]
     files: Mapping[str, Path] = field(default_factory=dict)
     state_home: Path = Path("~/.local/state")
     ask: Callable[[Path], str] | None = None
-    """Asks whoever sits there for the passphrase of a key file."""
+    """A callback that prompts the user for the passphrase of a key file."""
 
     def need(self, name: str) -> str:
-        """A setting that must be there; raises ``UnsetError`` and ``SettingValueError``."""
+        """Return a required setting; raise ``UnsetError`` if it is missing or ``SettingValueError`` if invalid."""
         value = self.values.get(name, "")
         if not value:
             raise UnsetError(name)
@@ -185,60 +185,60 @@ class Identity:
 
     @property
     def url(self) -> str:
-        """Where the door is; raises ``SettingValueError``."""
+        """The URL of the door (ingestion gateway). Raises ``SettingValueError`` if it is invalid."""
         return of_form("url", self.values.get("url", DEFAULT_URL))
 
     @property
     def outbox_folder(self) -> Path:
-        """Where the outbox is: one per log and publisher unless it is set."""
+        """The outbox directory. By default there is one for each log and publisher."""
         return self._folder("outbox")
 
     @property
     def custody_folder(self) -> Path:
-        """Where credentials and key shares are: one per log and publisher unless it is set."""
+        """The directory for voting credentials and key shares. By default there is one for each log and publisher."""
         return self._folder("custody")
 
     @property
     def uses_key_store(self) -> bool:
-        """Whether the machine's key store holds the passphrases; raises :class:`SettingValueError`."""
-        told = self.values.get("key_store", KEY_STORES[0])
-        if told not in KEY_STORES:
-            raise SettingValueError("key_store", " | ".join(KEY_STORES), told)
-        return told == "os"
+        """Whether passphrases are kept in the operating system's key store. May raise :class:`SettingValueError`."""
+        key_store = self.values.get("key_store", KEY_STORES[0])
+        if key_store not in KEY_STORES:
+            raise SettingValueError("key_store", " | ".join(KEY_STORES), key_store)
+        return key_store == "os"
 
     def _folder(self, name: str) -> Path:
         if name in self.values:
             return Path(self.values[name]).expanduser()
-        named = f"{self.need('origin')}{self.need('source')}"
-        folder = re.sub(r"[^A-Za-z0-9.-]", "_", named)
+        publisher_id = f"{self.need('origin')}{self.need('source')}"
+        folder = re.sub(r"[^A-Za-z0-9.-]", "_", publisher_id)
         return self.state_home.expanduser() / "thidua" / name / folder
 
     def outbox(self) -> Outbox:
-        """The outbox."""
+        """Open the publisher's outbox."""
         return Outbox(self.outbox_folder)
 
     def key(self) -> SigningKey:
-        """The private key; raises ``UnsetError`` and ``KeyFileError``."""
+        """Load the private key; raise ``UnsetError`` or ``KeyFileError`` on failure."""
         return read_key(Path(self.need("key_file")).expanduser(), self.passphrase)
 
     def passphrase(self, path: Path) -> str:
-        """The passphrase of the key file *path*: the first line of the file that is set for it, or what is typed."""
-        kept = self.values.get("key_passphrase_file")
-        if kept is not None:
-            return _first_line(Path(kept).expanduser())
+        """Return the passphrase for the key file *path*: the first line of the passphrase file, or else prompt for it."""
+        passphrase_file = self.values.get("key_passphrase_file")
+        if passphrase_file is not None:
+            return _read_first_line(Path(passphrase_file).expanduser())
         if self.ask is None:
             raise UnsetError("key_passphrase_file")
         return self.ask(path)
 
     def publisher(self) -> Publisher:
-        """Who signs; raises ``UnsetError`` and ``KeyFileError``."""
+        """Build the event signer from the settings; raise ``UnsetError`` or ``KeyFileError`` on failure."""
         path = Path(self.need("key_file")).expanduser()
         names = (self.need("origin"), self.need("source"), self.need("kid"))
-        # Nobody types a passphrase before all settings are there.
+        # Check the other settings first, so that the user does not type a passphrase in vain.
         return Publisher(*names, read_key(path, self.passphrase))
 
     def proof(self) -> ClientProof:
-        """What the door is shown beside signatures; raises :class:`ProofFileError`."""
+        """Load the configured bearer token and client certificate; raise :class:`ProofFileError` on failure."""
         token, certificate, key = (
             None if name not in self.values else Path(self.values[name]).expanduser()
             for name in ("token_file", "certificate_file", "certificate_key_file")
@@ -249,18 +249,18 @@ class Identity:
         )
 
     def door(self) -> DoorClient:
-        """The door, with what it is shown; raises ``SettingValueError`` and :class:`ProofFileError`."""
+        """Create an HTTP client for the door; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
         return DoorClient(self.url, proof=self.proof())
 
     def client(self, *, wait: int = 10) -> PublisherClient:
-        """The client over the outbox, the key and the door."""
+        """Create a publishing client from the configured outbox, key and server."""
         publisher = self.publisher()
         return PublisherClient(self.outbox(), publisher, self.door(), wait=wait)
 
 
 def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey:
     """
-    The private key in a file; *ask* gives the passphrase of one that is under a passphrase.
+    Read a private key from a file, calling *ask* for the passphrase if the key is encrypted.
 
     Raises ``KeyFileError``.
     """
@@ -268,16 +268,16 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
         pem = as_utf8(path.read_bytes())
     except OSError as error:
         raise KeyFileError(path, error.strerror or str(error)) from None
-    sealed = _SEALED in pem and ask is not None
+    is_encrypted = _ENCRYPTED_KEY_HEADER in pem and ask is not None
     try:
-        return SigningKey.from_pem(pem, passphrase=ask(path) if ask and sealed else None)
+        return SigningKey.from_pem(pem, passphrase=ask(path) if ask and is_encrypted else None)
     except MalformedError as error:
-        if sealed:
+        if is_encrypted:
             raise WrongKeyPassphraseError(path) from None
         raise KeyFileError(path, expectation(error.expected, error.given)) from None
 
 
-def _first_line(path: Path) -> str:
+def _read_first_line(path: Path) -> str:
     try:
         return as_utf8(path.read_bytes()).decode().splitlines()[0]
     except OSError as error:
@@ -289,72 +289,76 @@ def _first_line(path: Path) -> str:
 def find_identity(
     given: Mapping[str, str | None], environment: Mapping[str, str], working: Path
 ) -> Identity:
-    """The settings from flags, environment and files, in this order; raises ``SettingsFileError``."""
+    """
+    Resolve settings from flags, the environment and files, in that order of precedence.
+
+    Raises ``SettingsFileError``.
+    """
     values: dict[str, str] = {}
     files: dict[str, Path] = {}
     config = Path(environment.get("XDG_CONFIG_HOME") or "~/.config").expanduser()
     for path in (config / "thidua" / "config.toml", working / PROJECT_FILE):
-        found = _settings(path)
-        values |= found
-        files |= dict.fromkeys(found, path)
+        file_settings = _read_settings_file(path)
+        values |= file_settings
+        files |= dict.fromkeys(file_settings, path)
     for name in NAMES:
-        told = given.get(name) or environment.get(f"THIDUA_{name.upper()}")
-        if told:
-            values[name] = told
+        value = given.get(name) or environment.get(f"THIDUA_{name.upper()}")
+        if value:
+            values[name] = value
             files.pop(name, None)
     state = environment.get("XDG_STATE_HOME") or "~/.local/state"
     return Identity(values, files, Path(state))
 
 
-def _settings(path: Path) -> dict[str, str]:
+def _read_settings_file(path: Path) -> dict[str, str]:
     text = ""
     try:
         text = as_utf8(path.read_bytes()).decode()
-        found = tomllib.loads(text)
+        settings = tomllib.loads(text)
     except FileNotFoundError:
         return {}
     except OSError as error:
         raise SettingsFileError(path, error.strerror or str(error)) from None
     except UnicodeDecodeError:
-        fault = "không phải UTF-8, hãy lưu lại với mã UTF-8 / not UTF-8, save it again as UTF-8"
-        raise SettingsFileError(path, fault) from None
+        reason = "không phải UTF-8, hãy lưu lại với mã UTF-8 / not UTF-8, save it again as UTF-8"
+        raise SettingsFileError(path, reason) from None
     except tomllib.TOMLDecodeError as error:
-        if line := _line_of_windows(text):
+        if line := _corrected_windows_path_line(text):
             raise BackslashError(path, line) from None
         raise SettingsFileError(path, str(error)) from None
-    for name, value in found.items():
+    for name, value in settings.items():
         if name not in NAMES or not isinstance(value, str):
             raise SettingsFileError(path, f"{name}: không dùng được / not usable")
-        if not value.isprintable() and (line := _line_of_windows(text)):
-            # C:\temp is a valid text with a tabulator in it.
+        if not value.isprintable() and (line := _corrected_windows_path_line(text)):
+            # C:\temp is a valid TOML string that contains a tab.
             raise BackslashError(path, line)
     folder = path.parent
     return {
         name: str(folder / Path(value).expanduser()) if _is_path(name, value) else value
-        for name, value in found.items()
+        for name, value in settings.items()
     }
 
 
-def _line_of_windows(text: str) -> str | None:
-    """The first line with a Windows path between double quotes, as it has to be written; ``None`` when there is none."""
-    found = _WINDOWS_PATH.search(text)
-    return None if found is None else f"{found['name']} = '{found['path']}'"
+def _corrected_windows_path_line(text: str) -> str | None:
+    """Return the first setting with a double-quoted Windows path, rewritten with single quotes, or ``None``."""
+    match = _WINDOWS_PATH.search(text)
+    return None if match is None else f"{match['name']} = '{match['path']}'"
 
 
 def _is_path(name: str, value: str) -> bool:
     if name == "archive":
         return "://" not in value
-    return name in _PATHS
+    return name in _PATH_SETTINGS
 
 
 def change_settings(path: Path, changed: Mapping[str, str]) -> None:
-    """Write new values into a settings file, its other lines as they were; all or nothing."""
+    """Update values in a settings file atomically, leaving its other lines unchanged."""
     lines = as_utf8(path.read_bytes()).decode().splitlines()
     for name, value in changed.items():
-        told = value.replace("\\", "\\\\").replace('"', '\\"')
+        escaped = value.replace("\\", "\\\\").replace('"', '\\"')
         lines = [
-            f'{name} = "{told}"' if re.match(rf"\s*{name}\s*=", line) else line for line in lines
+            f'{name} = "{escaped}"' if re.match(rf"\s*{name}\s*=", line) else line for line in lines
         ]
-    fresh = path.with_suffix(".new")
-    fresh.write_text("\n".join(lines) + "\n", encoding="utf-8")
-    fresh.replace(path)
+    temporary = path.with_suffix(".new")
+    temporary.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    temporary.replace(path)

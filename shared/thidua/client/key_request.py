@@ -1,8 +1,8 @@
 """
-The line in which somebody asks for a new key to be registered, and its check code.
+One-line key registration requests and their check codes.
 
-The key's owner pastes the line into a message; whoever registers the key reads the check code out by telephone. A line
-that was exchanged on the way has another code.
+The key's owner pastes the request into a message, and the person who registers the key reads the check code
+back by telephone. A request that was replaced in transit has a different code.
 """
 
 from __future__ import annotations
@@ -22,19 +22,19 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 MARK: Final = "thidua-key-1"
-"""What a line begins with; origin, owner, name, use, algorithm, public key and proof follow."""
-_LETTERS: Final = "ABCDEFGHJKLMNPQRSTUVWXYZ"
-"""Without I and O, which look like figures."""
-_LENGTH: Final = 12
-_GROUP: Final = 4
+"""The prefix of a request line; origin, owner, key id, use, algorithm, public key and proof follow."""
+_CODE_ALPHABET: Final = "ABCDEFGHJKLMNPQRSTUVWXYZ"
+"""The alphabet of check codes. I and O are omitted because they look like digits."""
+_CODE_LENGTH: Final = 12
+_CODE_GROUP_SIZE: Final = 4
 
 
 class KeyRequestError(RejectError):
-    """The text is no line that asks for a key, or one that does not hold for this log."""
+    """The text is not a key registration request, or the request is not valid for this log."""
 
     remedy = (
         f"Chép lại cả dòng bắt đầu bằng {MARK} trên phiếu khóa, hoặc dùng tệp do thidua keygen --owner in ra. / "
-        f"Copy the whole line that begins with {MARK} from the key's slip, or take what thidua keygen --owner printed."
+        f"Copy the whole line that begins with {MARK} from the key's slip, or use the output of thidua keygen --owner."
     )
 
     def __init__(self, expected: str, given: str) -> None:
@@ -43,7 +43,7 @@ class KeyRequestError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class KeyRequest:
-    """A new key with its proof of possession, for the log *origin*."""
+    """A request to register a public key in the log *origin*, with proof of possession of the private key."""
 
     origin: str
     key: KeyRegisteredV2
@@ -52,25 +52,27 @@ class KeyRequest:
     def of(
         cls, key: SigningKey, *, origin: str, owner: str, kid: str, use: str = "sign"
     ) -> KeyRequest:
-        """The request for *key*; raises :class:`KeyRequestError` for names that cannot be."""
+        """Build the registration request for *key*; raise :class:`KeyRequestError` if a name is invalid."""
         public = key.verifying_key
         proof = possession_proof(key, origin, kid)
-        return cls(origin, _key(owner, kid, use, public.alg.value, public.spki, proof))
+        return cls(
+            origin, _validate_key_fields(owner, kid, use, public.alg.value, public.spki, proof)
+        )
 
     @classmethod
     def read(cls, text: str, origin: str) -> KeyRequest:
         """
-        The request in a line, however it was broken on the way.
+        Parse a key registration request, ignoring line breaks that were added in transit.
 
-        Raises :class:`KeyRequestError` unless the key itself has signed it for the log *origin*.
+        Raises :class:`KeyRequestError` unless the request is signed by the key itself for the log *origin*.
         """
-        mark, *members = text.split() or [""]
-        if mark != MARK or len(members) != len(KeyRegisteredV2.model_fields) + 1:
+        mark, *fields = text.split() or [""]
+        if mark != MARK or len(fields) != len(KeyRegisteredV2.model_fields) + 1:
             raise KeyRequestError(f"{MARK} …", ascii(text.strip()[:40]))
-        asked, *rest = members
-        if asked != origin:
-            raise KeyRequestError(origin, ascii(asked[:80]))
-        request = cls(asked, _key(*rest))
+        request_origin, *rest = fields
+        if request_origin != origin:
+            raise KeyRequestError(origin, ascii(request_origin[:80]))
+        request = cls(request_origin, _validate_key_fields(*rest))
         key = request.key
         try:
             check_possession(key.proof, VerifyingKey.from_spki(key.spki, key.alg), origin, key.kid)
@@ -80,34 +82,44 @@ class KeyRequest:
 
     @property
     def line(self) -> str:
-        """The request as one line."""
+        """The request serialised as one line of text."""
         key = self.key
-        told = (key.owner, key.kid, key.use, key.alg, key.spki, key.proof)
-        return " ".join((MARK, self.origin, *told))
+        fields = (key.owner, key.kid, key.use, key.alg, key.spki, key.proof)
+        return " ".join((MARK, self.origin, *fields))
 
     @property
     def check_code(self) -> str:
-        """Twelve letters for two people to compare by telephone; they stand for everything but the proof."""
+        """A twelve-letter digest of every field except the proof, for two people to compare by telephone."""
         key = self.key
-        told = (MARK, self.origin, key.owner, key.kid, key.use, key.alg, key.spki)
-        number = int.from_bytes(sha256("\n".join(told).encode()).digest())
+        fields = (MARK, self.origin, key.owner, key.kid, key.use, key.alg, key.spki)
+        number = int.from_bytes(sha256("\n".join(fields).encode()).digest())
         letters = ""
-        for _ in range(_LENGTH):
-            number, letter = divmod(number, len(_LETTERS))
-            letters += _LETTERS[letter]
-        return "-".join(letters[at : at + _GROUP] for at in range(0, _LENGTH, _GROUP))
+        for _ in range(_CODE_LENGTH):
+            number, letter = divmod(number, len(_CODE_ALPHABET))
+            letters += _CODE_ALPHABET[letter]
+        return "-".join(
+            letters[start : start + _CODE_GROUP_SIZE]
+            for start in range(0, _CODE_LENGTH, _CODE_GROUP_SIZE)
+        )
 
     def data_by(self, source: str) -> EventData:
-        """What *source* says to register it: an authority in the first version of the event where that says enough."""
-        first = source.startswith("/authorities/") and self.key.use == "sign"
-        return taken_by(self.key, 1) if first else self.key
+        """
+        Return the event data with which *source* registers the key.
+
+        An authority uses version 1 of the event for a signing key, since that version has all the necessary
+        fields.
+        """
+        use_version_1 = source.startswith("/authorities/") and self.key.use == "sign"
+        return taken_by(self.key, 1) if use_version_1 else self.key
 
 
-def _key(owner: str, kid: str, use: str, alg: str, spki: str, proof: str) -> KeyRegisteredV2:
-    members = {"owner": owner, "kid": kid, "use": use, "alg": alg, "spki": spki, "proof": proof}
+def _validate_key_fields(
+    owner: str, kid: str, use: str, alg: str, spki: str, proof: str
+) -> KeyRegisteredV2:
+    fields = {"owner": owner, "kid": kid, "use": use, "alg": alg, "spki": spki, "proof": proof}
     try:
-        return KeyRegisteredV2.model_validate(members)
+        return KeyRegisteredV2.model_validate(fields)
     except ValidationError as error:
         first = error.errors(include_url=False, include_context=False)[0]
         name = str(first["loc"][0])
-        raise KeyRequestError(f"{name}: {first['msg']}", ascii(members[name][:80])) from None
+        raise KeyRequestError(f"{name}: {first['msg']}", ascii(fields[name][:80])) from None

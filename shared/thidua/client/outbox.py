@@ -1,11 +1,13 @@
 """
-What a publisher has to say, on its own disk until the log holds it: drafts in order, each signed when its turn comes.
+A durable local queue of a publisher's events, which keeps each event until it is in the log.
 
-A draft is kept unsigned. When it is about to be sent it is signed as the next event of its key's chain
-with its judging service, and the signature is on the disk before the first byte leaves: whatever is
-lost after that, the same bytes are sent again and meet the same receipt. The chain moves only by what
-stands in the log. What the door answers for good (it can never enter the log) stops its chain until a
-person drops it; what was signed after it is then signed anew, since none of it can have entered.
+An event is queued unsigned. Just before it is sent, it is signed as the next link in the chain between its
+key and the service that decides on it. The signature is written to disk before anything is sent, so after any
+failure the same bytes are resent and get the same receipt. The chain head advances only with events that are
+in the log.
+
+An event that the door (ingestion gateway) rejects permanently blocks its chain until a user drops it. Events
+signed after it cannot have reached the log, so they are then signed again.
 """
 
 from __future__ import annotations
@@ -49,11 +51,11 @@ __all__ = [
 ]
 
 MOST_DATA: Final = 46_000
-"""Bytes of ``data`` that surely fit the 64,000 of a signed event, with envelope and any signature."""
+"""The maximum size of ``data`` in bytes; with the envelope and any signature it fits the 64,000-byte event limit."""
 
 
 class IdUsedError(RejectError):
-    """The outbox holds another event under this id."""
+    """The outbox already contains a different event with this id."""
 
     def __init__(self, event_id: str) -> None:
         super().__init__(
@@ -62,18 +64,18 @@ class IdUsedError(RejectError):
 
 
 class NotInOutboxError(RejectError):
-    """The outbox holds no such event."""
+    """The outbox contains no event with this number."""
 
-    remedy = "Xem số ở thidua outbox list --all. / The numbers stand in thidua outbox list --all."
+    remedy = "Xem số ở thidua outbox list --all. / List the numbers with thidua outbox list --all."
 
     def __init__(self, number: int) -> None:
         super().__init__(f"không có sự kiện số {number} / there is no event {number}")
 
 
 class NotDroppableError(RejectError):
-    """The event stands in the log, or may: it cannot be taken back."""
+    """The event cannot be dropped because it is, or may be, in the log already."""
 
-    remedy = "Chạy: thidua outbox flush / Send first: what is in the log is mended by a new event."
+    remedy = "Chạy: thidua outbox flush / Run thidua outbox flush first; correct a logged event with a new event."
 
     def __init__(self, number: int, state: State) -> None:
         super().__init__(
@@ -81,14 +83,14 @@ class NotDroppableError(RejectError):
         )
 
 
-_ITEMS: Final = """
+_SELECT_ITEMS: Final = """
 SELECT e.n, e.id, e.type, e.subject, e.data, e.time, e.service, e.state, e.answer, s.n, s.kid, s.service, s.seq, s.prev, s.hash, s.jws
 FROM events e LEFT JOIN signatures s ON s.hash = e.signed
 """
-_VERSION: Final = "SELECT n, kid, service, seq, prev, hash, jws FROM signatures"
+_SELECT_SIGNATURES: Final = "SELECT n, kid, service, seq, prev, hash, jws FROM signatures"
 _UNSENT: Final = f"e.{UNSENT_STATES}"
 _IN_LOG: Final = "e.state IN ('recorded', 'refused')"
-_REOPENED: Final = """
+_SELECT_REOPENED: Final = """
 SELECT e.n, s.hash, e.answer FROM events e JOIN signatures s ON s.hash = e.signed
 WHERE e.state = 'signed' AND e.answer IS NOT NULL AND s.kid = ? AND s.service = ? ORDER BY e.n
 """
@@ -96,10 +98,10 @@ WHERE e.state = 'signed' AND e.answer IS NOT NULL AND s.kid = ? AND s.service = 
 
 class Outbox:
     """
-    The outbox in *folder*; any number of processes may queue, one at a time sends.
+    The queue of outgoing events in *folder*. Any number of processes may queue; only one sends at a time.
 
-    Raises ``JournalDamagedError`` when the file was changed by something else, and
-    ``JournalUnwritableError`` when it cannot be written; then nothing was taken.
+    Methods raise ``JournalDamagedError`` if another program has modified the file, and
+    ``JournalUnwritableError`` if it cannot be written. In both cases nothing is stored.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -108,68 +110,74 @@ class Outbox:
         self.refresh()
 
     def refresh(self) -> None:
-        """Nothing to do but to raise what is wrong with the file: every question is asked of it anew."""
+        """Check that the outbox file is readable. There is no cache to refresh: every query reads the file."""
         with self._store.reading():
             pass
 
     @property
     def items(self) -> list[Item]:
         """Every event ever queued, in order."""
-        return self._items("ORDER BY e.n")
+        return self._select_items("ORDER BY e.n")
 
     @property
     def unsent(self) -> list[Item]:
-        """The events whose fate is open, in order."""
-        return self._items(f"WHERE {_UNSENT} ORDER BY e.n")
+        """The events that are queued, signed or stuck, in order."""
+        return self._select_items(f"WHERE {_UNSENT} ORDER BY e.n")
 
     @property
     def stuck(self) -> list[Item]:
-        """The events that a person must mend, in order."""
-        return self._items("WHERE e.state = ? ORDER BY e.n", State.STUCK)
+        """The permanently rejected events that a user must correct, in order."""
+        return self._select_items("WHERE e.state = ? ORDER BY e.n", State.STUCK)
 
     @property
     def services(self) -> list[str]:
-        """The services for which something is unsent, in the order of their first such event."""
-        with self._store.reading() as tables:
-            rows = tables.execute(f"{_ITEMS} WHERE {_UNSENT} GROUP BY e.service ORDER BY min(e.n)")
+        """The services that have unsent events, ordered by their oldest unsent event."""
+        with self._store.reading() as connection:
+            rows = connection.execute(
+                f"{_SELECT_ITEMS} WHERE {_UNSENT} GROUP BY e.service ORDER BY min(e.n)"
+            )
             return [row[6] for row in rows]
 
     def item(self, number: int) -> Item:
-        """One event; raises ``NotInOutboxError``."""
-        with self._store.reading() as tables:
-            return _item(tables, number)
+        """Return the event with the given number; raise ``NotInOutboxError`` if there is none."""
+        with self._store.reading() as connection:
+            return _load_item(connection, number)
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Where a key's chain with a service stands by what this outbox knows of the log."""
-        with self._store.reading() as tables:
-            return _head(tables, kid, service)
+        """Return the last known head of the chain of events that a key sent to a service."""
+        with self._store.reading() as connection:
+            return _load_head(connection, kid, service)
 
     def version(self, event_hash: str) -> Version | None:
-        """The signature with this event hash, also one that was replaced or dropped."""
-        with self._store.reading() as tables:
-            row = tables.execute(f"{_VERSION} WHERE hash = ?", (event_hash,)).fetchone()
+        """Return the signed version with this event hash, even if it was replaced or dropped, or ``None``."""
+        with self._store.reading() as connection:
+            row = connection.execute(
+                f"{_SELECT_SIGNATURES} WHERE hash = ?", (event_hash,)
+            ).fetchone()
         return None if row is None else Version(*row)
 
     def has_signed(self, kid: str, service: str) -> bool:
-        """Whether anything was ever signed for this chain."""
-        with self._store.reading() as tables:
-            query = f"{_VERSION} WHERE kid = ? AND service = ? LIMIT 1"
-            return tables.execute(query, (kid, service)).fetchone() is not None
+        """Return whether any event was ever signed with this key for this service."""
+        with self._store.reading() as connection:
+            query = f"{_SELECT_SIGNATURES} WHERE kid = ? AND service = ? LIMIT 1"
+            return connection.execute(query, (kid, service)).fetchone() is not None
 
     def after(self, kid: str, service: str, head: ChainHead) -> list[Item]:
-        """The events believed to be in the log beyond *head*."""
+        """Return the events after *head* that the outbox believes to be in the log."""
         chain = "s.kid = ? AND s.service = ? AND s.seq > ?"
-        return self._items(f"WHERE {chain} AND {_IN_LOG} ORDER BY e.n", kid, service, head.seq)
+        return self._select_items(
+            f"WHERE {chain} AND {_IN_LOG} ORDER BY e.n", kid, service, head.seq
+        )
 
     def queue(
         self, wire_type: str, subject: str, data: dict[str, Any], *, event_id: str, time: datetime
     ) -> Item:
         """
-        Keep an event for sending; when this returns it survives a kill and a reboot.
+        Store an event for sending. Once this returns, the event survives a killed process or a reboot.
 
-        The same id with the same content again is the same event. Raises ``IdUsedError`` for other
-        content, unless the event with this id was dropped; ``NoTypeError`` for a type of no service,
-        ``MalformedError`` when it is too large.
+        Queueing the same id with the same content again returns the existing event. Raises ``IdUsedError`` if
+        the content differs (unless the earlier event was dropped), ``NoTypeError`` if no service handles the
+        type, and ``MalformedError`` if the data is too large.
         """
         service = service_of(wire_type)
         if service is None:
@@ -182,148 +190,174 @@ class Outbox:
                 given=Shape.BYTES(size),
                 expected=Shape.AT_MOST_BYTES(MOST_DATA),
             )
-        with self._store.changing() as tables:
-            known = tables.execute("SELECT max(n) FROM events WHERE id = ?", (event_id,)).fetchone()
+        with self._store.changing() as connection:
+            known = connection.execute(
+                "SELECT max(n) FROM events WHERE id = ?", (event_id,)
+            ).fetchone()
             if known != (None,):
-                item = _item(tables, *known)
+                item = _load_item(connection, *known)
                 if item.says(wire_type, subject, json.loads(text)):
                     return item
                 if item.state is not State.DROPPED:
                     raise IdUsedError(event_id)
-            told = (event_id, wire_type, subject, text, format_instant(time), service, State.QUEUED)
-            added = tables.execute(
-                "INSERT INTO events (id, type, subject, data, time, service, state) VALUES (?, ?, ?, ?, ?, ?, ?)",
-                told,
+            values = (
+                event_id,
+                wire_type,
+                subject,
+                text,
+                format_instant(time),
+                service,
+                State.QUEUED,
             )
-            return _item(tables, added.lastrowid or 0)
+            cursor = connection.execute(
+                "INSERT INTO events (id, type, subject, data, time, service, state) VALUES (?, ?, ?, ?, ?, ?, ?)",
+                values,
+            )
+            return _load_item(connection, cursor.lastrowid or 0)
 
     def next_run(self, held: Collection[str], most: int, *, kid: str) -> list[Item]:
         """
-        The next events to send: all of one service, in order, none of the services *held*.
+        Return the next batch of events to send: in order, all for one service, skipping the services in *held*.
 
-        An event stuck under the present key holds its service; under another key it is tried again.
+        An event that got stuck under the current key blocks its service; one stuck under another key is
+        retried.
         """
-        waiting = set(held)
+        blocked = set(held)
         run: list[Item] = []
-        with self._store.reading() as tables:
-            for row in tables.execute(f"{_ITEMS} WHERE {_UNSENT} ORDER BY e.n"):
+        with self._store.reading() as connection:
+            for row in connection.execute(f"{_SELECT_ITEMS} WHERE {_UNSENT} ORDER BY e.n"):
                 service, state, signed_by = row[6], row[7], row[10]
-                if service in waiting:
+                if service in blocked:
                     continue
                 if state == State.STUCK and signed_by == kid:
-                    waiting.add(service)
+                    blocked.add(service)
                     if run and service == run[0].service:
                         break
                     continue
                 if run and service != run[0].service:
                     break
-                run.append(_item_of(row))
+                run.append(_item_from_row(row))
                 if len(run) == most:
                     break
         return run
 
     def sign(self, run: Sequence[Item], publisher: Publisher) -> list[Version]:
         """
-        The events of *run* as the next links of their chain, signed where they are not yet.
+        Sign the events in *run* as the next links of their chain, reusing signatures that are still valid.
 
-        The signatures are on the disk when this returns.
+        The signatures are on disk when this returns.
         """
         service = run[0].service
         signed: list[Version] = []
-        with self._store.changing() as tables:
-            head = _head(tables, publisher.kid, service)
+        with self._store.changing() as connection:
+            head = _load_head(connection, publisher.kid, service)
             for item in run:
                 version = item.signed
-                if version is None or not _follows(version, head, publisher):
+                if version is None or not _is_next_link(version, head, publisher):
                     publisher.heads[service] = head
-                    version = _signed(item, publisher)
-                    tables.execute(
+                    version = _sign_item(item, publisher)
+                    connection.execute(
                         "INSERT OR REPLACE INTO signatures (n, kid, service, seq, prev, hash, jws) VALUES (?, ?, ?, ?, ?, ?, ?)",
                         version,
                     )
-                    _change(tables, item.n, State.SIGNED, signed=version.hash)
+                    _update_item(connection, item.n, State.SIGNED, signed=version.hash)
                 signed.append(version)
                 head = version.link
         return signed
 
     def settle(self, receipts: Iterable[tuple[str, dict[str, Any]]]) -> None:
-        """Believe what the log says of events, by their hashes."""
-        told = list(receipts)
-        if not told:
+        """Store the log's receipts, given as (event hash, receipt) pairs, and advance the chain heads."""
+        pairs = list(receipts)
+        if not pairs:
             return
-        with self._store.changing() as tables:
-            for event_hash, receipt in told:
-                row = tables.execute(f"{_VERSION} WHERE hash = ?", (event_hash,)).fetchone()
+        with self._store.changing() as connection:
+            for event_hash, receipt in pairs:
+                row = connection.execute(
+                    f"{_SELECT_SIGNATURES} WHERE hash = ?", (event_hash,)
+                ).fetchone()
                 version = Version(*row)
                 state = State(receipt["outcome"])
-                _change(tables, version.n, state, receipt, signed=version.hash)
-                if version.seq > _head(tables, version.kid, version.service).seq:
-                    _move(tables, version.kid, version.service, version.link)
+                _update_item(connection, version.n, state, receipt, signed=version.hash)
+                if version.seq > _load_head(connection, version.kid, version.service).seq:
+                    _set_head(connection, version.kid, version.service, version.link)
 
     def stick(self, number: int, problem: dict[str, Any]) -> None:
-        """The door answered for good that the event, as it is, cannot enter the log."""
-        with self._store.changing() as tables:
-            _change(tables, number, State.STUCK, problem)
+        """Mark an event as stuck because the server rejected it permanently."""
+        with self._store.changing() as connection:
+            _update_item(connection, number, State.STUCK, problem)
 
     def adopt(self, kid: str, service: str, head: ChainHead) -> None:
-        """Go on from *head*, whoever wrote up to there."""
-        with self._store.changing() as tables:
-            _move(tables, kid, service, head)
+        """Continue the chain from *head*, regardless of who signed the events up to it."""
+        with self._store.changing() as connection:
+            _set_head(connection, kid, service, head)
 
     def lost(self, kid: str, service: str, head: ChainHead) -> list[Item]:
-        """The log has lost what came after *head*: the same bytes are to be sent again."""
-        gone = self.after(kid, service, head)
-        with self._store.changing() as tables:
-            _move(tables, kid, service, head)
-            reopened = [row[0] for row in tables.execute(_REOPENED, (kid, service))]
-            for number in [*reopened, *(item.n for item in gone)]:
-                _change(tables, number, State.SIGNED)
-        return gone
+        """
+        Rewind the chain to *head* after the log lost later events, and return those events.
+
+        The same signed bytes are sent again.
+        """
+        lost_items = self.after(kid, service, head)
+        with self._store.changing() as connection:
+            _set_head(connection, kid, service, head)
+            reopened = [row[0] for row in connection.execute(_SELECT_REOPENED, (kid, service))]
+            for number in [*reopened, *(item.n for item in lost_items)]:
+                _update_item(connection, number, State.SIGNED)
+        return lost_items
 
     def reopen(self, number: int) -> Item:
         """
-        The event is to be sent after all: the log is asked for it before it is signed anew.
+        Mark an event as unsent again. The client looks it up in the log before signing it again.
 
-        A receipt is kept until the log has answered for the event's chain.
+        An existing receipt is kept until the log has reported the head of the event's chain.
         """
-        with self._store.changing() as tables:
-            item = _item(tables, number)
+        with self._store.changing() as connection:
+            item = _load_item(connection, number)
             receipt = item.answer if item.state in IN_LOG else None
-            _change(tables, number, State.QUEUED if item.signed is None else State.SIGNED, receipt)
-            return _item(tables, number)
+            _update_item(
+                connection, number, State.QUEUED if item.signed is None else State.SIGNED, receipt
+            )
+            return _load_item(connection, number)
 
     def confirm(self, kid: str, service: str) -> list[int]:
-        """The log holds all that was known of a chain: its reopened events stand there as they did; their numbers."""
-        with self._store.reading() as tables:
-            reopened = tables.execute(_REOPENED, (kid, service)).fetchall()
+        """
+        Restore the receipts of a chain's reopened events and return the events' numbers.
+
+        Call this once the log is known to contain the whole chain as the outbox recorded it.
+        """
+        with self._store.reading() as connection:
+            reopened = connection.execute(_SELECT_REOPENED, (kid, service)).fetchall()
         self.settle((event_hash, json.loads(receipt)) for _, event_hash, receipt in reopened)
         return [number for number, _, _ in reopened]
 
     def drop(self, number: int) -> Item:
         """
-        Set an event aside for good; those after it go on without it.
+        Drop an event so that later events are sent without it.
 
-        Raises ``NotDroppableError`` for one that stands in the log or may.
+        Raises ``NotDroppableError`` if the event is, or may be, in the log.
         """
-        with self._store.changing() as tables:
-            item = _item(tables, number)
+        with self._store.changing() as connection:
+            item = _load_item(connection, number)
             if item.state not in (State.QUEUED, State.STUCK):
                 raise NotDroppableError(number, item.state)
-            _change(tables, number, State.DROPPED, item.answer)
+            _update_item(connection, number, State.DROPPED, item.answer)
         return replace(item, state=State.DROPPED)
 
     @contextmanager
     def sending(self) -> Iterator[None]:
-        """Be the one process that sends; raises ``LockedError`` when another one does."""
+        """Hold the exclusive lock for sending; raise ``LockedError`` if another process holds it."""
         with held(self.folder / "outbox.busy", wait=False):
             yield
 
-    def _items(self, which: str, *values: object) -> list[Item]:
-        with self._store.reading() as tables:
-            return [_item_of(row) for row in tables.execute(f"{_ITEMS} {which}", values)]
+    def _select_items(self, clauses: str, *values: object) -> list[Item]:
+        with self._store.reading() as connection:
+            return [
+                _item_from_row(row)
+                for row in connection.execute(f"{_SELECT_ITEMS} {clauses}", values)
+            ]
 
 
-def _item_of(row: tuple[Any, ...]) -> Item:
+def _item_from_row(row: tuple[Any, ...]) -> Item:
     n, event_id, wire_type, subject, data, time, service, state, answer, *signed = row
     return Item(
         n,
@@ -339,56 +373,56 @@ def _item_of(row: tuple[Any, ...]) -> Item:
     )
 
 
-def _item(tables: sqlite3.Connection, number: int) -> Item:
-    row = tables.execute(f"{_ITEMS} WHERE e.n = ?", (number,)).fetchone()
+def _load_item(connection: sqlite3.Connection, number: int) -> Item:
+    row = connection.execute(f"{_SELECT_ITEMS} WHERE e.n = ?", (number,)).fetchone()
     if row is None:
         raise NotInOutboxError(number)
-    return _item_of(row)
+    return _item_from_row(row)
 
 
-def _change(
-    tables: sqlite3.Connection,
+def _update_item(
+    connection: sqlite3.Connection,
     number: int,
     state: State,
     answer: dict[str, Any] | None = None,
     *,
     signed: str | None = None,
 ) -> None:
-    """Put an event into *state* with what was answered of it, under the signature *signed* when one is given."""
-    told = None if answer is None else json.dumps(answer, ensure_ascii=False)
-    tables.execute(
+    """Update an event's state and stored response, and its signature hash if *signed* is given."""
+    answer_json = None if answer is None else json.dumps(answer, ensure_ascii=False)
+    connection.execute(
         "UPDATE events SET state = ?, answer = ?, signed = coalesce(?, signed) WHERE n = ?",
-        (state, told, signed, number),
+        (state, answer_json, signed, number),
     )
 
 
-def _head(tables: sqlite3.Connection, kid: str, service: str) -> ChainHead:
+def _load_head(connection: sqlite3.Connection, kid: str, service: str) -> ChainHead:
     query = "SELECT seq, hash FROM heads WHERE kid = ? AND service = ?"
-    row = tables.execute(query, (kid, service)).fetchone()
+    row = connection.execute(query, (kid, service)).fetchone()
     return ChainHead() if row is None else ChainHead(*row)
 
 
-def _move(tables: sqlite3.Connection, kid: str, service: str, head: ChainHead) -> None:
-    """The chain ends at *head* now."""
-    tables.execute(
+def _set_head(connection: sqlite3.Connection, kid: str, service: str, head: ChainHead) -> None:
+    """Set the head of a chain to *head*."""
+    connection.execute(
         "INSERT OR REPLACE INTO heads VALUES (?, ?, ?, ?)", (kid, service, head.seq, head.hash)
     )
 
 
-def _follows(version: Version, head: ChainHead, publisher: Publisher) -> bool:
-    """Whether the log can take these very bytes as the next link after *head*."""
-    given = (version.kid, version.seq, version.prev)
-    if given != (publisher.kid, head.seq + 1, head.hash):
+def _is_next_link(version: Version, head: ChainHead, publisher: Publisher) -> bool:
+    """Return whether the signed event is valid, unchanged, as the next link after *head*."""
+    link = (version.kid, version.seq, version.prev)
+    if link != (publisher.kid, head.seq + 1, head.hash):
         return False
     try:
-        # A log that was begun anew may know another key by the same name.
+        # A reinitialised log may have a different key under the same key id.
         parse_jws(version.jws).verify(publisher.key.verifying_key)
     except SignatureError:
         return False
     return True
 
 
-def _signed(item: Item, publisher: Publisher) -> Version:
+def _sign_item(item: Item, publisher: Publisher) -> Version:
     head = publisher.heads[item.service]
     jws = publisher.sign(item.type, item.subject, item.data, time=item.time, event_id=item.id)
     event_hash = parse_jws(jws).hash

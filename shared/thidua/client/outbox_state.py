@@ -1,4 +1,4 @@
-"""What an outbox holds: its events, their signatures and the heads of its chains, folded from its journal."""
+"""The state of an outbox (events, signatures and chain heads), and its reconstruction from a journal."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ if TYPE_CHECKING:
 
 
 class State(StrEnum):
-    """How far an event of the outbox is."""
+    """The delivery state of an event in the outbox."""
 
     QUEUED = "queued"
-    """On this disk only."""
+    """Stored locally and not yet signed."""
     SIGNED = "signed"
-    """Signed and perhaps sent; its fate is to be learnt from the log."""
+    """Signed and possibly sent; the outcome must be fetched from the log."""
     STUCK = "stuck"
-    """Answered for good and not in the log: a person must mend it and drop it."""
+    """Permanently rejected without being logged; a user must correct the event and drop this one."""
     RECORDED = "recorded"
     REFUSED = "refused"
-    """In the log with the reason: it keeps its place in the chain, and the next goes on after it."""
+    """Logged as refused, with the reason. The event keeps its place in the chain, and the next one follows it."""
     DROPPED = "dropped"
 
 
@@ -44,7 +44,7 @@ class NewerOutboxError(StopError):
 
 
 class Version(NamedTuple):
-    """One signature of an event: which link of which chain it is."""
+    """One signed version of an outbox event, with its position in the signing key's chain."""
 
     n: int
     kid: str
@@ -56,16 +56,16 @@ class Version(NamedTuple):
 
     @property
     def link(self) -> ChainHead:
-        """The chain's head once this has entered the log."""
+        """The chain head after this event has been written to the log."""
         return ChainHead(self.seq, self.hash)
 
 
 @dataclass(frozen=True, slots=True)
 class Item:
     """
-    One event of the outbox.
+    An event in the outbox.
 
-    ``answer`` is the receipt once it stands in the log, and the door's problem while it is stuck.
+    ``answer`` is the receipt once the event is in the log, or the door's problem document while it is stuck.
     """
 
     n: int
@@ -81,17 +81,17 @@ class Item:
 
     @property
     def is_unsent(self) -> bool:
-        """Whether its fate is still open."""
+        """Whether the event is queued, signed or stuck, and so not known to be in the log."""
         return self.state in UNSENT
 
     def says(self, wire_type: str, subject: str, data: dict[str, Any]) -> bool:
-        """Whether it has this content."""
+        """Return whether the event has the given type, subject and data."""
         return (self.type, self.subject, self.data) == (wire_type, subject, data)
 
 
 @dataclass(slots=True)
 class Holding:
-    """The fold of the journal."""
+    """The outbox state that results from replaying the journal's records."""
 
     items: dict[int, Item] = field(default_factory=dict)
     unsent: dict[int, None] = field(default_factory=dict)
@@ -112,44 +112,46 @@ class Holding:
                     service_of(record["type"]) or "",
                 )
                 self.ids[item.id] = item.n
-                self._put(item)
+                self._store_item(item)
             case "signed":
                 item = self.items[record["n"]]
                 keys = ("n", "kid", "seq", "prev", "hash", "jws")
                 version = Version(service=item.service, **{key: record[key] for key in keys})
                 self.versions[version.hash] = version
-                self._put(replace(item, state=State.SIGNED, signed=version, answer=None))
+                self._store_item(replace(item, state=State.SIGNED, signed=version, answer=None))
             case "settled":
                 version = self.versions[record["hash"]]
                 state = State(record["receipt"]["outcome"])
                 item = self.items[version.n]
-                self._put(replace(item, state=state, signed=version, answer=record["receipt"]))
-                self._moved(version.kid, version.service, version.link)
+                self._store_item(
+                    replace(item, state=state, signed=version, answer=record["receipt"])
+                )
+                self._advance_head(version.kid, version.service, version.link)
             case "answered":
                 item = self.items[record["n"]]
-                self._put(replace(item, state=State.STUCK, answer=record["problem"]))
+                self._store_item(replace(item, state=State.STUCK, answer=record["problem"]))
             case "dropped":
-                self._put(replace(self.items[record["n"]], state=State.DROPPED))
+                self._store_item(replace(self.items[record["n"]], state=State.DROPPED))
             case "head":
                 link = ChainHead(record["seq"], record["hash"])
                 self.heads[record["kid"], record["service"]] = link
             case "lost":
                 item = self.items[record["n"]]
                 state = State.QUEUED if item.signed is None else State.SIGNED
-                self._put(replace(item, state=state, answer=None))
+                self._store_item(replace(item, state=state, answer=None))
             case other:
                 raise NewerOutboxError(str(other))
 
-    def _put(self, item: Item) -> None:
+    def _store_item(self, item: Item) -> None:
         self.items[item.n] = item
         if not item.is_unsent:
             self.unsent.pop(item.n, None)
         elif item.n not in self.unsent:
-            came_back = bool(self.unsent) and item.n < next(reversed(self.unsent))
+            is_out_of_order = bool(self.unsent) and item.n < next(reversed(self.unsent))
             self.unsent[item.n] = None
-            if came_back:
+            if is_out_of_order:
                 self.unsent = dict.fromkeys(sorted(self.unsent))
 
-    def _moved(self, kid: str, service: str, link: ChainHead) -> None:
+    def _advance_head(self, kid: str, service: str, link: ChainHead) -> None:
         if link.seq > self.heads.get((kid, service), ChainHead()).seq:
             self.heads[kid, service] = link

@@ -1,7 +1,8 @@
 """
-Where an outbox is kept: one SQLite file, and the takeover of what release 0.1.0 kept in a journal.
+SQLite storage for an outbox, including migration from the journal file of release 0.1.0.
 
-Every change is one transaction, on the disk before it returns; a process that is killed in the middle has changed nothing.
+Every change is one transaction that is on disk before the call returns. A process that is killed part-way
+changes nothing.
 """
 
 from __future__ import annotations
@@ -30,14 +31,14 @@ if TYPE_CHECKING:
 
 STORE: Final = "outbox.sqlite3"
 JOURNAL: Final = "outbox.jsonl"
-"""Where release 0.1.0 kept an outbox."""
+"""The name of the journal file in which release 0.1.0 stored an outbox."""
 MOVED: Final = "moved-to-sqlite3"
-"""The journal's last record: a program of that release stops at it and asks for a later version."""
-_VERSION: Final = 1
-_LONGEST_WAIT: Final = 60.0
-"""Seconds for which another process may hold the file; a change takes milliseconds."""
+"""The last record of a migrated journal. Release 0.1.0 stops at this record and asks for an upgrade."""
+_SCHEMA_VERSION: Final = 1
+_LOCK_TIMEOUT: Final = 60.0
+"""Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
-_TABLES: Final = f"""
+_SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,
   service TEXT NOT NULL, state TEXT NOT NULL, signed TEXT REFERENCES signatures (hash), answer TEXT
@@ -54,48 +55,48 @@ CREATE TABLE heads (kid TEXT, service TEXT, seq INTEGER NOT NULL, hash TEXT NOT 
 
 
 class OutboxDamagedError(JournalDamagedError):
-    """The file of the outbox is no SQLite file any more, or was changed by something else."""
+    """The outbox file is not a valid SQLite database, or another program has modified it."""
 
     def __init__(self, path: Path, reason: str) -> None:
         StopError.__init__(self, f"{path}: hộp gửi bị hỏng / the outbox is damaged: {reason}")
 
 
 class OutboxStore:
-    """The file of the outbox in *folder*; it is made by the first change."""
+    """The outbox database in *folder*. The first write creates the file."""
 
     def __init__(self, folder: Path) -> None:
         self.path = folder / STORE
-        self._former = Journal(folder / JOURNAL)
-        self._made = False
+        self._legacy_journal = Journal(folder / JOURNAL)
+        self._created = False
 
     @contextmanager
     def reading(self) -> Iterator[sqlite3.Connection]:
-        """The tables as they are now; raises ``JournalDamagedError`` and ``JournalUnwritableError``."""
-        with self._open(new=False) as tables:
-            yield tables
+        """Open a connection for reading; raise ``JournalDamagedError`` or ``JournalUnwritableError`` on failure."""
+        with self._open(new=False) as connection:
+            yield connection
 
     @contextmanager
     def changing(self) -> Iterator[sqlite3.Connection]:
-        """The tables for one change, whole or not at all; raises as ``reading``, and then nothing was taken."""
-        with self._open(new=True) as tables:
-            tables.execute("BEGIN IMMEDIATE")
+        """Open a write transaction. It raises the same errors as ``reading`` and then stores nothing."""
+        with self._open(new=True) as connection:
+            connection.execute("BEGIN IMMEDIATE")
             try:
-                yield tables
-                tables.execute("COMMIT")
+                yield connection
+                connection.execute("COMMIT")
             except BaseException:
-                if tables.in_transaction:
-                    tables.execute("ROLLBACK")
+                if connection.in_transaction:
+                    connection.execute("ROLLBACK")
                 raise
 
     @contextmanager
     def _open(self, *, new: bool) -> Iterator[sqlite3.Connection]:
         try:
-            if not self._is_made() and (new or self._former.path.exists()):
-                self._make()
-            with closing(_connection(self.path if self._made else ":memory:")) as tables:
-                if not self._made:
-                    tables.executescript(_TABLES)
-                yield tables
+            if not self._is_created() and (new or self._legacy_journal.path.exists()):
+                self._create()
+            with closing(_connect(self.path if self._created else ":memory:")) as connection:
+                if not self._created:
+                    connection.executescript(_SCHEMA)
+                yield connection
         except sqlite3.OperationalError as error:
             raise JournalUnwritableError(self.path, str(error)) from None
         except sqlite3.DatabaseError as error:
@@ -103,47 +104,49 @@ class OutboxStore:
         except OSError as error:
             raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
 
-    def _is_made(self) -> bool:
-        is_there = self.path.exists()
-        if is_there and not self._made:
-            with closing(_connection(self.path)) as tables:
-                [version] = tables.execute("PRAGMA user_version").fetchone()
-            if version > _VERSION:
+    def _is_created(self) -> bool:
+        exists = self.path.exists()
+        if exists and not self._created:
+            with closing(_connect(self.path)) as connection:
+                [version] = connection.execute("PRAGMA user_version").fetchone()
+            if version > _SCHEMA_VERSION:
                 raise NewerOutboxError(f"{STORE} {version}")
-            self._made = bool(version)
-        self._made = self._made and is_there
-        return self._made
+            self._created = bool(version)
+        self._created = self._created and exists
+        return self._created
 
-    def _make(self) -> None:
-        """Make the tables with what a journal of before holds; a program that still writes there is waited for."""
-        with held(self._former.path.with_suffix(".lock"), wait=True):
-            if self._is_made():
+    def _create(self) -> None:
+        """Create the database and import any legacy journal, waiting for a process that is still writing to it."""
+        with held(self._legacy_journal.path.with_suffix(".lock"), wait=True):
+            if self._is_created():
                 return
-            before = Holding()
-            records = self._former.read()
+            journal_state = Holding()
+            records = self._legacy_journal.read()
             for record in records:
                 if record["op"] != MOVED:
-                    before.take(record)
+                    journal_state.take(record)
             if records and records[-1]["op"] != MOVED:
-                self._former.append([{"op": MOVED}])
+                self._legacy_journal.append([{"op": MOVED}])
             os.close(open_private(self.path))
-            with closing(_connection(self.path)) as tables:
-                tables.executescript(f"BEGIN IMMEDIATE;{_TABLES}PRAGMA user_version = {_VERSION};")
-                _fill(tables, before)
-                tables.execute("COMMIT")
+            with closing(_connect(self.path)) as connection:
+                connection.executescript(
+                    f"BEGIN IMMEDIATE;{_SCHEMA}PRAGMA user_version = {_SCHEMA_VERSION};"
+                )
+                _import_journal_state(connection, journal_state)
+                connection.execute("COMMIT")
             sync_folder(self.path.parent)
-            self._made = True
+            self._created = True
 
 
-def _connection(place: Path | str) -> sqlite3.Connection:
-    tables = sqlite3.connect(place, timeout=_LONGEST_WAIT, isolation_level=None)
-    # EXTRA: a change that was acknowledged outlives a power cut, too.
-    tables.execute("PRAGMA synchronous = EXTRA")
-    return tables
+def _connect(database: Path | str) -> sqlite3.Connection:
+    connection = sqlite3.connect(database, timeout=_LOCK_TIMEOUT, isolation_level=None)
+    # EXTRA makes an acknowledged change survive a power failure too.
+    connection.execute("PRAGMA synchronous = EXTRA")
+    return connection
 
 
-def _fill(tables: sqlite3.Connection, before: Holding) -> None:
-    tables.executemany(
+def _import_journal_state(connection: sqlite3.Connection, journal_state: Holding) -> None:
+    connection.executemany(
         "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         (
             (
@@ -158,14 +161,14 @@ def _fill(tables: sqlite3.Connection, before: Holding) -> None:
                 None if item.signed is None else item.signed.hash,
                 None if item.answer is None else json.dumps(item.answer, ensure_ascii=False),
             )
-            for item in before.items.values()
+            for item in journal_state.items.values()
         ),
     )
-    tables.executemany(
+    connection.executemany(
         "INSERT INTO signatures (n, kid, service, seq, prev, hash, jws) VALUES (?, ?, ?, ?, ?, ?, ?)",
-        before.versions.values(),
+        journal_state.versions.values(),
     )
-    tables.executemany(
+    connection.executemany(
         "INSERT INTO heads VALUES (?, ?, ?, ?)",
-        ((*chain, head.seq, head.hash) for chain, head in before.heads.items()),
+        ((*chain, head.seq, head.hash) for chain, head in journal_state.heads.items()),
     )

@@ -1,9 +1,10 @@
 """
-A signed package: the events of an outbox in one file, for the day the line is down.
+Signed packages: an outbox's events in one file, for delivery when there is no network connection.
 
-A zip of ``manifest.json``, ``manifest.jws`` (the publisher's signature over the manifest's SHA-256) and
-one ``events/000001.jws`` per event, in order. Whoever carries it can change nothing: each event has its
-own signature, which the door checks, and the manifest has one over which events there are.
+A package is a zip of ``manifest.json``, ``manifest.jws`` (the publisher's signature over the manifest's
+SHA-256) and one file such as ``events/000001.jws`` per event, in order. A courier cannot alter it: each event
+has its own signature, which the door (ingestion gateway) checks, and the manifest's signature covers the list
+of events.
 """
 
 from __future__ import annotations
@@ -41,12 +42,12 @@ FORMAT: Final = "thidua-package/1"
 MOST_EVENTS: Final = 10_000
 MOST_MANIFEST: Final = 8 * 1024 * 1024
 MOST_BYTES: Final = 128 * 1024 * 1024
-"""Of everything in a package, unpacked."""
+"""The maximum total size of a package's files after decompression, in bytes."""
 BATCH: Final = 50
 _MANIFEST: Final = "manifest.json"
-_SEAL: Final = "manifest.jws"
-_SHOWN: Final = 60
-_UNREADABLE: Final = (
+_SIGNATURE_FILE: Final = "manifest.jws"
+_MAX_QUOTED_LENGTH: Final = 60
+_ZIP_ERRORS: Final = (
     OSError,
     ValueError,
     EOFError,
@@ -57,11 +58,11 @@ _UNREADABLE: Final = (
     zlib.error,
     struct.error,
 )
-"""What the zip library raises on bytes that are no zip, or one it cannot read."""
+"""The exceptions that ``zipfile`` raises for corrupt or unsupported input."""
 
 
 class PackedEvent(BaseModel):
-    """One event as the manifest lists it; ``time`` is when its publisher drew it up."""
+    """An event's entry in a package manifest; ``time`` is when the publisher created the event."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
     file: Annotated[str, StringConstraints(pattern=r"^events/[0-9]{6}\.jws$")]
@@ -74,7 +75,7 @@ class PackedEvent(BaseModel):
 
 
 class Manifest(BaseModel):
-    """What a package holds, by whom, for which log."""
+    """A package's table of contents: its events, publisher and target log."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
     format: Literal["thidua-package/1"]
@@ -86,20 +87,18 @@ class Manifest(BaseModel):
 
 
 class EmptyPackageError(RejectError):
-    """There is nothing to pack."""
+    """The outbox has no unsent events to package."""
 
-    remedy = (
-        "Không có gì phải gói; chưa ghi tệp nào. / Nothing need be carried; no file was written."
-    )
+    remedy = "Không có gì phải gói; chưa ghi tệp nào. / There is nothing to package; no file was written."
 
     def __init__(self) -> None:
         super().__init__("hộp gửi không có sự kiện nào chưa gửi / nothing is unsent")
 
 
 class PackageFaultsError(RejectError):
-    """The package is not what it should be; ``faults`` names everything that is wrong with it."""
+    """A package is invalid; ``faults`` lists every error found."""
 
-    remedy = "Chưa gửi gì; hãy xin đơn vị gói lại (thidua package make). / Nothing was sent; have it made again."
+    remedy = "Chưa gửi gì; hãy xin đơn vị gói lại (thidua package make). / Nothing was sent; ask the unit to create the package again."
 
     def __init__(self, path: Path, faults: list[str]) -> None:
         super().__init__("\n".join([f"{path}: gói không dùng được / not usable:", *faults]))
@@ -108,17 +107,17 @@ class PackageFaultsError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Package:
-    """A package that was read: its manifest and the events' tokens, in order."""
+    """A parsed package: its manifest and its signed events, in order."""
 
     manifest: Manifest
     tokens: tuple[str, ...]
     sealed_by: str | None
-    """The SPKI the seal was checked with; ``None`` when it was not checked."""
+    """The public key (SPKI) that verified the manifest's signature, or ``None`` if it was not verified."""
 
 
 @dataclass(frozen=True, slots=True)
 class Imported:
-    """What became of one event of a package; ``reply`` is ``None`` while it was not sent."""
+    """The result of importing one event from a package; ``reply`` is ``None`` if the event was not sent."""
 
     event: PackedEvent
     reply: Reply | None
@@ -126,14 +125,14 @@ class Imported:
 
 def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datetime) -> Manifest:
     """
-    Sign what is unsent, write it into *path* (which must not exist) and return what it holds.
+    Sign the unsent events, write them to the new package file *path* and return its manifest.
 
-    The outbox keeps the events: when the line is back the same bytes meet the same receipts. Raises
-    ``EmptyPackageError``, ``FileExistsError``, ``LockedError``.
+    The events stay in the outbox: when the connection returns, the same bytes get the same receipts. Raises
+    ``EmptyPackageError``, ``FileExistsError`` or ``LockedError``.
     """
     with outbox.sending():
         signed = []
-        for run in _runs(outbox.unsent):
+        for run in _signable_by_service(outbox.unsent):
             signed += outbox.sign(run, publisher)
         signed.sort(key=lambda version: version.n)
         if not signed:
@@ -163,14 +162,17 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
         with path.open("xb") as file, zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
             text = manifest.model_dump_json(indent=1).encode()
             archive.writestr(_MANIFEST, text)
-            archive.writestr(_SEAL, sign(_sealed(text), publisher.key, publisher.kid, PACKAGE_TYP))
+            archive.writestr(
+                _SIGNATURE_FILE,
+                sign(_signature_payload(text), publisher.key, publisher.kid, PACKAGE_TYP),
+            )
             for event, version in zip(events, signed, strict=True):
                 archive.writestr(event.file, version.jws)
     return manifest
 
 
-def _runs(unsent: Sequence[Item]) -> list[list[Item]]:
-    """Per service what can be signed: up to the first that is stuck."""
+def _signable_by_service(unsent: Sequence[Item]) -> list[list[Item]]:
+    """Group the events that can be signed by service, stopping at each service's first stuck event."""
     runs: dict[str, list[Item]] = {}
     stuck: set[str] = set()
     for item in unsent:
@@ -181,32 +183,32 @@ def _runs(unsent: Sequence[Item]) -> list[list[Item]]:
     return list(runs.values())
 
 
-def _sealed(manifest: bytes) -> bytes:
-    told = {"format": FORMAT, "manifest_sha256": sha256(manifest).hexdigest()}
-    return json.dumps(told, separators=(",", ":")).encode()
+def _signature_payload(manifest: bytes) -> bytes:
+    payload = {"format": FORMAT, "manifest_sha256": sha256(manifest).hexdigest()}
+    return json.dumps(payload, separators=(",", ":")).encode()
 
 
 def read_package(path: Path, key: VerifyingKey | None = None) -> Package:
     """
-    The package in a file, with its seal checked when the publisher's *key* is given.
+    Read a package file, and verify its manifest's signature if the publisher's *key* is given.
 
-    Nothing is unpacked to disk, and no more is read than a package may hold. Raises
-    ``PackageFaultsError`` naming every fault: paths that lead elsewhere, files that do not belong,
-    doubled or missing ones, wrong hashes, bombs, a broken seal.
+    Nothing is extracted to disk, and reading stops at the package size limit. Raises ``PackageFaultsError``
+    with every error: path traversal, unexpected, duplicate or missing files, wrong hashes, zip bombs or an
+    invalid signature.
     """
     try:
         with zipfile.ZipFile(path) as archive:
-            return _Reading(path, archive).package(key)
+            return _PackageReader(path, archive).package(key)
     except FileNotFoundError:
         raise
-    except _UNREADABLE as error:
+    except _ZIP_ERRORS as error:
         raise PackageFaultsError(
             path, [f"không phải tệp zip đọc được / no readable zip: {error}"]
         ) from None
 
 
-class _Reading:
-    """One package being read, and what is wrong with it."""
+class _PackageReader:
+    """A reader for one package that collects validation errors as it reads."""
 
     def __init__(self, path: Path, archive: zipfile.ZipFile) -> None:
         self.path = path
@@ -215,33 +217,33 @@ class _Reading:
         self.left = MOST_BYTES
 
     def package(self, key: VerifyingKey | None) -> Package:
-        infos = self._infos()
-        self._stop_at_faults()
-        text = self._bytes(infos, _MANIFEST, MOST_MANIFEST)
-        seal = self._bytes(infos, _SEAL, MAX_TOKEN_BYTES)
-        self._stop_at_faults()
-        manifest = self._manifest(text)
-        self._seal(seal, text, manifest, key)
+        infos = self._index_files()
+        self._raise_if_errors()
+        text = self._read_file(infos, _MANIFEST, MOST_MANIFEST)
+        seal = self._read_file(infos, _SIGNATURE_FILE, MAX_TOKEN_BYTES)
+        self._raise_if_errors()
+        manifest = self._parse_manifest(text)
+        self._check_signature(seal, text, manifest, key)
         listed = [event.file for event in manifest.events]
         self.faults += [
-            f"{_quoted(name)}: tệp lạ / does not belong here"
+            f"{_quote_name(name)}: tệp lạ / does not belong here"
             for name in infos
-            if name not in {*listed, _MANIFEST, _SEAL}
+            if name not in {*listed, _MANIFEST, _SIGNATURE_FILE}
         ]
         if len(set(listed)) != len(listed):
             self.faults.append(f"{_MANIFEST}: một tệp ghi hai lần / lists a file twice")
-        tokens = [self._event(infos, event, manifest) for event in manifest.events]
-        self._stop_at_faults()
+        tokens = [self._read_event(infos, event, manifest) for event in manifest.events]
+        self._raise_if_errors()
         return Package(manifest, tuple(tokens), key.spki if key is not None else None)
 
-    def _infos(self) -> dict[str, zipfile.ZipInfo]:
+    def _index_files(self) -> dict[str, zipfile.ZipInfo]:
         infos: dict[str, zipfile.ZipInfo] = {}
         entries = self.archive.infolist()
         if len(entries) > MOST_EVENTS + 2:
             self.faults.append(f"{len(entries)} tệp / files; ≤ {MOST_EVENTS + 2}")
             return infos
         for info in entries:
-            # The library cuts a name at a zero byte and turns backslashes; the name as written counts.
+            # zipfile truncates a name at a NUL byte and converts backslashes, so check the original name.
             name = info.orig_filename
             parts = name.replace("\\", "/").split("/")
             if (
@@ -252,57 +254,64 @@ class _Reading:
                 or "\\" in name
             ):
                 self.faults.append(
-                    f"{_quoted(name)}: đường dẫn ra ngoài gói / its path leads elsewhere"
+                    f"{_quote_name(name)}: đường dẫn ra ngoài gói / its path leads elsewhere"
                 )
             elif stat.S_ISLNK(info.external_attr >> 16):
-                self.faults.append(f"{_quoted(name)}: liên kết / a link")
+                self.faults.append(f"{_quote_name(name)}: liên kết / a link")
             elif name in infos:
-                self.faults.append(f"{_quoted(name)}: có hai lần / is there twice")
+                self.faults.append(f"{_quote_name(name)}: có hai lần / is there twice")
             elif info.flag_bits & 1:
-                self.faults.append(f"{_quoted(name)}: có mật khẩu / is encrypted")
+                self.faults.append(f"{_quote_name(name)}: có mật khẩu / is encrypted")
             infos[name] = info
         return infos
 
-    def _bytes(self, infos: dict[str, zipfile.ZipInfo], name: str, most: int) -> bytes:
+    def _read_file(self, infos: dict[str, zipfile.ZipInfo], name: str, limit: int) -> bytes:
         info = infos.get(name)
         if info is None:
             self.faults.append(f"{name}: thiếu / is missing")
             return b""
-        most = min(most, self.left)
-        # What the file says of its own size is not believed.
+        limit = min(limit, self.left)
+        # Do not trust the size declared in the zip header.
         with self.archive.open(info) as file:
-            content = file.read(most + 1)
-        if len(content) > most:
-            self.faults.append(f"{name}: quá lớn / is too large (> {most} bytes)")
+            content = file.read(limit + 1)
+        if len(content) > limit:
+            self.faults.append(f"{name}: quá lớn / is too large (> {limit} bytes)")
             return b""
         self.left -= len(content)
         return content
 
-    def _manifest(self, text: bytes) -> Manifest:
+    def _parse_manifest(self, text: bytes) -> Manifest:
         try:
             return Manifest.model_validate_json(text)
         except ValidationError as error:
-            faults = error.errors(include_url=False, include_context=False, include_input=False)
-            told = [
-                f"{_MANIFEST} /{'/'.join(map(str, one['loc']))}: {one['msg']}" for one in faults
+            details = error.errors(include_url=False, include_context=False, include_input=False)
+            messages = [
+                f"{_MANIFEST} /{'/'.join(map(str, detail['loc']))}: {detail['msg']}"
+                for detail in details
             ]
-            raise PackageFaultsError(self.path, told) from None
+            raise PackageFaultsError(self.path, messages) from None
 
-    def _seal(self, seal: bytes, text: bytes, manifest: Manifest, key: VerifyingKey | None) -> None:
+    def _check_signature(
+        self, seal: bytes, text: bytes, manifest: Manifest, key: VerifyingKey | None
+    ) -> None:
         try:
             jws = parse_jws(seal, PACKAGE_TYP)
             if key is not None:
                 jws.verify(key)
         except (MalformedError, SignatureError) as error:
-            self.faults.append(f"{_SEAL}: chữ ký không hợp lệ / the seal does not hold: {error}")
+            self.faults.append(
+                f"{_SIGNATURE_FILE}: chữ ký không hợp lệ / the seal does not hold: {error}"
+            )
             return
-        if jws.kid != manifest.kid or jws.payload != _sealed(text):
-            self.faults.append(f"{_SEAL}: niêm phong tệp kê khác / seals another manifest")
+        if jws.kid != manifest.kid or jws.payload != _signature_payload(text):
+            self.faults.append(
+                f"{_SIGNATURE_FILE}: niêm phong tệp kê khác / seals another manifest"
+            )
 
-    def _event(
+    def _read_event(
         self, infos: dict[str, zipfile.ZipInfo], event: PackedEvent, manifest: Manifest
     ) -> str:
-        token = self._bytes(infos, event.file, MAX_TOKEN_BYTES)
+        token = self._read_file(infos, event.file, MAX_TOKEN_BYTES)
         if not token:
             return ""
         if sha256(token).hexdigest() != event.sha256:
@@ -314,67 +323,87 @@ class _Reading:
         except (MalformedError, ValidationError):
             self.faults.append(f"{event.file}: không phải sự kiện đã ký / no signed event")
             return ""
-        given = (jws.kid, jws.hash, envelope.aud, envelope.source, envelope.id, envelope.type)
-        told = (manifest.kid, event.hash, manifest.origin, manifest.source, event.id, event.type)
-        if given != told:
+        actual = (jws.kid, jws.hash, envelope.aud, envelope.source, envelope.id, envelope.type)
+        expected = (
+            manifest.kid,
+            event.hash,
+            manifest.origin,
+            manifest.source,
+            event.id,
+            event.type,
+        )
+        if actual != expected:
             self.faults.append(f"{event.file}: khác tệp kê / is not what the manifest says")
         if service_of(envelope.type) is None:
             self.faults.append(f"{event.file}: không có loại này / no such type: {event.type}")
         return token.decode("ascii")
 
-    def _stop_at_faults(self) -> None:
+    def _raise_if_errors(self) -> None:
         if self.faults:
             raise PackageFaultsError(self.path, self.faults)
 
 
 def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> list[Imported]:
     """
-    Post a package's events through the door, in order; what became of each.
+    Submit a package's events to the server in order and return the result for each.
 
-    The same package again meets the same receipts. Of a service that leaves one event open, the later
-    ones are not sent: they would only be asked to wait for it.
+    Importing the same package again returns the same receipts. Once an event for a service fails to reach the
+    log, later events for that service are not sent, because they would only have to wait for it.
     """
     replies: dict[int, Reply] = {}
-    open_at: set[str] = set()
-    for run in _posts(package):
+    blocked_services: set[str] = set()
+    for run in _request_batches(package):
         service = service_of(package.manifest.events[run[0]].type) or ""
-        if service in open_at:
+        if service in blocked_services:
             continue
         try:
-            told: list[Reply] = door.send_all([package.tokens[at] for at in run], wait=wait)
+            batch_replies: list[Reply] = door.send_all(
+                [package.tokens[index] for index in run], wait=wait
+            )
         except RetryError:
-            open_at.add(service)
+            blocked_services.add(service)
             continue
-        replies |= dict(zip(run, told, strict=True))
-        if not all(reply.in_log for reply in told):
-            open_at.add(service)
-    return [Imported(event, replies.get(at)) for at, event in enumerate(package.manifest.events)]
+        replies |= dict(zip(run, batch_replies, strict=True))
+        if not all(reply.in_log for reply in batch_replies):
+            blocked_services.add(service)
+    return [
+        Imported(event, replies.get(index)) for index, event in enumerate(package.manifest.events)
+    ]
 
 
-def _posts(package: Package) -> Iterator[list[int]]:
-    """Places of events that go into one request: neighbours of one service."""
+def _request_batches(package: Package) -> Iterator[list[int]]:
+    """Yield batches of event indexes; each batch holds consecutive events for one service and is one request."""
     run: list[int] = []
-    for at, event in enumerate(package.manifest.events):
-        before = package.manifest.events[run[-1]].type if run else event.type
-        if run and (len(run) == BATCH or service_of(before) != service_of(event.type)):
+    for index, event in enumerate(package.manifest.events):
+        previous_type = package.manifest.events[run[-1]].type if run else event.type
+        if run and (len(run) == BATCH or service_of(previous_type) != service_of(event.type)):
             yield run
             run = []
-        run.append(at)
+        run.append(index)
     yield run
 
 
 def told_of(imported: Imported) -> dict[str, Any]:
-    """One event of an import for people and machines: when it was drawn up and when it arrived."""
+    """Return a JSON summary of one imported event, with its outcome, creation time and arrival time."""
     document = imported.reply.document if imported.reply is not None else {"outcome": "unsent"}
-    told = {"id": imported.event.id, "hash": imported.event.hash, "type": imported.event.type}
-    kept = ("outcome", "position", "rx", "code", "detail_vi", "detail_en", "fix_vi", "fix_en")
-    answer = {name: document[name] for name in kept if document.get(name) is not None}
-    told |= {"time": imported.event.time, "outcome": "pending", **answer}
+    summary = {"id": imported.event.id, "hash": imported.event.hash, "type": imported.event.type}
+    reply_fields = (
+        "outcome",
+        "position",
+        "rx",
+        "code",
+        "detail_vi",
+        "detail_en",
+        "fix_vi",
+        "fix_en",
+    )
+    answer = {name: document[name] for name in reply_fields if document.get(name) is not None}
+    summary |= {"time": imported.event.time, "outcome": "pending", **answer}
     if imported.reply is not None and imported.reply.is_retryable and not imported.reply.in_log:
-        told["outcome"] = "unsent"
-    return told
+        summary["outcome"] = "unsent"
+    return summary
 
 
-def _quoted(name: str) -> str:
-    shown = ascii(name)
-    return shown if len(shown) <= _SHOWN else f"{shown[: _SHOWN - 1]}…"
+def _quote_name(name: str) -> str:
+    quoted = ascii(name)
+    return quoted if len(quoted) <= _MAX_QUOTED_LENGTH else f"{quoted[: _MAX_QUOTED_LENGTH - 1]}…"

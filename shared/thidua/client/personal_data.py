@@ -1,8 +1,9 @@
 """
-Persons stand in the log as salted commitments; what opens one is handed on in a signed file and held against it.
+Salted commitments that replace personal data in the log, and the signed disclosure files that open them.
 
-The publisher draws ``ref`` and salt and commits; whoever keeps the value later can neither swap it (another
-value opens nothing) nor be asked to prove what it has erased. Source: RFC 2104, Luật 91/2025/QH15 Điều 14.
+The publisher generates a random ``ref`` and salt and publishes the commitment. Whoever stores the value later
+cannot replace it, because a different value does not match the commitment, and cannot be asked to prove a
+value that has been erased. Sources: RFC 2104, Luật 91/2025/QH15 Điều 14.
 """
 
 from __future__ import annotations
@@ -39,16 +40,17 @@ _LABEL: Final = b"pd/v1\0"
 
 def commit(salt: bytes, ref: str, value: str) -> str:
     """
-    The commitment to *value* that may stand in the log: HMAC-SHA256 under the salt, 64 hex digits.
+    Return the commitment to *value* for use in the log: HMAC-SHA256 keyed with the salt, as 64 hex digits.
 
-    *salt* is 32 random bytes, *ref* a random name that is not derived from the person. Raises ``ValueError``
-    for a salt of another length, and for a *ref* or *value* with a NUL in it: it parts the two.
+    *salt* is 32 random bytes, and *ref* is a random identifier that is not derived from the person. Raises
+    ``ValueError`` if the salt has another length, or if *ref* or *value* contains NUL, which separates the
+    two.
     """
     if len(salt) != SALT_BYTES:
         msg = f"a salt has {SALT_BYTES} bytes, not {len(salt)}"
         raise ValueError(msg)
     if "\0" in ref or "\0" in value:
-        msg = "no NUL stands in a ref or a value"
+        msg = "a ref or value must not contain NUL"
         raise ValueError(msg)
     return hmac.new(
         salt, _LABEL + ref.encode() + b"\0" + value.encode(), hashlib.sha256
@@ -56,34 +58,38 @@ def commit(salt: bytes, ref: str, value: str) -> str:
 
 
 def opens(commitment: str, salt: bytes, ref: str, value: str) -> bool:
-    """Whether *value* is what *commitment* was made of."""
+    """Return whether *commitment* was computed from this salt, reference and value."""
     return hmac.compare_digest(commitment.encode(), commit(salt, ref, value).encode())
 
 
-def _canonical(text: str) -> str:
+def _check_base64url(text: str) -> str:
     decode_base64url(text)
     return text
 
 
-def _plain(text: str) -> str:
+def _check_printable_nfc(text: str) -> str:
     if not unicodedata.is_normalized("NFC", text) or not text.isprintable():
         msg = "NFC, printable"
         raise ValueError(msg)
     return text
 
 
-Ref = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{22}$"), AfterValidator(_canonical)]
+Ref = Annotated[
+    str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{22}$"), AfterValidator(_check_base64url)
+]
 """128 random bits, base64url."""
-Salt = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$"), AfterValidator(_canonical)]
+Salt = Annotated[
+    str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$"), AfterValidator(_check_base64url)
+]
 """32 random bytes, base64url."""
 
 
 class DisclosedRow(Value):
     """
-    What opens one commitment of *unit* that stands under *subject*: a registry or a cycle.
+    The value and salt that open one personal-data commitment of *unit* under *subject* (a registry or a cycle).
 
-    *basis* is the legal ground on which the value is kept, *keep_until* the last day of keeping it. What
-    identifies the person is left out of ``repr``, so that no message holds it by mistake.
+    *basis* is the legal basis for storing the value, and *keep_until* is the last day of retention. Fields
+    that identify the person are excluded from ``repr`` so that they cannot leak into messages.
     """
 
     ref: Ref
@@ -91,32 +97,33 @@ class DisclosedRow(Value):
     subject: Code | CycleSubject
     field: Slug
     salt: Salt = Field(repr=False)
-    value: Annotated[Name, AfterValidator(_plain)] = Field(repr=False)
+    value: Annotated[Name, AfterValidator(_check_printable_nfc)] = Field(repr=False)
     commitment: Commitment
     basis: LegalBasis
     keep_until: date
 
     @property
     def holds(self) -> bool:
-        """Whether the value opens the commitment that the row itself names."""
+        """Whether the row's value and salt match its commitment."""
         return opens(self.commitment, decode_base64url(self.salt), self.ref, self.value)
 
     @property
     def speakers(self) -> tuple[str, str]:
-        """Who may disclose it and say that it is erased."""
+        """The publishers that may disclose this value or declare it erased."""
         return speakers(self.unit, self.subject)
 
 
 def speakers(unit: str, subject: str) -> tuple[str, str]:
-    """Who speaks for a commitment of *unit* under *subject*: the unit, and the authority."""
+    """Return the publishers responsible for a commitment of *unit* under *subject*: the unit and the authority."""
     return f"/units/{unit}", f"/authorities/{subject.split('/', maxsplit=1)[0]}"
 
 
 class Disclosure(Value):
     """
-    Rows that *by* discloses to somebody, on a legal basis: a unit to the vault, the vault's keeper to an auditor.
+    Personal data that the publisher *by* discloses to a recipient on a stated legal basis.
 
-    *aud* is the log whose commitments they open.
+    A unit discloses to the vault, and the vault's keeper to an auditor. *aud* names the log that contains the
+    commitments.
     """
 
     v: Literal[1]
@@ -127,7 +134,7 @@ class Disclosure(Value):
     rows: Annotated[tuple[DisclosedRow, ...], Field(min_length=1, max_length=MOST_ROWS)]
 
     def signed(self, key: SigningKey, kid: str) -> str:
-        """The file's one line; raises ``MalformedError`` when the rows are more than one file takes."""
+        """Sign the disclosure and return it as a compact JWS; raise ``MalformedError`` if it is too large."""
         payload = json.dumps(
             self.model_dump(mode="json"), ensure_ascii=False, separators=(",", ":")
         )
@@ -135,11 +142,11 @@ class Disclosure(Value):
 
 
 class DisclosureError(RejectError):
-    """A file is no disclosure; ``path`` is where, and nothing of its values is repeated."""
+    """A file is not a valid disclosure. ``path`` locates the error; the message never quotes the file's values."""
 
     def __init__(self, path: str, fault: str) -> None:
         super().__init__(
-            f"tệp không phải bản cung cấp dữ liệu cá nhân / no disclosure at {path or '/'}: {fault}"
+            f"tệp không phải bản cung cấp dữ liệu cá nhân / invalid disclosure at {path or '/'}: {fault}"
         )
         self.path = path
         self.fault = fault
@@ -147,9 +154,9 @@ class DisclosureError(RejectError):
 
 def read_disclosure(raw: bytes) -> tuple[Disclosure, ParsedJws]:
     """
-    The disclosure in a file's bytes; nobody has verified its signature yet.
+    Parse a disclosure file without verifying its signature.
 
-    Raises :class:`DisclosureError`, and nothing else, for anything that :meth:`Disclosure.signed` does not write.
+    Raises only :class:`DisclosureError`, for any input that :meth:`Disclosure.signed` could not have written.
     """
     try:
         parsed = parse_jws(raw.strip(), DISCLOSURE)
@@ -163,6 +170,6 @@ def read_disclosure(raw: bytes) -> tuple[Disclosure, ParsedJws]:
 
 
 def misformed(error: ValidationError) -> DisclosureError:
-    """The first fault of what would be a disclosure, without its value."""
+    """Convert the first validation error into a ``DisclosureError`` that omits the invalid value."""
     first = error.errors(include_url=False, include_context=False, include_input=False)[0]
     return DisclosureError("/".join(str(part) for part in first["loc"]), first["msg"])

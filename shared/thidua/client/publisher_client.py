@@ -1,8 +1,9 @@
 """
-A publisher's client: an outbox, a key and the door. No event is lost when the connection or the machine fails.
+A publishing client that combines an outbox, a signing key and the door (ingestion gateway).
 
-Events are sent in order for each judging service. While one service is away only its own events wait; while all
-answer, events are judged in the order in which they were queued.
+No event is lost when the connection or the machine fails. Events are sent in order for each deciding service.
+While one service is unavailable, only its own events wait; while all respond, events are decided in the order
+in which they were queued.
 """
 
 from __future__ import annotations
@@ -37,25 +38,25 @@ _CHAIN_CODES: Final = frozenset({Code.CHAIN_EXPECTED, Code.CHAIN_FORK})
 
 
 class ForkedError(StopError):
-    """The log holds events of this key that the outbox never signed: somebody else uses the key."""
+    """The log contains events signed with this key that the outbox did not sign: another system uses the key."""
 
     remedy = (
         "Mỗi khóa chỉ một hệ thống dùng. Nếu đây là hộp gửi duy nhất (ví dụ vừa khôi phục từ bản sao lưu, "
         "hoặc sổ thử vừa được lập lại): thidua outbox flush --adopt. / "
-        "One key, one writer; if this is the only one (after a restore, or with a practice log begun anew), use --adopt."
+        "One key, one writer; if this is the only one (after a restore, or with a reinitialised practice log), use --adopt."
     )
 
     def __init__(self, kid: str, service: str, known: ChainHead, found: ChainHead) -> None:
         super().__init__(
             f"khóa {kid} với {service}: sổ ở số {found.seq}, hộp gửi biết đến số {known.seq}, "
             "và sự kiện cuối trong sổ không phải của hộp gửi này / "
-            f"the log is at {found.seq}, this outbox at {known.seq}, and did not sign what stands there"
+            f"the log is at {found.seq}, this outbox at {known.seq}, and did not sign the log's last event"
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Flushed:
-    """The result of a flush: settled events, open events, and for each service the reason why its events wait."""
+    """The result of flushing an outbox: logged events, unsent events, and the reason why each blocked service waits."""
 
     settled: tuple[Item, ...]
     unsent: tuple[Item, ...]
@@ -68,7 +69,7 @@ class Flushed:
 
     @property
     def refused(self) -> list[Item]:
-        """The events that stand in the log as refused, with the reason."""
+        """The events that were logged as refused, with the reason."""
         return [item for item in self.settled if item.state is State.REFUSED]
 
     @property
@@ -78,20 +79,20 @@ class Flushed:
 
 
 def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Iterator[float]:
-    """Seconds between attempts: they double from half a second up to *longest*, each reduced by up to a half by *chance*."""
+    """Yield retry delays in seconds, doubling from 0.5 up to *longest*, with up to 50% jitter from *chance*."""
     pause = _FIRST_PAUSE
     while True:
         yield pause * (1 - chance() / 2)
         pause = min(2 * pause, longest)
 
 
-def _chance() -> float:
+def _random_fraction() -> float:
     return randbelow(1000) / 1000
 
 
 @dataclass(slots=True)
-class _Round:
-    """One pass over the outbox: which services wait and why, and how long the door asks to pause."""
+class _SendRound:
+    """The result of one pass over the outbox: settled events, blocked services and the requested retry delay."""
 
     held: dict[str, str] = field(default_factory=dict)
     settled: list[int] = field(default_factory=list)
@@ -107,10 +108,11 @@ class _Round:
 @dataclass(slots=True)
 class PublisherClient:
     """
-    Publishes through an outbox on disk: once ``publish`` has returned, the event is neither lost nor recorded twice.
+    A client that publishes events through a durable outbox.
 
-    Each key has one outbox. Several processes may publish into it, each with its own client; one of them sends at a
-    time. ``clock`` and ``sleep`` are used for waiting. In a sandbox ``arrival`` is the event's own time.
+    Once ``publish`` has returned, the event is neither lost nor recorded twice. Each key has one outbox.
+    Several processes may publish into it, each with its own client; only one sends at a time. ``clock`` and
+    ``sleep`` are used for waiting. In a sandbox ``arrival`` is the event's own time.
     """
 
     outbox: Outbox
@@ -122,11 +124,11 @@ class PublisherClient:
     now: Callable[[], datetime] = lambda: datetime.now(UTC)
     clock: Callable[[], float] = time.monotonic
     sleep: Callable[[float], None] = time.sleep
-    chance: Callable[[], float] = _chance
-    _met: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
-    """Chains that this client has found in the log as the outbox has them."""
-    _doubted: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
-    """Chains that it has not found there; the next flush asks again."""
+    chance: Callable[[], float] = _random_fraction
+    _confirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
+    """The (key id, service) chains for which this client has confirmed that the log matches the outbox."""
+    _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
+    """The chains that could not be confirmed against the log; the next flush checks them again."""
 
     def publish(
         self,
@@ -139,11 +141,12 @@ class PublisherClient:
         again: bool = False,
     ) -> Item:
         """
-        Queues an event and tries once to send it. Returns the item with its receipt, or still queued.
+        Queue an event and try once to send it. Return the item with its receipt, or still queued.
 
-        Give an ``event_id`` if the program may be killed: publishing the same id again is the same event. A dropped
-        event stays dropped unless it is sent *again*. Raises ``FormFaultsError`` with all faults before anything is
-        queued (not with ``check=False``), and ``IdUsedError`` for a known id with other content.
+        Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
+        dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
+        before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
+        content.
         """
         item = self.queue(wire_type, subject, data, event_id=event_id, check=check, again=again)
         with suppress(
@@ -162,7 +165,7 @@ class PublisherClient:
         check: bool = True,
         again: bool = False,
     ) -> Item:
-        """Queues an event for the next flush. Raises as ``publish`` does."""
+        """Queue an event for the next flush. Raises the same errors as ``publish``."""
         if check:
             checked_form(wire_type, subject, data)
         item = self.outbox.queue(
@@ -174,160 +177,170 @@ class PublisherClient:
 
     def confirmed(self, item: Item) -> Item:
         """
-        The item, with its result open again unless the log has its chain as the outbox knows it.
+        Return *item*, marked as unsent again if the log does not confirm the outbox's record of its chain.
 
-        An outbox may remember the answer of another log, or of one that has since lost its end. The next flush asks
-        again.
+        An outbox may hold a receipt from another log, or from a log that has since lost its latest entries.
+        The next flush checks again.
         """
         if item.state not in IN_LOG or item.signed is None:
             return item
         chain = (item.signed.kid, item.service)
-        if chain not in self._met | self._doubted:
-            (self._met if self._stands(*chain) else self._doubted).add(chain)
-        return item if chain in self._met else self.outbox.reopen(item.n)
+        if chain not in self._confirmed_chains | self._unconfirmed_chains:
+            (
+                self._confirmed_chains
+                if self._log_contains_chain(*chain)
+                else self._unconfirmed_chains
+            ).add(chain)
+        return item if chain in self._confirmed_chains else self.outbox.reopen(item.n)
 
-    def _stands(self, kid: str, service: str) -> bool:
-        """Whether the log still holds everything that the outbox knows of a chain; it may hold more of our own events."""
+    def _log_contains_chain(self, kid: str, service: str) -> bool:
+        """Return whether the log contains every event that the outbox recorded for a chain; later own events are allowed."""
         try:
-            found = self.door.head(kid, service)
+            log_head = self.door.head(kid, service)
         except RetryError:
             return False
-        return self._links(self.outbox.head(kid, service), found) is not None
+        return self._versions_between(self.outbox.head(kid, service), log_head) is not None
 
     def flush(self, *, patience: float = 0.0, adopt: bool = False) -> Flushed:
         """
-        Sends all unsent events, and keeps trying for *patience* seconds while only waiting can help.
+        Send all unsent events, retrying transient failures for up to *patience* seconds.
 
-        Raises ``LockedError`` while another process sends, and ``ForkedError`` if somebody else uses the key. With
-        *adopt* the chain continues from its last event in the log.
+        Raises ``LockedError`` while another process is sending, and ``ForkedError`` if another system uses
+        the key. With *adopt*, the chain continues from its last event in the log.
         """
         settled, held = self._send(patience=patience, adopt=adopt)
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
 
     def _send(self, *, patience: float, adopt: bool) -> tuple[list[int], dict[str, str]]:
-        """The events that were settled, and the reasons why services wait. Others are not listed: an outbox may hold very many."""
+        """
+        Send unsent events; return the numbers of the settled events and the reason why each blocked service waits.
+
+        Unsent events are not listed, because an outbox may contain very many.
+        """
         settled: list[int] = []
         deadline = self.clock() + patience
         backoff = pauses(self.chance, self.longest_pause)
-        self._doubted.clear()
+        self._unconfirmed_chains.clear()
         with self.outbox.sending():
             while True:
-                told = self._round(adopt=adopt)
-                settled += told.settled
-                if told.settled:
+                progress = self._send_round(adopt=adopt)
+                settled += progress.settled
+                if progress.settled:
                     backoff = pauses(self.chance, self.longest_pause)
-                pause = max(next(backoff), told.after)
-                if not told.retry or self.clock() + pause > deadline:
-                    return settled, told.held
+                pause = max(next(backoff), progress.after)
+                if not progress.retry or self.clock() + pause > deadline:
+                    return settled, progress.held
                 self.sleep(pause)
 
-    def _round(self, *, adopt: bool) -> _Round:
-        told = _Round()
-        learnt: set[str] = set()
-        while run := self.outbox.next_run(told.held, self.batch, kid=self.publisher.kid):
+    def _send_round(self, *, adopt: bool) -> _SendRound:
+        progress = _SendRound()
+        synced: set[str] = set()
+        while run := self.outbox.next_run(progress.held, self.batch, kid=self.publisher.kid):
             service = run[0].service
             try:
-                if service not in learnt:
-                    self._learn(told, service, adopt=adopt)
-                    learnt.add(service)
+                if service not in synced:
+                    self._sync_chain(progress, service, adopt=adopt)
+                    synced.add(service)
                     continue
-                run = [item for item in run if not self._entered(told, item)]
+                run = [item for item in run if not self._settle_if_logged(progress, item)]
                 if not run:
                     continue
                 versions = self.outbox.sign(run, self.publisher)
-                replies = self.door.send_all([one.jws for one in versions], wait=self.wait)
-                self._take(told, versions, replies)
+                replies = self.door.send_all([version.jws for version in versions], wait=self.wait)
+                self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
-                    told.hold(waiting, str(error))
+                    progress.hold(waiting, str(error))
             except DoorBusyError as error:
-                told.hold(service, error.code, after=error.seconds)
+                progress.hold(service, error.code, after=error.seconds)
         for item in self.outbox.stuck:
-            told.hold(item.service, str((item.answer or {}).get("code")), retry=False)
-        return told
+            progress.hold(item.service, str((item.answer or {}).get("code")), retry=False)
+        return progress
 
-    def _take(self, told: _Round, versions: list[Version], replies: list[Reply]) -> None:
-        """Updates the outbox with the door's replies: recorded, waiting, or never acceptable."""
+    def _apply_replies(
+        self, progress: _SendRound, versions: list[Version], replies: list[Reply]
+    ) -> None:
+        """Update the outbox from the server's replies: each event is logged, pending or permanently rejected."""
         entered = [
             (version, reply.document)
             for version, reply in zip(versions, replies, strict=True)
             if reply.in_log
         ]
         self.outbox.settle((version.hash, document) for version, document in entered)
-        told.settled += [version.n for version, _ in entered]
+        progress.settled += [version.n for version, _ in entered]
         for version, reply in zip(versions, replies, strict=True):
             if reply.in_log:
                 continue
             code = str(reply.document.get("code") or reply.outcome)
             if reply.is_pending or reply.is_retryable or code in _CHAIN_CODES:
-                told.hold(version.service, code, after=reply.retry_after)
+                progress.hold(version.service, code, after=reply.retry_after)
             else:
                 self.outbox.stick(version.n, reply.document)
-                told.hold(version.service, code, retry=False)
+                progress.hold(version.service, code, retry=False)
 
-    def _learn(self, told: _Round, service: str, *, adopt: bool) -> None:
-        """Moves the outbox to the chain's last event in the log, and settles events that have been recorded meanwhile."""
+    def _sync_chain(self, progress: _SendRound, service: str, *, adopt: bool) -> None:
+        """Synchronise the outbox with the chain's head in the log, and settle events that were logged in the meantime."""
         kid = self.publisher.kid
-        known, found = self.outbox.head(kid, service), self.door.head(kid, service)
-        entered = self._links(known, found)
+        known, log_head = self.outbox.head(kid, service), self.door.head(kid, service)
+        entered = self._versions_between(known, log_head)
         if entered is not None:
-            told.settled += self.outbox.confirm(kid, service)
+            progress.settled += self.outbox.confirm(kid, service)
             for version in entered:
                 item = self.outbox.item(version.n)
                 if item.signed == version and item.state is State.SIGNED:
-                    break  # Sent again, it and the events after it get their existing receipts.
-                receipt = self._receipt(version.hash)
+                    break  # When resent, this and later events get their existing receipts.
+                receipt = self._fetch_receipt(version.hash)
                 if receipt is None:
                     raise DoorBusyError(self.door.url, str(Code.RECEIPT_UNKNOWN), 0)
                 self.outbox.settle([(version.hash, receipt)])
-                told.settled.append(version.n)
+                progress.settled.append(version.n)
             return
-        self._met.clear()
-        if found.seq < known.seq and self._is_ours(found, kid, service):
-            self.outbox.lost(kid, service, found)
+        self._confirmed_chains.clear()
+        if log_head.seq < known.seq and self._is_own_head(log_head, kid, service):
+            self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
-            if known.seq and self._receipt(known.hash) is None:
+            if known.seq and self._fetch_receipt(known.hash) is None:
                 self.outbox.lost(kid, service, ChainHead())
-            self.outbox.adopt(kid, service, found)
+            self.outbox.adopt(kid, service, log_head)
         else:
-            raise ForkedError(kid, service, known, found)
+            raise ForkedError(kid, service, known, log_head)
 
-    def _entered(self, told: _Round, item: Item) -> bool:
-        """Settles an event that stands in the log already, instead of signing it again."""
+    def _settle_if_logged(self, progress: _SendRound, item: Item) -> bool:
+        """Settle an event that is already in the log instead of signing it again; return whether it was settled."""
         version, kid = item.signed, self.publisher.kid
         if version is None:
             return False
         if version.kid == kid and version.seq > self.outbox.head(kid, item.service).seq:
             return False
-        receipt = self._receipt(version.hash)
+        receipt = self._fetch_receipt(version.hash)
         if receipt is None:
             return False
         self.outbox.settle([(version.hash, receipt)])
-        told.settled.append(item.n)
+        progress.settled.append(item.n)
         return True
 
-    def _receipt(self, event_hash: str) -> dict[str, Any] | None:
-        """The log's answer about an event; ``None`` if it is not there. Raises ``DoorBusyError`` if the door cannot tell."""
+    def _fetch_receipt(self, event_hash: str) -> dict[str, Any] | None:
+        """Fetch an event's receipt, or ``None`` if it is not in the log. Raise ``DoorBusyError`` if that is unknown."""
         reply = self.door.receipt(event_hash)
-        if reply.status >= 500:  # noqa: PLR2004 - a fault of the server
+        if reply.status >= 500:  # noqa: PLR2004 - server error
             raise DoorBusyError(self.door.url, f"HTTP {reply.status}", reply.retry_after)
         if reply.is_pending:
             raise DoorBusyError(self.door.url, reply.outcome, reply.retry_after)
         return reply.document if reply.in_log else None
 
-    def _links(self, known: ChainHead, found: ChainHead) -> list[Version] | None:
-        """Our own events from *known* up to *found*; ``None`` if they do not connect the two."""
+    def _versions_between(self, known: ChainHead, found: ChainHead) -> list[Version] | None:
+        """Return this outbox's signed events from *known* up to *found*, or ``None`` if they do not connect the two."""
         links: list[Version] = []
-        at = found
-        while at != known:
-            version = self.outbox.version(at.hash)
-            if version is None or version.seq != at.seq or at.seq <= known.seq:
+        link = found
+        while link != known:
+            version = self.outbox.version(link.hash)
+            if version is None or version.seq != link.seq or link.seq <= known.seq:
                 return None
             links.append(version)
-            at = type(found)(version.seq - 1, version.prev)
+            link = type(found)(version.seq - 1, version.prev)
         return links[::-1]
 
-    def _is_ours(self, found: ChainHead, kid: str, service: str) -> bool:
+    def _is_own_head(self, found: ChainHead, kid: str, service: str) -> bool:
         version = self.outbox.version(found.hash)
         if version is None:
             return found.seq == 0

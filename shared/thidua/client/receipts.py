@@ -1,9 +1,10 @@
 """
-Signed receipts: what the door vouches for about one entry, and how anybody checks it later.
+Signed receipts, with which the door (ingestion gateway) attests to a log entry, and their verification.
 
-A receipt is a compact JWS over ``{origin, hash, position, entry_hash, outcome, code, rx}``, by a key of
-the door; that of an encrypted vote also names its ``tracker``. ``check_receipt`` wants that key from outside; ``door_key`` finds it in the log's own entries;
-``Receipt.names`` compares a receipt with the entry that stands at its position.
+A receipt is a compact JWS over ``{origin, hash, position, entry_hash, outcome, code, rx}``, signed with a key
+of the door. The receipt for an encrypted vote also includes its ``tracker``. ``check_receipt`` takes the key
+as an argument, ``door_key`` finds the key in the log's entries, and ``Receipt.names`` compares a receipt with
+the entry at its position.
 """
 
 from __future__ import annotations
@@ -36,14 +37,15 @@ if TYPE_CHECKING:
 RECEIPT_TYP: Final = "thidua-receipt+jws"
 DOOR: Final = "door"
 DOOR_KID: Final = own_kid(DOOR)
-"""The name of the door's first key."""
+"""The key id of the door's first signing key."""
 
 
 class ReceiptClaims(BaseModel):
     """
-    What became of one event: where it stands, the SHA-256 of its entry, and the code when it was refused.
+    The content of a receipt: an event's log position, the SHA-256 of its entry, and the refusal code if any.
 
-    ``tracker`` is that of a recorded vote in a secret ballot; no other event has one, nor has a receipt of before there were any.
+    ``tracker`` is set only for a recorded vote in a secret ballot. Receipts issued before trackers existed
+    lack it.
     """
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
@@ -58,7 +60,7 @@ class ReceiptClaims(BaseModel):
 
     @classmethod
     def of(cls, origin: str, event_hash: str, entry: Entry) -> ReceiptClaims:
-        """The receipt of the event that stands in *entry*."""
+        """Build the receipt claims for the event stored in *entry*."""
         return cls(
             origin=origin,
             hash=event_hash,
@@ -71,31 +73,31 @@ class ReceiptClaims(BaseModel):
         )
 
     def document(self) -> dict[str, Any]:
-        """Its members as they are signed: a ``tracker`` only where there is one."""
+        """Return the fields that are signed, omitting ``tracker`` if there is none."""
         return self.model_dump(exclude={"tracker"} if self.tracker is None else None)
 
     def names(self, entry: Entry) -> bool:
-        """Whether *entry*, read from the log, is the very one this receipt was given for."""
-        there = ReceiptClaims.of(self.origin, self.hash, entry).document()
+        """Return whether this receipt was issued for *entry*, as read from the log."""
+        expected = ReceiptClaims.of(self.origin, self.hash, entry).document()
         if self.tracker is None:
-            there.pop("tracker", None)
-        return self.document() == there and self.hash == hash_in(entry)
+            expected.pop("tracker", None)
+        return self.document() == expected and self.hash == hash_in(entry)
 
 
 class SignedReceipt(NamedTuple):
-    """A well-formed receipt and the token it stood in; nobody has vouched for it until it is verified."""
+    """A parsed receipt and its JWS. The signature has not been verified."""
 
     receipt: ReceiptClaims
     jws: ParsedJws
 
 
 def entry_hash(entry: Entry) -> str:
-    """The base64url SHA-256 of an entry's exact bytes."""
+    """Return the base64url SHA-256 digest of a log entry's exact bytes."""
     return encode_base64url(sha256(entry.raw).digest())
 
 
 def tracker_in(entry: Entry) -> str | None:
-    """The tracker of the encrypted vote that is recorded in an entry; None for everything else."""
+    """Return the tracker of the encrypted vote recorded in *entry*, or ``None`` for any other entry."""
     if not entry.is_recorded:
         return None
     payload = parse_jws(entry.jws or b"").payload
@@ -105,23 +107,23 @@ def tracker_in(entry: Entry) -> str | None:
 
 
 def hash_in(entry: Entry) -> str:
-    """The event hash of what stands in an entry."""
+    """Return the hash of the event stored in a log entry."""
     if entry.said is not None:
         return str(entry.said["hash"])
     return parse_jws(entry.jws or b"").hash
 
 
 def sign_receipt(receipt: ReceiptClaims, key: SigningKey, kid: str = DOOR_KID) -> str:
-    """*receipt* as compact JWS, signed by the door's *key*."""
+    """Sign *receipt* with the door's *key* and return the compact JWS."""
     payload = json.dumps(receipt.document(), ensure_ascii=False, separators=(",", ":"))
     return sign(payload.encode(), key, kid, RECEIPT_TYP)
 
 
 def parse_receipt(token: bytes | str) -> SignedReceipt:
     """
-    The receipt in a token; ``jws.kid`` names the key that should have signed it.
+    Parse a receipt without verifying it; ``jws.kid`` names the key that should have signed it.
 
-    Raises MalformedError, and nothing else, for anything that is no receipt.
+    Raises only MalformedError, for any input that is not a receipt.
     """
     jws = parse_jws(token, RECEIPT_TYP)
     parse_payload(jws.payload)
@@ -141,10 +143,11 @@ def check_receipt(
     token: bytes | str, key: VerifyingKey, *, origin: str | None = None
 ) -> ReceiptClaims:
     """
-    The receipt in a token that *key* has signed, for the log *origin* when one is given.
+    Verify that *key* signed the receipt, for the log *origin* if given, and return its claims.
 
-    Raises MalformedError when it is no receipt; SignatureError when another key signed it, its bytes were
-    changed, or it is about another log. Make *key* of a given SPKI by ``VerifyingKey.from_spki(spki, "EdDSA")``.
+    Raises MalformedError if the token is not a receipt, and SignatureError if it was signed by another key,
+    was altered or belongs to another log. To build *key* from an SPKI, use ``VerifyingKey.from_spki(spki,
+    "EdDSA")``.
     """
     receipt, jws = parse_receipt(token)
     jws.verify(key)
@@ -155,10 +158,10 @@ def check_receipt(
 
 def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
     """
-    The door's key *kid* as the log's *entries* register it, read from the first on.
+    Return the door's public key *kid* as registered in *entries*, which must start at the log's first entry.
 
-    A rotated key still vouches for what it signed; a revoked one does not. Raises SignatureError when the
-    log has no such key of the door.
+    A rotated key stays valid for what it signed; a revoked key does not. Raises SignatureError if the log has
+    no such key for the door.
     """
     registries: dict[str, Registry] = {}
     for entry in entries:
@@ -168,9 +171,9 @@ def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
             event = recorded_event(entry)
         except (EnvelopeError, FormError):
             continue
-        for subject in (one for one in touched(event) if "/" not in one):
-            before = registries.get(subject, Registry(registry_of(subject)))
-            registries[subject] = evolve_registry(before, event)
+        for subject in (name for name in touched(event) if "/" not in name):
+            previous = registries.get(subject, Registry(registry_of(subject)))
+            registries[subject] = evolve_registry(previous, event)
     for registry in registries.values():
         key = registry.keys.get(kid)
         if key is not None and key.owner == own_source(DOOR) and key.status != "revoked":

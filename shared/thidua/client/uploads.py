@@ -1,4 +1,4 @@
-"""A publisher's side of the evidence store: a file sent in parts over a bad line, and fetched again."""
+"""The client for the evidence store: resumable uploads (tus protocol) and verified downloads."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ UPLOADS: Final = "/v1/evidence/uploads"
 TUS: Final = {"tus-resumable": "1.0.0"}
 PART: Final = 8 * CHUNK
 STATEMENT_SECONDS: Final = 3600
-_PASSING: Final = {408, 423, 429, 460, 502, 503, 504, 507}
-_LAST_STATES: Final = {"recorded", "unrecorded", "refused"}
+_TRANSIENT_STATUSES: Final = {408, 423, 429, 460, 502, 503, 504, 507}
+_FINAL_STATES: Final = {"recorded", "unrecorded", "refused"}
 
 
 class NotTakenError(RejectError):
-    """The door does not take the file, or does not give it; ``document`` says why in two languages."""
+    """The server rejected an upload or download; ``document`` gives the reason in Vietnamese and English."""
 
     def __init__(self, status: int, document: dict[str, Any]) -> None:
         code = document.get("code", status)
@@ -44,7 +44,7 @@ class NotTakenError(RejectError):
         self.document = document
 
     def diagnostics(self) -> str:
-        """What the door says is to be done."""
+        """Return the fix that the server suggests."""
         return (
             f"{self.document.get('fix_vi', '')} / {self.document.get('fix_en', '')}"
             if self.document
@@ -55,10 +55,10 @@ class NotTakenError(RejectError):
 @dataclass(slots=True)
 class EvidenceClient:
     """
-    The evidence store of a log, as the owner of a key sees it.
+    A client for a log's evidence store, authenticated with a signing key.
 
-    ``patience`` is for how many seconds a line may stand still before :class:`DoorUnreachableError` is
-    raised; whoever calls again goes on where it broke off, after a reboot too.
+    ``patience`` is the number of seconds that a transfer may stall before :class:`DoorUnreachableError` is
+    raised. Calling again resumes the upload where it stopped, even after a reboot.
     """
 
     url: str
@@ -67,9 +67,9 @@ class EvidenceClient:
     key: SigningKey
     patience: float = 120.0
     on_wait: Callable[[str], None] = lambda _reason: None
-    """Told once in each wait why the line stands still."""
+    """A callback that receives the reason for a stall, once per stall."""
     proof: ClientProof = field(default_factory=ClientProof)
-    """Its certificate is shown; the place of its token is taken by the key's own statement."""
+    """The client credentials. Only the certificate is used, because the signed statement replaces the bearer token."""
 
     def put(
         self,
@@ -81,68 +81,72 @@ class EvidenceClient:
         on_progress: Callable[[int, int], None] = lambda *_: None,
     ) -> dict[str, Any]:
         """
-        Send a file, or what is left of it; the door's last word on it, with its ``hash``.
+        Upload a file, resuming if possible, and return the server's final status with the file's ``hash``.
 
-        Raises :class:`NotTakenError` when the door refuses it.
+        Raises :class:`NotTakenError` if the server rejects the file.
         """
         statement = upload_of(path, aud=self.origin, unit=unit, subject=subject, exp=0)
-        until = time.monotonic() + self.patience
+        deadline = time.monotonic() + self.patience
         with httpx.Client(base_url=self.url, timeout=60.0, verify=self.proof.verify) as http:
             while True:
-                begun = self._ask(
+                created = self._request(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
                 )
-                place = begun.headers["location"]
+                upload_url = created.headers["location"]
                 try:
-                    self._send(http, statement, place, path, on_progress)
-                    return self._outcome(http, statement, place, wait)
+                    self._send(http, statement, upload_url, path, on_progress)
+                    return self._wait_for_outcome(http, statement, upload_url, wait)
                 except NotTakenError as error:
-                    # A door that was restarted knows a finished upload by its file alone: asked anew it says so.
-                    if error.status != HTTPStatus.NOT_FOUND or time.monotonic() > until:
+                    # After a restart the door recognises a finished upload only by its file, and reports it
+                    # when the upload is created again.
+                    if error.status != HTTPStatus.NOT_FOUND or time.monotonic() > deadline:
                         raise
 
     def _send(
         self,
         http: httpx.Client,
         statement: UploadStatement,
-        place: str,
+        upload_url: str,
         path: Path,
         on_progress: Callable[[int, int], None],
     ) -> None:
-        """Send what the door does not have yet, part after part."""
-        offset, moved = -1, time.monotonic()
+        """Upload the parts of the file that the server does not have yet."""
+        offset, last_progress = -1, time.monotonic()
         while offset < statement.size:
-            now = int(self._ask(http, statement, "HEAD", place, {}).headers["upload-offset"])
-            if now > offset:
-                offset, moved = now, time.monotonic()
+            server_offset = int(
+                self._request(http, statement, "HEAD", upload_url, {}).headers["upload-offset"]
+            )
+            if server_offset > offset:
+                offset, last_progress = server_offset, time.monotonic()
                 on_progress(offset, statement.size)
             if offset >= statement.size:
                 return
-            answer = self._part(http, statement, place, path, offset)
-            if answer is None or _passes(answer):
-                if time.monotonic() - moved > self.patience:
-                    raise DoorUnreachableError(self.url, "the upload does not go on")
+            response = self._send_part(http, statement, upload_url, path, offset)
+            if response is None or _is_transient(response):
+                if time.monotonic() - last_progress > self.patience:
+                    raise DoorUnreachableError(self.url, "the upload has stalled")
                 time.sleep(1.0)
-            elif answer.is_error:
-                raise NotTakenError(answer.status_code, _document(answer))
+            elif response.is_error:
+                raise NotTakenError(response.status_code, _problem_document(response))
 
     @staticmethod
     def has_at(url: str, sha256: str, proof: ClientProof | None = None) -> bool:
-        """Whether the store at *url* holds a clean file of this hash; everybody may ask."""
+        """Return whether the store at *url* has a file with this hash that passed scanning. No key is required."""
         try:
-            shown = (proof or ClientProof()).verify
-            found = httpx.head(f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=shown)
+            verify = (proof or ClientProof()).verify
+            response = httpx.head(f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=verify)
         except httpx.HTTPError as error:
             raise DoorUnreachableError(url, str(error) or type(error).__name__) from error
-        if found.status_code not in (200, 404):
-            raise NotTakenError(found.status_code, {})
-        return found.status_code == 200  # noqa: PLR2004 - OK
+        if response.status_code not in (200, 404):
+            raise NotTakenError(response.status_code, {})
+        return response.status_code == 200  # noqa: PLR2004 - OK
 
     def fetch(self, sha256: str, path: Path) -> None:
         """
-        Write a file of the store to a new file here; nothing is left of one whose bytes have another hash.
+        Download an evidence file to a new local file, and delete the download if its hash does not match.
 
-        Raises :class:`NotTakenError` when it is not given, :class:`EvidenceFileError` when it cannot be written.
+        Raises :class:`NotTakenError` if the server refuses, or :class:`EvidenceFileError` if the file cannot
+        be written.
         """
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
         statement = DownloadStatement(aud=self.origin, hash=sha256, exp=exp)
@@ -151,34 +155,34 @@ class EvidenceClient:
         try:
             with httpx.stream(
                 "GET", address, headers=headers, timeout=60.0, verify=self.proof.verify
-            ) as answer:
-                if answer.is_error:
-                    answer.read()
-                    raise NotTakenError(answer.status_code, _document(answer))
-                _receive(answer, sha256, path)
+            ) as response:
+                if response.is_error:
+                    response.read()
+                    raise NotTakenError(response.status_code, _problem_document(response))
+                _save_download(response, sha256, path)
         except httpx.HTTPError as error:
             raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
 
-    def _outcome(
-        self, http: httpx.Client, statement: UploadStatement, place: str, wait: float
+    def _wait_for_outcome(
+        self, http: httpx.Client, statement: UploadStatement, upload_url: str, wait: float
     ) -> dict[str, Any]:
-        """What became of the file, once the scanner and the log have spoken or the time is over."""
-        until = time.monotonic() + wait
+        """Poll the upload's status until the file has been scanned and logged, or *wait* seconds have passed."""
+        deadline = time.monotonic() + wait
         while True:
-            told: dict[str, Any] = self._ask(http, statement, "GET", place, {}).json()
-            if told["state"] in _LAST_STATES or time.monotonic() > until:
-                return {"hash": statement.hash, **told}
+            status: dict[str, Any] = self._request(http, statement, "GET", upload_url, {}).json()
+            if status["state"] in _FINAL_STATES or time.monotonic() > deadline:
+                return {"hash": statement.hash, **status}
             time.sleep(0.25)
 
-    def _part(
+    def _send_part(
         self,
         http: httpx.Client,
         statement: UploadStatement,
-        place: str,
+        upload_url: str,
         path: Path,
         offset: int,
     ) -> httpx.Response | None:
-        """Send the next part; ``None`` when the line broke."""
+        """Send the next part of the file; return ``None`` if the connection drops."""
         size = min(PART, statement.size - offset)
         headers = {
             "content-type": "application/offset+octet-stream",
@@ -187,80 +191,87 @@ class EvidenceClient:
         }
         try:
             return http.patch(
-                place, content=_slice(path, offset, size), headers=headers | self._spoken(statement)
+                upload_url,
+                content=_read_range(path, offset, size),
+                headers=headers | self._signed_headers(statement),
             )
         except httpx.HTTPError:
             return None
 
-    def _ask(
+    def _request(
         self,
         http: httpx.Client,
         statement: UploadStatement,
         method: str,
-        place: str,
+        upload_url: str,
         headers: dict[str, str],
     ) -> httpx.Response:
-        """Ask until there is an answer that will not pass by itself."""
-        since, is_told = time.monotonic(), False
+        """Send a request, retrying after transient errors."""
+        since, is_reported = time.monotonic(), False
         while True:
             try:
-                answer = http.request(method, place, headers=headers | self._spoken(statement))
+                response = http.request(
+                    method, upload_url, headers=headers | self._signed_headers(statement)
+                )
             except httpx.HTTPError as error:
                 reason = str(error) or type(error).__name__
             else:
-                if not answer.is_error:
-                    return answer
-                if not _passes(answer):
-                    raise NotTakenError(answer.status_code, _document(answer))
-                reason = f"HTTP {answer.status_code}"
+                if not response.is_error:
+                    return response
+                if not _is_transient(response):
+                    raise NotTakenError(response.status_code, _problem_document(response))
+                reason = f"HTTP {response.status_code}"
             if time.monotonic() - since > self.patience:
                 raise DoorUnreachableError(self.url, reason)
-            if not is_told:
+            if not is_reported:
                 self.on_wait(reason)
-                is_told = True
+                is_reported = True
             time.sleep(1.0)
 
-    def _spoken(self, statement: UploadStatement) -> dict[str, str]:
+    def _signed_headers(self, statement: UploadStatement) -> dict[str, str]:
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
         fresh = statement.model_copy(update={"exp": exp})
         return {**TUS, "authorization": say(fresh, self.key, self.kid)}
 
 
-def _passes(answer: httpx.Response) -> bool:
-    """Whether waiting is the remedy: somebody else writes, a server is away, or the upload stands elsewhere."""
-    return answer.status_code in _PASSING or _document(answer).get("code") == Code.UPLOAD_OFFSET
+def _is_transient(response: httpx.Response) -> bool:
+    """Return whether the error is transient: a concurrent writer, an unavailable server or an offset mismatch."""
+    return (
+        response.status_code in _TRANSIENT_STATUSES
+        or _problem_document(response).get("code") == Code.UPLOAD_OFFSET
+    )
 
 
-def _document(answer: httpx.Response) -> dict[str, Any]:
-    """The problem document of an answer; empty when a proxy or another server has answered."""
+def _problem_document(response: httpx.Response) -> dict[str, Any]:
+    """Return a response's problem document, or an empty dict if the body is not a JSON object (from a proxy, say)."""
     try:
-        document = answer.json()
+        document = response.json()
     except ValueError:
         return {}
     return document if isinstance(document, dict) else {}
 
 
-def _receive(answer: httpx.Response, sha256: str, path: Path) -> None:
-    digest, whole = hashlib.sha256(), False
+def _save_download(response: httpx.Response, sha256: str, path: Path) -> None:
+    digest, is_intact = hashlib.sha256(), False
     try:
         with path.open("xb") as file:
             try:
-                for piece in answer.iter_bytes():
-                    digest.update(piece)
-                    file.write(piece)
-                whole = digest.hexdigest() == sha256
+                for chunk in response.iter_bytes():
+                    digest.update(chunk)
+                    file.write(chunk)
+                is_intact = digest.hexdigest() == sha256
             finally:
-                if not whole:
+                if not is_intact:
                     path.unlink()
     except OSError as error:
         raise EvidenceFileError(path, error.strerror or str(error)) from None
-    if not whole:
+    if not is_intact:
         raise EvidenceFileError(path, f"tệp tải về bị hỏng / received {digest.hexdigest()}")
 
 
-def _slice(path: Path, offset: int, size: int) -> Iterator[bytes]:
+def _read_range(path: Path, offset: int, size: int) -> Iterator[bytes]:
     with path.open("rb") as file:
         file.seek(offset)
-        while size > 0 and (piece := file.read(min(CHUNK // 4, size))):
-            size -= len(piece)
-            yield piece
+        while size > 0 and (chunk := file.read(min(CHUNK // 4, size))):
+            size -= len(chunk)
+            yield chunk

@@ -1,7 +1,8 @@
 """
-The form of an event, checked offline against the contracts: every fault named, in Vietnamese and English.
+Offline schema validation of events, which reports every error in Vietnamese and English.
 
-What passes here is not refused for its form; whether the rules of the year allow it only the judge says.
+An event that passes is not refused for its schema. Only the judge (decider) can determine whether the cycle's
+rules allow it.
 """
 
 from __future__ import annotations
@@ -20,13 +21,13 @@ from thidua.refusals import Code
 from thidua.text import first_not_nfc
 
 _ID: Final = re.compile(r"[A-Za-z0-9._:/-]{1,64}")
-_MEMBERS: Final = frozenset({"id", "type", "subject", "data"})
-_LONGEST: Final = 80
+_EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data"})
+_MAX_SHOWN_LENGTH: Final = 80
 
 
 @dataclass(frozen=True, slots=True)
 class FormFault:
-    """One fault: where it is, what was given, and what is wrong with it."""
+    """One schema validation error: its code, JSON path, the invalid value and a message in each language."""
 
     code: Code
     path: str
@@ -35,11 +36,11 @@ class FormFault:
     en: str
 
     def under(self, path: str) -> FormFault:
-        """The same fault of an event that stands at *path* in a larger document."""
+        """Return a copy of the error with its path prefixed by *path*, the event's location in a larger document."""
         return replace(self, path=f"{path}{self.path}")
 
     def document(self) -> dict[str, str]:
-        """As ``--json`` shows it."""
+        """Return the error as a dict for ``--json`` output."""
         return {
             "code": str(self.code),
             "path": self.path,
@@ -49,14 +50,16 @@ class FormFault:
         }
 
     def __str__(self) -> str:
-        """One line, Vietnamese first."""
+        """Return the error as one line, Vietnamese first."""
         return f"{self.path or '/'}: {self.vi} / {self.en} ({self.given})"
 
 
 class FormFaultsError(RejectError):
-    """The event has faults of form; ``faults`` names them all."""
+    """The event failed schema validation; ``faults`` lists every error."""
 
-    remedy = "Hãy sửa rồi làm lại; chưa có gì được gửi. / Mend it and repeat; nothing was sent."
+    remedy = (
+        "Hãy sửa rồi làm lại; chưa có gì được gửi. / Correct it and try again; nothing was sent."
+    )
 
     def __init__(self, faults: list[FormFault]) -> None:
         super().__init__("\n".join(str(fault) for fault in faults))
@@ -64,46 +67,44 @@ class FormFaultsError(RejectError):
 
 
 def checked_form(wire_type: str, subject: str, data: Any) -> None:
-    """Return when the event's form is right; raises ``FormFaultsError`` with every fault."""
-    faults = form_faults({"type": wire_type, "subject": subject, "data": data})
-    if faults:
-        raise FormFaultsError(faults)
+    """Validate an event against its schema; raise ``FormFaultsError`` with every error if it is invalid."""
+    errors = form_faults({"type": wire_type, "subject": subject, "data": data})
+    if errors:
+        raise FormFaultsError(errors)
 
 
 def form_faults(event: dict[str, Any]) -> list[FormFault]:
-    """Every fault in the form of an event that is about to be signed; none when it is right."""
-    faults = [
-        FormFault(
-            Code.SCHEMA_INVALID, f"/{name}", "-", "thiếu trường này", "this member is missing"
-        )
+    """Return all schema validation errors of an unsigned event; the list is empty if the event is valid."""
+    errors = [
+        FormFault(Code.SCHEMA_INVALID, f"/{name}", "-", "thiếu trường này", "this field is missing")
         for name in ("type", "subject", "data")
         if name not in event
     ]
-    faults += [
+    errors += [
         FormFault(
             Code.SCHEMA_INVALID,
             f"/{name}",
-            _shown(event[name]),
+            _format_value(event[name]),
             "trường không có trong mẫu",
-            "no such member",
+            "no such field",
         )
-        for name in sorted(event.keys() - _MEMBERS)
+        for name in sorted(event.keys() - _EVENT_FIELDS)
     ]
     if "id" in event and not (isinstance(event["id"], str) and _ID.fullmatch(event["id"])):
-        faults.append(
+        errors.append(
             FormFault(
                 Code.SCHEMA_INVALID,
                 "/id",
-                _shown(event["id"]),
+                _format_value(event["id"]),
                 "cần 1 đến 64 ký tự chữ, số hoặc . _ : / -",
                 f"expected {_ID.pattern}",
             )
         )
     if {"type", "subject", "data"} <= event.keys():
-        faults += _typed_faults(event)
+        errors += _contract_errors(event)
     path = first_not_nfc(event)
     if path is not None:
-        faults.append(
+        errors.append(
             FormFault(
                 Code.TEXT_NOT_NFC,
                 path,
@@ -112,79 +113,83 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
                 "the text is not in composed form (NFC)",
             )
         )
-    return faults
+    return errors
 
 
-def _typed_faults(event: dict[str, Any]) -> list[FormFault]:
+def _contract_errors(event: dict[str, Any]) -> list[FormFault]:
     wire_type = event["type"]
     contract = CONTRACTS.get(wire_type) if isinstance(wire_type, str) else None
     if contract is None:
         known = isinstance(wire_type, str) and service_of(wire_type) is not None
         code = Code.TYPE_UNKNOWN if known else Code.TYPE_UNKNOWN_SERVICE
         vi, en = "không có loại sự kiện này", "there is no such type of event"
-        return [FormFault(code, "/type", _shown(wire_type), vi, en)]
-    faults: list[FormFault] = []
+        return [FormFault(code, "/type", _format_value(wire_type), vi, en)]
+    errors: list[FormFault] = []
     subject, data = event["subject"], event["data"]
     if not (isinstance(subject, str) and subject_fits(subject, contract.scope)):
         shape = "BVHTTDL" if contract.scope is Scope.REGISTRY else "BVHTTDL/BGPB/2021"
-        faults.append(
+        errors.append(
             FormFault(
                 Code.SCHEMA_INVALID,
                 "/subject",
-                _shown(subject),
+                _format_value(subject),
                 f"cần dạng như {shape}",
                 f"expected a subject such as {shape}",
             )
         )
     elif isinstance(data, dict) and data.get("unit") == subject:
-        faults.append(
+        errors.append(
             FormFault(
                 Code.SCHEMA_INVALID,
                 "/subject",
-                _shown(subject),
+                _format_value(subject),
                 "đây là mã đơn vị; ghi mã cơ quan chủ trì đã lập danh sách đơn vị, ví dụ BVHTTDL",
                 "this is the unit; write the authority that registered it, such as BVHTTDL",
             )
         )
     try:
-        contract.parse(_json(data))
+        contract.parse(_encode_data(data))
     except ValidationError as error:
-        faults += faults_in(error)
-    return faults
+        errors += faults_in(error)
+    return errors
 
 
 def faults_in(error: ValidationError, code: Code = Code.SCHEMA_INVALID) -> list[FormFault]:
-    """Every fault that a model found, in words."""
-    return [replace(_fault(dict(one)), code=code) for one in error.errors(include_url=False)]
+    """Convert a pydantic ``ValidationError`` into a list of errors with Vietnamese and English messages."""
+    return [
+        replace(_translate_error(dict(detail)), code=code)
+        for detail in error.errors(include_url=False)
+    ]
 
 
-def _json(data: Any) -> bytes:
+def _encode_data(data: Any) -> bytes:
     return json.dumps({"data": data}, ensure_ascii=False).encode("utf-8", "surrogatepass")
 
 
-def _fault(error: dict[str, Any]) -> FormFault:
+def _translate_error(error: dict[str, Any]) -> FormFault:
     kind = str(error["type"])
-    limits = {name: _shown(value) for name, value in (error.get("ctx") or {}).items()}
+    limits = {name: _format_value(value) for name, value in (error.get("ctx") or {}).items()}
     if kind == "literal_error":
         limits["expected"] = str(error["ctx"]["expected"]).replace(" or ", " hoặc ")
     vi = next(
-        (text for ending, text in _VIETNAMESE if kind.endswith(ending)), "giá trị không hợp lệ"
+        (text for ending, text in _VIETNAMESE_MESSAGES if kind.endswith(ending)),
+        "giá trị không hợp lệ",
     )
-    if kind in {"points_form", "figure_form"} and (number := _with_a_point(error["input"])):
+    if kind in {"points_form", "figure_form"} and (number := _to_decimal_point(error["input"])):
         vi = f'{vi}; hãy viết "{number}"'
     path = "".join(f"/{str(step).replace('~', '~0').replace('/', '~1')}" for step in error["loc"])
     return FormFault(
         Code.SCHEMA_INVALID,
         path,
-        "-" if kind == "missing" else _shown(error["input"]),
+        "-" if kind == "missing" else _format_value(error["input"]),
         vi.format_map(_Limits(limits)),
         str(error["msg"]),
     )
 
 
-def _with_a_point(given: object) -> str:
-    """A number that was written as on paper, ``1.234,5``, as events have it; empty where it is none."""
-    number = str(given).replace(".", "").replace(",", ".") if "," in str(given) else ""
+def _to_decimal_point(value: object) -> str:
+    """Convert a number in Vietnamese notation (``1.234,5``) to event notation; return an empty string if it is not one."""
+    number = str(value).replace(".", "").replace(",", ".") if "," in str(value) else ""
     return number if re.fullmatch(r"-?[0-9]{1,15}(\.[0-9]{1,2})?", number) else ""
 
 
@@ -193,7 +198,7 @@ class _Limits(dict[str, str]):
         return "…"
 
 
-_VIETNAMESE: Final = (
+_VIETNAMESE_MESSAGES: Final = (
     ("missing", "thiếu trường này"),
     ("extra_forbidden", "trường không có trong mẫu"),
     ("string_type", "cần chữ trong ngoặc kép"),
@@ -222,10 +227,10 @@ _VIETNAMESE: Final = (
     ("date_parsing", "cần ngày dạng 2021-01-15"),
     ("date_from_datetime_parsing", "cần ngày dạng 2021-01-15"),
 )
-"""By the ending of pydantic's name of the fault."""
+"""Vietnamese error messages, keyed by the suffix of pydantic's error type."""
 
 
-def _shown(value: object) -> str:
+def _format_value(value: object) -> str:
     text = json.dumps(value, ensure_ascii=False, default=str)
     clean = "".join(char if char.isprintable() else " " for char in text)
-    return clean if len(clean) <= _LONGEST else f"{clean[: _LONGEST - 1]}…"
+    return clean if len(clean) <= _MAX_SHOWN_LENGTH else f"{clean[: _MAX_SHOWN_LENGTH - 1]}…"
