@@ -414,7 +414,7 @@ class Log {
     }
     if (said.aud !== this.origin) throw no(`for another log: ${said.aud}`);
     const key = this.keys.get(head.kid);
-    if (!key || key.owner !== said.by || key.revoked || key.use === "prepare") throw no(`${head.kid} is no valid key of ${said.by}`);
+    if (!key || key.owner !== said.by || key.revoked || key.use === "prepare") throw no(`${head.kid} is not a valid key of ${said.by}`);
     if (head.alg !== key.alg || !checkJws(key, input, signature)) throw no(`the signature of ${head.kid} does not hold`);
     return said.rows.map(({ ref, unit, subject, field, salt, value, commitment }) => {
       const of = [subject, unit, commitment].join("\0");

@@ -92,7 +92,7 @@ def test_another_units_erasure_of_the_same_commitment_erases_nothing(persons: Pe
         (lambda: token(row(salt="A" * 43)), "does not open its commitment"),
         (lambda: token(row("HGI", subject=AUTHORITY), by="HGI"), "no such commitment"),
         (lambda: token(row("HGI")), "does not disclose for HGI"),
-        (lambda: token(key="HGI"), "is no valid key of /units/LCA"),
+        (lambda: token(key="HGI"), "is not a valid key of /units/LCA"),
         (lambda: token(aud="so.khac.vn/p0"), "for another log"),
         (lambda: with_another_signature(token()), "signature"),
     ],

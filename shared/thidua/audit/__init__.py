@@ -1,1 +1,1 @@
-"""What an auditor does with the entries alone: judge them again and compare."""
+"""Independent verification of a log: authenticate its entries, replay every decision and compare the results."""

@@ -1,7 +1,8 @@
 """
-Whether entries were said by whom they name: signatures, keys by position, chains, arrival and audience.
+Authenticity checks for log entries: signatures, key validity by position, chains, arrival order and audience.
 
-Nothing is judged here. The archive holds every entry to this before it seals it; a verifier does so again.
+No business rules are applied here. The archive runs these checks on every entry before sealing it, and a
+verifier repeats them.
 """
 
 from __future__ import annotations
@@ -33,25 +34,25 @@ if TYPE_CHECKING:
 
     from thidua.signing import ParsedJws
 
-_AHEAD: Final = 64
+_READ_AHEAD_BATCH: Final = 64
 
 
 class UsedIds(Protocol):
-    """The ids of a log's recorded events, as numbers."""
+    """The set of ids of a log's recorded events, stored as integers."""
 
     def __contains__(self, used: object, /) -> bool:
-        """Whether an event has it."""
+        """Return whether a recorded event has used this id."""
 
     def add(self, used: int, /) -> None:
-        """An event has it now."""
+        """Mark an event id as used."""
 
 
 class NotAuthenticError(StopError):
     """
-    An entry was not said by whom it names, or something before it is missing.
+    A log entry does not come from the publisher that it names, or an earlier entry is missing.
 
-    ``what`` is in Vietnamese and English; ``check`` names the rule: ``signature``, ``key``, ``chain``, ``arrival``,
-    ``audience``, ``id``, ``form`` or ``judge``.
+    ``what`` is the message in Vietnamese and English. ``check`` names the failed rule: ``signature``,
+    ``key``, ``chain``, ``arrival``, ``audience``, ``id``, ``form`` or ``judge``.
     """
 
     def __init__(self, position: int, check: str, what: str) -> None:
@@ -63,10 +64,11 @@ class NotAuthenticError(StopError):
 
 class Authenticity:
     """
-    Takes a log's entries in order and knows each key's chain and validity at every position.
+    A checker that reads log entries in order and tracks each key's chain and validity.
 
-    *root_spki* is the root key as it was got from outside; without it the first entry is believed about its key.
-    With *one_reading* a payload must also have one reading only, as the door saw to.
+    *root_spki* is the root key obtained from an independent source; without it, the key in the first entry is
+    trusted. With *one_reading*, each payload must also be unambiguous JSON, as the door (ingestion gateway)
+    requires.
     """
 
     def __init__(
@@ -81,121 +83,127 @@ class Authenticity:
         self._heads: dict[tuple[str, str], ChainHead] = {}
         self.arrivals = Arrivals()
         self.seen: dict[tuple[int, str], int] = {}
-        """Checkpoints that publishers named as seen (size, root), and the first position that did."""
+        """The checkpoints (size, root) that publishers reported having seen, each with the first position that reports it."""
         self.ids: UsedIds = set()
-        """The ids of recorded events; whoever has a disk for them may put others in their place."""
-        self._registered: list[int] = []
-        self._judged = WhoJudged()
+        """The ids of recorded events. Callers may substitute a disk-backed set."""
+        self._registry_positions: list[int] = []
+        self._judge_checker = WhoJudged()
         self._root = ""
         self._sandbox = origin.startswith("sandbox/")
-        self._ahead: dict[int, tuple[Entry, ParsedJws, Opened]] = {}
+        self._prefetched: dict[int, tuple[Entry, ParsedJws, Opened]] = {}
 
     def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
         """
-        The entries with these positions and bytes, for :meth:`take`; raises ``EntryError`` at bytes that are none.
+        Parse (position, bytes) pairs into entries for :meth:`take`; raise ``EntryError`` for an invalid entry.
 
-        Their events are opened many at a time, which saves a tenth: one kind of work stays in the processor's caches.
+        Events are decoded in batches, which is about 10% faster because it makes better use of the CPU
+        caches.
         """
-        for first in range(0, len(entries), _AHEAD):
-            part = entries[first : first + _AHEAD]
+        for first in range(0, len(entries), _READ_AHEAD_BATCH):
+            batch = entries[first : first + _READ_AHEAD_BATCH]
             try:
-                read = [read_entry(position, raw) for position, raw in part]
-                signed = [(one, self._parsed(one)) for one in read if one.said is None]
-                self._ahead = {
-                    one.position: (one, parsed, self._opened(one, parsed)) for one, parsed in signed
+                decoded = [read_entry(position, raw) for position, raw in batch]
+                signed = [
+                    (entry, self._parse_token(entry)) for entry in decoded if entry.said is None
+                ]
+                self._prefetched = {
+                    entry.position: (entry, parsed, self._open_event(entry, parsed))
+                    for entry, parsed in signed
                 }
             except (StopError, ValueError):
-                # One by one, so that the first fault of any kind is the one that is raised.
-                yield from (read_entry(position, raw) for position, raw in part)
+                # Fall back to one entry at a time, so that the earliest error of any kind is the one raised.
+                yield from (read_entry(position, raw) for position, raw in batch)
             else:
-                yield from read
+                yield from decoded
 
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         """
-        Hold the next entry to everything that is checked here; raises :class:`NotAuthenticError`.
+        Run all authenticity checks on the next entry; raise :class:`NotAuthenticError` if one fails.
 
-        Gives the event, ``None`` for one that was refused for its form. Without *signatures* the one costly check
-        is left out, for entries whose signature is checked elsewhere.
+        Returns the decoded event, or ``None`` for an event that failed schema validation. With *signatures*
+        false, the expensive signature check is skipped, for callers that verify signatures separately.
         """
         if entry.position != self.position + 1:
             self._fail(entry, "chain", f"không phải mục sau {self.position} / not the entry after")
         service = judged_by(entry)
         if entry.said is not None:
-            said = entry.said
-            if not self._active(entry, said["kid"]).may_say(said["type"]):
-                self._fail(entry, "key", f"{said['kid']}: khóa soạn / only prepares")
-            self._link(entry, service, said["kid"], said["seq"], said["prev"], said["hash"])
-            self._arrived(entry, service, said["subject"])
-            self._judged_by(entry, None)
+            summary = entry.said
+            if not self._require_active_key(entry, summary["kid"]).may_say(summary["type"]):
+                self._fail(entry, "key", f"{summary['kid']}: khóa soạn / only prepares")
+            self._advance_chain(
+                entry, service, summary["kid"], summary["seq"], summary["prev"], summary["hash"]
+            )
+            self._check_arrival(entry, service, summary["subject"])
+            self._check_judge(entry, None)
             self.position = entry.position
             return None
-        parsed, opened = self._read(entry)
-        self._keyed(entry, parsed, opened, signatures=signatures)
+        parsed, opened = self._decode(entry)
+        self._check_key(entry, parsed, opened, signatures=signatures)
         envelope = opened.envelope
-        self._link(entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash)
-        self._arrived(entry, service, envelope.subject)
-        self._judged_by(entry, opened)
+        self._advance_chain(entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash)
+        self._check_arrival(entry, service, envelope.subject)
+        self._check_judge(entry, opened)
         if envelope.seen is not None:
             self.seen.setdefault((envelope.seen.size, envelope.seen.root), entry.position)
         if entry.is_recorded:
-            used = _id_of(opened)
-            if used in self.ids:
+            event_id = _numeric_event_id(opened)
+            if event_id in self.ids:
                 self._fail(entry, "id", f"mã đã dùng / id {envelope.id} was used before")
-            self.ids.add(used)
+            self.ids.add(event_id)
             if self._registries.take(opened.event):
-                self._registered.append(entry.position)
+                self._registry_positions.append(entry.position)
             if isinstance(opened.event.data, ClockCorrected) and not self._sandbox:
                 self.arrivals.correct(to_ms(opened.event.time), entry.rx_ms)
         self.position = entry.position
         return opened
 
     def is_used(self, opened: Opened) -> bool:
-        """Whether a recorded event of the same source has the same id."""
-        return _id_of(opened) in self.ids
+        """Return whether the same publisher already has a recorded event with this event's id."""
+        return _numeric_event_id(opened) in self.ids
 
     def document(self) -> dict[str, Any]:
-        """What is known of the entries so far, for JSON; without the ids, and registries by their entries' positions."""
+        """Return the checker's state as JSON. Event ids are omitted, and registries are stored as entry positions."""
         return {
             "position": self.position,
             "root": self._root,
-            "registered": self._registered,
+            "registered": self._registry_positions,
             "heads": [[*chain, *head] for chain, head in self._heads.items()],
-            "versions": self._judged.versions,
+            "versions": self._judge_checker.versions,
             "arrivals": self.arrivals.document(),
         }
 
     def resume(self, document: Mapping[str, Any], entry_at: Callable[[int], Entry]) -> None:
-        """Know what :meth:`document` told, of a log whose entries *entry_at* gives."""
+        """Restore the state that :meth:`document` returned; *entry_at* reads the log entry at a position."""
         for position in document["registered"]:
             self._registries.take(recorded_event(entry_at(position)))
         self.position, self._root = document["position"], document["root"]
-        self._registered = list(document["registered"])
+        self._registry_positions = list(document["registered"])
         self._heads = {
             (service, kid): ChainHead(seq, last) for service, kid, seq, last in document["heads"]
         }
-        self._judged.versions = dict(document["versions"])
+        self._judge_checker.versions = dict(document["versions"])
         self.arrivals = Arrivals.read(document["arrivals"])
 
     def head(self, service: str, kid: str) -> ChainHead:
-        """The last link of a key's chain with a service."""
-        return self._heads.get((service, kid), _NONE_YET)
+        """Return the last link in the chain of events that a key sent to a service."""
+        return self._heads.get((service, kid), _EMPTY_HEAD)
 
     def key(self, kid: str) -> Key | None:
-        """The key registered under a name by now."""
+        """Return the key currently registered under the id *kid*, or ``None``."""
         return self._registries.key(kid)
 
     def registries(self) -> dict[str, Registry]:
-        """The registries by now, by authority."""
+        """Return the current registry of each authority."""
         return dict(self._registries)
 
-    def _read(self, entry: Entry) -> tuple[ParsedJws, Opened]:
-        ahead = self._ahead.pop(entry.position, None)
+    def _decode(self, entry: Entry) -> tuple[ParsedJws, Opened]:
+        ahead = self._prefetched.pop(entry.position, None)
         if ahead is not None and ahead[0] is entry:
             return ahead[1:]
-        parsed = self._parsed(entry)
-        return parsed, self._opened(entry, parsed)
+        parsed = self._parse_token(entry)
+        return parsed, self._open_event(entry, parsed)
 
-    def _parsed(self, entry: Entry) -> ParsedJws:
+    def _parse_token(self, entry: Entry) -> ParsedJws:
         try:
             parsed = parse_jws(entry.jws or b"")
             if self.one_reading:
@@ -204,7 +212,7 @@ class Authenticity:
             raise NotAuthenticError(entry.position, "form", str(error)) from None
         return parsed
 
-    def _opened(self, entry: Entry, parsed: ParsedJws) -> Opened:
+    def _open_event(self, entry: Entry, parsed: ParsedJws) -> Opened:
         try:
             opened = open_jws(parsed, moment(entry.rx_ms))
         except (EnvelopeError, FormError) as error:
@@ -213,13 +221,15 @@ class Authenticity:
             self._fail(entry, "audience", f"gửi cho sổ khác / is for {opened.envelope.aud}")
         return opened
 
-    def _keyed(self, entry: Entry, parsed: ParsedJws, opened: Opened, *, signatures: bool) -> None:
+    def _check_key(
+        self, entry: Entry, parsed: ParsedJws, opened: Opened, *, signatures: bool
+    ) -> None:
         event = opened.event
         if entry.position == 1:
             key = self._root_key(entry, opened)
             self._root = event.subject
         else:
-            key = self._active(entry, event.kid)
+            key = self._require_active_key(entry, event.kid)
         if key.owner != event.source:
             self._fail(
                 entry, "key", f"{event.kid} thuộc / belongs to {key.owner}, not {event.source}"
@@ -233,17 +243,17 @@ class Authenticity:
                 raise NotAuthenticError(entry.position, "signature", str(error)) from None
             self.signatures += 1
 
-    def _active(self, entry: Entry, kid: str) -> Key:
+    def _require_active_key(self, entry: Entry, kid: str) -> Key:
         key = self.key(kid)
         if key is None or key.status != "active":
             self._fail(entry, "key", f"khóa không hiệu lực ở đây / {kid} signs nothing here")
         return key
 
-    def _judged_by(self, entry: Entry, opened: Opened | None) -> None:
-        """Hold the entry to who may judge it, by the registry as it was before."""
+    def _check_judge(self, entry: Entry, opened: Opened | None) -> None:
+        """Check that the entry names the right deciding service and version, using the registry as it was before the entry."""
         root = self._registries.get(self._root) or Registry(self._root)
-        if fault := self._judged.fault(entry, opened, root):
-            self._fail(entry, "judge", fault)
+        if problem := self._judge_checker.fault(entry, opened, root):
+            self._fail(entry, "judge", problem)
 
     def _root_key(self, entry: Entry, opened: Opened) -> Key:
         data = opened.event.data
@@ -255,7 +265,7 @@ class Authenticity:
             )
         return Key(data.root_kid, opened.event.source, data.root_alg, data.root_spki)
 
-    def _link(
+    def _advance_chain(
         self, entry: Entry, service: str, kid: str, seq: int, prev: str, event_hash: str
     ) -> None:
         head = self.head(service, kid)
@@ -265,19 +275,23 @@ class Authenticity:
             )
         self._heads[service, kid] = ChainHead(seq, event_hash)
 
-    def _arrived(self, entry: Entry, service: str, subject: str) -> None:
-        """Arrival never goes back but after a correction: within a service's inbox, in a sandbox within a subject of it."""
-        within = f"{service} {subject}" if self._sandbox else service
-        if not self.arrivals.take(within, entry.rx_ms):
-            self._fail(entry, "arrival", f"đến trước mục trước / arrived before what {within} has")
+    def _check_arrival(self, entry: Entry, service: str, subject: str) -> None:
+        """
+        Check that arrival times never decrease, except after a clock correction.
+
+        The order is checked per service inbox; in a sandbox, per subject within the inbox.
+        """
+        scope = f"{service} {subject}" if self._sandbox else service
+        if not self.arrivals.take(scope, entry.rx_ms):
+            self._fail(entry, "arrival", f"đến trước mục trước / arrived before what {scope} has")
 
     def _fail(self, entry: Entry, check: str, what: str) -> NoReturn:
         raise NotAuthenticError(entry.position, check, what)
 
 
-_NONE_YET: Final = ChainHead()
+_EMPTY_HEAD: Final = ChainHead()
 
 
-def _id_of(opened: Opened) -> int:
-    # 76 bits, as the log itself keeps them: a number is smaller than its text.
+def _numeric_event_id(opened: Opened) -> int:
+    # 76 bits, as the log itself stores them. An integer uses less memory than a string.
     return int(id_key(opened.event.source, opened.event.id), 16)

@@ -1,4 +1,4 @@
-"""The numbered checks of a verification: what each proves, and what it does not."""
+"""The numbered checks (V01 to V20) of a log verification, with what each does and does not prove."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 
 class Verdict(StrEnum):
-    """What came of a check; only ``HOLDS`` is good, and ``NOTHING`` says that there was nothing to check."""
+    """The outcome of a verification check. Only ``HOLDS`` is a pass; ``NOTHING`` means there was nothing to check."""
 
     HOLDS = "holds"
     FAILS = "fails"
@@ -17,7 +17,7 @@ class Verdict(StrEnum):
 
 
 class Check(NamedTuple):
-    """One check: its title, and in words what it proves and what it leaves open."""
+    """A verification check's title and a description of what it proves, in Vietnamese and English."""
 
     title_vi: str
     title_en: str
@@ -152,9 +152,10 @@ CHECKS: Final[dict[str, Check]] = {
 @dataclass(frozen=True, slots=True)
 class Result:
     """
-    What came of one check.
+    The result of one verification check.
 
-    ``position`` is the first bad position where there is one; the words say what was found, or why it was not checked.
+    ``position`` is the first invalid log position, if any. ``vi`` and ``en`` describe the finding, or explain
+    why the check did not run.
     """
 
     check: str

@@ -1,4 +1,4 @@
-"""Two copies of one log compared: which is a beginning of the other, or where their histories part."""
+"""Comparison of two copies of a log, to find whether one is a prefix of the other or where they diverge."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Compared:
     """
-    What two held folders have in common.
+    The result of comparing two verified copies of a log.
 
-    ``common`` is how many entries are the same. When ``parts`` is true the two signed checkpoints contradict each
-    other: together they prove that two histories were signed (a split view).
+    ``common`` is the number of leading entries that are identical. If ``parts`` is true, the two signed
+    checkpoints contradict each other and together prove that two histories were signed (a split view).
     """
 
     common: int
@@ -27,33 +27,34 @@ class Compared:
 
     @property
     def parts(self) -> bool:
-        """Whether neither is a beginning of the other."""
+        """Whether the two logs diverge, so that neither is a prefix of the other."""
         return self.common < min(self.first.size, self.second.size)
 
 
 def compare(first: HeldFolder, second: HeldFolder) -> Compared:
     """
-    How far two folders have the same entries, found by their roots.
+    Find the longest common prefix of two archives by binary search over their Merkle roots.
 
-    Roots are made of hashes that lie beside the entries, so every entry of both is first held to its own:
-    :class:`ArchiveFaultError` names the folder and the first entry that was altered.
+    Roots are computed from hashes stored separately from the entries, so every entry of both archives is
+    first checked against its leaf hash. :class:`ArchiveFaultError` names the folder and the first altered
+    entry.
     """
-    for held in (first, second):
-        _hold_entries(held)
-    same, other = 0, min(first.size, second.size) + 1
-    while other - same > 1:
-        middle = (same + other) // 2
+    for archive in (first, second):
+        _check_leaf_hashes(archive)
+    same, different = 0, min(first.size, second.size) + 1
+    while different - same > 1:
+        middle = (same + different) // 2
         if first.files.root(middle) == second.files.root(middle):
             same = middle
         else:
-            other = middle
+            different = middle
     return Compared(same, first.checkpoint, second.checkpoint)
 
 
-def _hold_entries(held: HeldFolder) -> None:
+def _check_leaf_hashes(archive: HeldFolder) -> None:
     try:
-        for _ in held.entries():
+        for _ in archive.entries():
             pass
-    except ArchiveFaultError as fault:
-        where = f"{held.folder}, {fault.where}"
-        raise ArchiveFaultError(where, fault.expected, fault.given) from None
+    except ArchiveFaultError as error:
+        where = f"{archive.folder}, {error.where}"
+        raise ArchiveFaultError(where, error.expected, error.given) from None

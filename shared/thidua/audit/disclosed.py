@@ -1,4 +1,4 @@
-"""Disclosed personal data held against the log (V19): each row opens a commitment that stands, or a proof says no."""
+"""Check V19: each row of disclosed personal data must open a commitment that is in the log."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from thidua.log.entry import Entry
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws
 from thidua.text_files import as_utf8
 
-_CONCERNED: Final = wire_names(
+_RELEVANT_TYPES: Final = wire_names(
     LogOpened,
     KeyRegisteredV2,
     KeyRotated,
@@ -40,11 +40,11 @@ _CONCERNED: Final = wire_names(
     PersonalDataErased,
 )
 Of = tuple[str, str, str]
-"""Subject, unit and commitment."""
+"""The key of a commitment: subject, unit and commitment value."""
 
 
 class DisclosedTo(NamedTuple):
-    """A disclosure as an auditor brings it: the file's name and what is in it, not yet verified."""
+    """An unverified personal-data disclosure supplied by an auditor, with the name of its file."""
 
     name: str
     disclosure: Disclosure
@@ -52,7 +52,7 @@ class DisclosedTo(NamedTuple):
 
 
 class RowFound(NamedTuple):
-    """A row that opens its commitment: where that stands, and which entry says it was erased since."""
+    """A disclosed row that matches its commitment, with the log positions of the commitment and of any erasure."""
 
     file: str
     ref: str
@@ -70,23 +70,23 @@ class _Key(NamedTuple):
 
 
 @dataclass(slots=True)
-class _Persons:
-    """What a log says of keys, commitments and erasures."""
+class _CommitmentIndex:
+    """An index of the keys, personal-data commitments and erasures in a log."""
 
     keys: dict[str, _Key] = field(default_factory=dict)
     revoked: set[str] = field(default_factory=set)
-    made: dict[Of, int] = field(default_factory=dict)
+    committed: dict[Of, int] = field(default_factory=dict)
     erased: dict[Of, int] = field(default_factory=dict)
 
     def take(self, entry: Entry) -> None:
-        """Take in the next entry."""
+        """Update the index with the next log entry."""
         if not entry.is_recorded:
             return
         payload = parse_jws(entry.jws or b"").payload
-        if type_of(payload) in _CONCERNED:
-            self._believe(entry.position, recorded_event(entry))
+        if type_of(payload) in _RELEVANT_TYPES:
+            self._apply(entry.position, recorded_event(entry))
 
-    def _believe(self, position: int, event: Event) -> None:
+    def _apply(self, position: int, event: Event) -> None:
         match event.data:
             case LogOpened() as data:
                 self.keys[data.root_kid] = _Key(event.source, data.root_spki, data.root_alg)
@@ -101,44 +101,44 @@ class _Persons:
                 | PledgeSigned(unit=unit, signer=str(commitment))
                 | ExampleReported(unit=unit, person=str(commitment))
             ):
-                self.made.setdefault((event.subject, unit, commitment), position)
+                self.committed.setdefault((event.subject, unit, commitment), position)
             case CountingBoardElected() as data:
-                for one in data.members:
-                    if one.commitment is not None:
-                        self.made.setdefault((event.subject, one.unit, one.commitment), position)
+                for member in data.members:
+                    if member.commitment is not None:
+                        self.committed.setdefault(
+                            (event.subject, member.unit, member.commitment), position
+                        )
             case PersonalDataErased() as data:
-                of = (data.cycle or event.subject, data.unit, data.commitment)
-                self.erased.setdefault(of, position)
+                commitment_key = (data.cycle or event.subject, data.unit, data.commitment)
+                self.erased.setdefault(commitment_key, position)
             case _:
                 pass
 
-    def speaker_fault(self, one: DisclosedTo) -> str | None:
-        """Why nobody known to the log has signed a disclosure."""
-        kid = one.jws.kid
+    def signature_error(self, supplied: DisclosedTo) -> str | None:
+        """Return the reason why a disclosure is not signed by a valid key of its publisher, or ``None`` if it is."""
+        kid = supplied.jws.kid
         key = self.keys.get(kid)
-        if key is None or key.owner != one.disclosure.by or kid in self.revoked:
-            return (
-                f"{kid} không phải khóa còn hiệu lực của / is no valid key of {one.disclosure.by}"
-            )
+        if key is None or key.owner != supplied.disclosure.by or kid in self.revoked:
+            return f"{kid} không phải khóa còn hiệu lực của / is not a valid key of {supplied.disclosure.by}"
         try:
-            one.jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
+            supplied.jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
         except (SignatureError, MalformedError) as error:
             return str(error)
         return None
 
-    def row_fault(self, row: DisclosedRow, by: str) -> str | None:
-        """Why a row proves nothing, or says something else than was committed."""
+    def row_error(self, row: DisclosedRow, by: str) -> str | None:
+        """Return the reason why a disclosed row does not match a commitment in the log, or ``None`` if it does."""
         if by not in row.speakers:
             return f"{row.ref}: {by} không được cung cấp dữ liệu của / does not disclose for {row.unit}"
         if not row.holds:
             return f"{row.ref}: không mở được cam kết, đã bị sửa / does not open its commitment: edited"
-        if (row.subject, row.unit, row.commitment) not in self.made:
+        if (row.subject, row.unit, row.commitment) not in self.committed:
             return f"{row.ref}: sổ không có cam kết này / no such commitment in the log"
         return None
 
 
 def bring(path: Path) -> DisclosedTo:
-    """The disclosure in a file; raises ``DisclosureError``."""
+    """Read a disclosure file; raise ``DisclosureError`` if it is unreadable or invalid."""
     try:
         disclosure, jws = read_disclosure(as_utf8(path.read_bytes()).strip())
     except OSError as error:
@@ -149,45 +149,47 @@ def bring(path: Path) -> DisclosedTo:
 def hold(
     brought: Sequence[DisclosedTo], folder: Path, size: int, origin: str, found: Findings
 ) -> tuple[RowFound, ...]:
-    """Every row of what was *brought* against the folder's entries; what came of it is noted in *found*."""
+    """Check every row of the disclosures against the log, record the result in *found* and return the valid rows."""
     if not brought:
         found.nothing("V19", "không đưa dữ liệu cá nhân nào / no personal data was disclosed")
         return ()
-    persons = _Persons()
+    persons = _CommitmentIndex()
     try:
         for entry in entries_of(folder, size):
             persons.take(entry)
     except (ThiduaError, EnvelopeError, FormError) as error:
         found.not_checked("V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}")
         return ()
-    rows = tuple(_rows(brought, persons, origin, found))
+    rows = tuple(_verify_rows(brought, persons, origin, found))
     found.holds("V19", len(rows))
     return rows
 
 
-def _rows(
-    brought: Sequence[DisclosedTo], persons: _Persons, origin: str, found: Findings
+def _verify_rows(
+    disclosures: Sequence[DisclosedTo], persons: _CommitmentIndex, origin: str, findings: Findings
 ) -> Iterable[RowFound]:
-    for one in brought:
-        fault = (
-            f"dành cho sổ khác / for another log: {one.disclosure.aud}"
-            if one.disclosure.aud != origin
-            else persons.speaker_fault(one)
+    for supplied in disclosures:
+        problem = (
+            f"dành cho sổ khác / for another log: {supplied.disclosure.aud}"
+            if supplied.disclosure.aud != origin
+            else persons.signature_error(supplied)
         )
-        if fault is not None:
-            found.fails("V19", None, f"{one.name}: {fault}")
+        if problem is not None:
+            findings.fails("V19", None, f"{supplied.name}: {problem}")
             continue
-        for row in one.disclosure.rows:
-            of = (row.subject, row.unit, row.commitment)
-            if fault := persons.row_fault(row, one.disclosure.by):
-                found.fails("V19", persons.made.get(of), f"{one.name}: {fault}")
+        for row in supplied.disclosure.rows:
+            commitment_key = (row.subject, row.unit, row.commitment)
+            if problem := persons.row_error(row, supplied.disclosure.by):
+                findings.fails(
+                    "V19", persons.committed.get(commitment_key), f"{supplied.name}: {problem}"
+                )
                 continue
             yield RowFound(
-                one.name,
+                supplied.name,
                 row.ref,
                 row.unit,
                 row.subject,
                 row.field,
-                persons.made[of],
-                persons.erased.get(of),
+                persons.committed[commitment_key],
+                persons.erased.get(commitment_key),
             )

@@ -1,4 +1,4 @@
-"""A copy of an archive over HTTP, kept on one's own disk: only what is new comes over the line, all of it is held."""
+"""Incremental download of an archive over HTTP into a local folder, followed by verification of the copy."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 SECONDS: Final = 30.0
-_AT_ONCE: Final = 16 * WIDTH
-"""Entries that are brought to disk together."""
+_WRITE_BATCH: Final = 16 * WIDTH
+"""The number of entries written to disk in one batch."""
 
 
 class ArchiveAwayError(RetryError):
-    """The archive's server does not give a file."""
+    """The archive's server did not return a requested file."""
 
     remedy = (
         "Thử lại sau, hoặc dùng một bản sao khác của kho lưu. / "
@@ -48,30 +48,32 @@ def fetch(
     url: str, folder: Path, policy: Policy, transport: httpx.BaseTransport | None = None
 ) -> HeldFolder:
     """
-    The archive at *url*, copied to *folder* as far as it is not there yet, and held to *policy*.
+    Download the new part of the archive at *url* into *folder*, and verify the copy against *policy*.
 
-    Raises ``ArchiveFaultError`` when a proof says no, also when what comes does not continue the copy, and
-    :class:`ArchiveAwayError`. A killed copy goes on where it was.
+    Raises ``ArchiveFaultError`` if verification fails or the download does not extend the local copy, and
+    :class:`ArchiveAwayError` if the server is unavailable. An interrupted download resumes where it stopped.
     """
-    had = _had(folder, policy)
-    with httpx.Client(base_url=url.rstrip("/") + "/", timeout=SECONDS, transport=transport) as site:
-        newest = read_checkpoint(_get(site, CHECKPOINT, MOST_NOTE_BYTES))
+    local_size = _read_local_size(folder, policy)
+    with httpx.Client(
+        base_url=url.rstrip("/") + "/", timeout=SECONDS, transport=transport
+    ) as client:
+        newest = read_checkpoint(_download(client, CHECKPOINT, MOST_NOTE_BYTES))
         policy.check(newest)
-        if newest.size < had:
-            raise ArchiveFaultError(CHECKPOINT, f"at least {had} entries", f"{newest.size}")
-        writer = TileWriter(folder, had)
+        if newest.size < local_size:
+            raise ArchiveFaultError(CHECKPOINT, f"at least {local_size} entries", f"{newest.size}")
+        writer = TileWriter(folder, local_size)
         while writer.size < newest.size:
-            writer.add(_entries(site, writer.size, newest.size))
-            if writer.size % _AT_ONCE == 0 or writer.size == newest.size:
-                _continues(writer, newest)
+            writer.add(_fetch_entries(client, writer.size, newest.size))
+            if writer.size % _WRITE_BATCH == 0 or writer.size == newest.size:
+                _check_root(writer, newest)
                 writer.write()
     write_whole(folder / CHECKPOINT, newest.note.encode())
     delete_partials(folder, newest.size)
     return hold(folder, policy)
 
 
-def _had(folder: Path, policy: Policy) -> int:
-    """How many entries the copy has, by its own checkpoint."""
+def _read_local_size(folder: Path, policy: Policy) -> int:
+    """Return the number of entries in the local copy, according to its checkpoint."""
     if not (folder / CHECKPOINT).exists():
         return 0
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
@@ -79,46 +81,46 @@ def _had(folder: Path, policy: Policy) -> int:
     return checkpoint.size
 
 
-def _entries(site: httpx.Client, after: int, size: int) -> list[bytes]:
-    """The entries after a position, up to the end of their bundle."""
+def _fetch_entries(client: httpx.Client, after: int, size: int) -> list[bytes]:
+    """Download the entries from position *after* (exclusive) to the end of their bundle."""
     index = after // WIDTH
     width = min(WIDTH, size - index * WIDTH)
     where = bundle_path(index, width)
-    data = _given(site, where, MOST_BUNDLE_BYTES)
+    data = _download_if_exists(client, where, MOST_BUNDLE_BYTES)
     if data is None:
         # A log may delete a partial bundle once the full one is there.
         where, width = bundle_path(index), WIDTH
-        data = _get(site, where, MOST_BUNDLE_BYTES)
+        data = _download(client, where, MOST_BUNDLE_BYTES)
     return read_bundle(data, width, where)[after % WIDTH : size - index * WIDTH]
 
 
-def _continues(writer: TileWriter, newest: Checkpoint) -> None:
+def _check_root(writer: TileWriter, newest: Checkpoint) -> None:
     if writer.size == newest.size and writer.root() != newest.root:
         raise ArchiveFaultError(CHECKPOINT, "the root of the entries", "another history")
 
 
-def _get(site: httpx.Client, path: str, most: int) -> bytes:
-    found = _given(site, path, most)
-    if found is None:
-        raise ArchiveAwayError(f"{site.base_url}{path}", f"HTTP {HTTPStatus.NOT_FOUND}")
-    return found
+def _download(client: httpx.Client, path: str, max_bytes: int) -> bytes:
+    content = _download_if_exists(client, path, max_bytes)
+    if content is None:
+        raise ArchiveAwayError(f"{client.base_url}{path}", f"HTTP {HTTPStatus.NOT_FOUND}")
+    return content
 
 
-def _given(site: httpx.Client, path: str, most: int) -> bytes | None:
-    """A file's bytes; ``None`` when there is no such file."""
-    found = bytearray()
+def _download_if_exists(client: httpx.Client, path: str, max_bytes: int) -> bytes | None:
+    """Download a file of at most *max_bytes*; return ``None`` if it does not exist."""
+    content = bytearray()
     try:
-        with site.stream("GET", path) as answer:
-            if answer.status_code == HTTPStatus.NOT_FOUND:
+        with client.stream("GET", path) as response:
+            if response.status_code == HTTPStatus.NOT_FOUND:
                 return None
-            if answer.status_code != HTTPStatus.OK:
-                raise ArchiveAwayError(f"{site.base_url}{path}", f"HTTP {answer.status_code}")
-            for part in answer.iter_bytes():
-                found += part
-                if len(found) > most:
-                    raise ArchiveFaultError(path, f"at most {most} bytes", "more")
+            if response.status_code != HTTPStatus.OK:
+                raise ArchiveAwayError(f"{client.base_url}{path}", f"HTTP {response.status_code}")
+            for chunk in response.iter_bytes():
+                content += chunk
+                if len(content) > max_bytes:
+                    raise ArchiveFaultError(path, f"at most {max_bytes} bytes", "more")
     except httpx.HTTPError as error:
         raise ArchiveAwayError(
-            f"{site.base_url}{path}", str(error) or type(error).__name__
+            f"{client.base_url}{path}", str(error) or type(error).__name__
         ) from None
-    return bytes(found)
+    return bytes(content)

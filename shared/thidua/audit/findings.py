@@ -1,4 +1,4 @@
-"""What a verification has found so far, and which shares of its work an earlier run did."""
+"""The results collected during a log verification, and the resume file that records completed work."""
 
 from __future__ import annotations
 
@@ -15,49 +15,49 @@ if TYPE_CHECKING:
 
 
 class Findings:
-    """Collects verdicts; what fails stays failed, and what was not checked never passes."""
+    """A collector of check results. A failed check stays failed, and a skipped check never passes."""
 
     def __init__(self) -> None:
         self._results: dict[str, Result] = {}
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:
-        """The check holds for so many more; the words say what a reader must know of it."""
-        before = self._results.get(check)
-        if before is None:
+        """Record that *check* passed for *count* more items, with an optional note in Vietnamese and English."""
+        previous = self._results.get(check)
+        if previous is None:
             self._results[check] = Result(check, Verdict.HOLDS, vi, en, count=count)
-        elif before.verdict is Verdict.HOLDS and count is not None:
-            self._results[check] = Result(check, Verdict.HOLDS, count=(before.count or 0) + count)
+        elif previous.verdict is Verdict.HOLDS and count is not None:
+            self._results[check] = Result(check, Verdict.HOLDS, count=(previous.count or 0) + count)
 
     def fails(self, check: str, position: int | None, what: str) -> None:
-        """A proof says no; the first position is kept."""
-        before = self._results.get(check)
-        first = before is None or before.verdict is not Verdict.FAILS
-        sooner = position is not None and (
-            before is None or before.position is None or position < before.position
+        """Record that *check* failed, keeping the earliest failing position."""
+        previous = self._results.get(check)
+        is_first = previous is None or previous.verdict is not Verdict.FAILS
+        is_earlier = position is not None and (
+            previous is None or previous.position is None or position < previous.position
         )
-        if first or sooner:
+        if is_first or is_earlier:
             self._results[check] = Result(check, Verdict.FAILS, what, what, position)
 
     def nothing(self, check: str, what: str, en: str | None = None) -> None:
-        """There was nothing to check, and why; in both languages unless *en* says it in English."""
+        """Record that there was nothing to check. *what* gives the reason in both languages, unless *en* is passed."""
         self._results.setdefault(check, Result(check, Verdict.NOTHING, what, en or what))
 
     def not_checked(self, check: str, vi: str, en: str) -> None:
-        """It could not be checked, and why."""
-        before = self._results.get(check)
-        if before is None or before.verdict is not Verdict.FAILS:
+        """Record that *check* could not be run, with the reason."""
+        previous = self._results.get(check)
+        if previous is None or previous.verdict is not Verdict.FAILS:
             self._results[check] = Result(check, Verdict.NOT_CHECKED, vi, en)
 
     def unreadable(self, check: str, what: str) -> None:
-        """A file that it needs cannot be read."""
+        """Record that *check* could not be run because a required file is unreadable."""
         self.not_checked(check, f"không đọc được: {what}", f"cannot be read: {what}")
 
     def cut_short(self, check: str) -> None:
-        """The part ended at a fault of another check."""
-        self.not_checked(check, "dừng ở lỗi nêu trên", "ended at a fault named above")
+        """Record that *check* did not finish because another check failed."""
+        self.not_checked(check, "dừng ở lỗi nêu trên", "stopped at an error reported above")
 
     def results(self) -> tuple[Result, ...]:
-        """A result for every check, in order."""
+        """Return a result for every check, in order."""
         missing = Result("", Verdict.NOT_CHECKED, "chưa kiểm", "not checked")
         return tuple(
             self._results.get(check, Result(check, missing.verdict, missing.vi, missing.en))
@@ -66,7 +66,7 @@ class Findings:
 
 
 class ResumeFileError(StopError):
-    """The file that keeps what was checked cannot be read or written; the archive is not at fault."""
+    """The ``--resume`` file cannot be read or written. This does not indicate a problem with the archive."""
 
     remedy = "Chọn tệp khác cho --resume. / Choose another file for --resume."
 
@@ -75,7 +75,7 @@ class ResumeFileError(StopError):
 
 
 class Done:
-    """Which shares of the signatures were checked before under the same root, kept in a file."""
+    """The ranges of entries whose signatures were already verified under the same root, persisted in a file."""
 
     def __init__(self, path: Path | None, head: str, shares: set[str]) -> None:
         self.shares = shares
@@ -84,25 +84,25 @@ class Done:
 
     @classmethod
     def at(cls, path: Path | None, checkpoint: Checkpoint) -> Done:
-        """What the file says, when it is about this very checkpoint."""
+        """Load the completed ranges from *path*, ignoring a file that was written for another checkpoint."""
         head = f"{checkpoint.origin} {checkpoint.size} {checkpoint.root.hex()}"
         shares: set[str] = set()
         if path is not None and path.exists():
             try:
-                said = json.loads(path.read_text(encoding="utf-8"))
-                shares = set(said["shares"]) if said.get("head") == head else set()
+                state = json.loads(path.read_text(encoding="utf-8"))
+                shares = set(state["shares"]) if state.get("head") == head else set()
             except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
                 raise ResumeFileError(path, f"{error}") from None
         return cls(path, head, shares)
 
     def note(self, share: str) -> None:
-        """Remember one more."""
+        """Mark a range of entries as verified and save the file."""
         self.shares.add(share)
         if self._path is not None:
-            beside = self._path.with_name(f"{self._path.name}.tmp")
-            said = {"head": self._head, "shares": sorted(self.shares)}
+            temporary = self._path.with_name(f"{self._path.name}.tmp")
+            state = {"head": self._head, "shares": sorted(self.shares)}
             try:
-                beside.write_text(json.dumps(said), encoding="utf-8")
-                beside.replace(self._path)
+                temporary.write_text(json.dumps(state), encoding="utf-8")
+                temporary.replace(self._path)
             except OSError as error:
                 raise ResumeFileError(self._path, error.strerror or str(error)) from None

@@ -1,4 +1,4 @@
-"""The moment an auditor or a reader asks for: a position of the log, or a time, which means a beginning of it."""
+"""Parsing of a requested point in the log: either a position, or a time that selects a prefix of the log."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _MILLISECOND: Final = 1
 
 
 class MomentError(RejectError):
-    """What was asked for is neither a position nor a time."""
+    """The text is neither a log position nor a time."""
 
     def __init__(self, given: str) -> None:
         super().__init__(
@@ -32,7 +32,7 @@ class MomentError(RejectError):
 
 
 class BeyondError(MomentError):
-    """The position lies after the last one there is."""
+    """The requested position is past the end of the log."""
 
     def __init__(self, position: int, size: int) -> None:
         super(MomentError, self).__init__(
@@ -44,25 +44,25 @@ class BeyondError(MomentError):
 
 def read_moment(text: str) -> int | datetime:
     """
-    A position, or the moment of a time; a day means its end, a time without a zone is Vietnam's.
+    Parse *text* as a log position or a time. A date means the end of that day; the default zone is Vietnam's.
 
-    A day may also be written as the pages write it, ``21/11/2020``, with ``17:00`` after it or without.
-    Raises :class:`MomentError` for all other text.
+    A date may also be in Vietnamese format, ``21/11/2020``, optionally followed by ``17:00``. Raises
+    :class:`MomentError` for any other text.
     """
-    told = text.strip()
-    if _POSITION.fullmatch(told):
-        return int(told)
-    if match := _VIETNAMESE_DAY.fullmatch(told):
+    value = text.strip()
+    if _POSITION.fullmatch(value):
+        return int(value)
+    if match := _VIETNAMESE_DAY.fullmatch(value):
         day = f"{match[3]}-{int(match[2]):02}-{int(match[1]):02}"
-        told = f"{day} {match[4]}" if match[4] else day
+        value = f"{day} {match[4]}" if match[4] else day
     try:
-        if _DAY.fullmatch(told):
-            day_ms = to_ms(end_of_local_day(date.fromisoformat(told))) - _MILLISECOND
+        if _DAY.fullmatch(value):
+            day_ms = to_ms(end_of_local_day(date.fromisoformat(value))) - _MILLISECOND
             return datetime.fromtimestamp(day_ms / 1000, LOCAL)
-        # In an address a plus sign is read as a space.
-        zoned = re.sub(r" (?=\d\d:\d\d$)", "+", told) if "T" in told else told
+        # A plus sign in a URL is decoded as a space.
+        zoned = re.sub(r" (?=\d\d:\d\d$)", "+", value) if "T" in value else value
         zoned = re.sub(r"(T\d\d:\d\d)(?=Z|[+-]\d\d:\d\d$)", r"\1:00", zoned)
-        if match := _MINUTE.fullmatch(told):
+        if match := _MINUTE.fullmatch(value):
             return datetime.fromisoformat(f"{match[1]}T{match[2]}").replace(tzinfo=LOCAL)
         return parse_rfc3339(zoned)
     except (ValueError, OverflowError):
@@ -70,7 +70,7 @@ def read_moment(text: str) -> int | datetime:
 
 
 def position_before(entries: Iterable[tuple[int, bytes]], moment: datetime) -> int:
-    """The last position of the longest beginning of *entries* in which none arrived after *moment*."""
+    """Return the last position of the longest prefix of *entries* in which no entry arrived after *moment*."""
     last, limit = 0, to_ms(moment)
     for position, raw in entries:
         if read_entry(position, raw).rx_ms > limit:
@@ -80,5 +80,5 @@ def position_before(entries: Iterable[tuple[int, bytes]], moment: datetime) -> i
 
 
 def say_moment(asked: int | datetime) -> str:
-    """The moment as it is written in addresses and reports."""
+    """Format a log position or time for use in URLs and reports."""
     return str(asked) if isinstance(asked, int) else format_instant(asked)

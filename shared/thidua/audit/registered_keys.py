@@ -1,4 +1,4 @@
-"""The keys that a folder's entries register: under which of them a signature is to be checked."""
+"""Extraction of the public keys registered in an archive, for verifying event signatures."""
 
 from __future__ import annotations
 
@@ -21,19 +21,19 @@ if TYPE_CHECKING:
 
 
 class KeyLine(NamedTuple):
-    """A key as a signature is checked under it, wherever it is valid."""
+    """A public key (SPKI) and its algorithm, without its validity period."""
 
     spki: str
     alg: str
 
 
-_SAYS_A_KEY: Final = wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
+_KEY_EVENT_TYPES: Final = wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
 
 
 def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
-    """Every key that was ever registered, by name; whether it was valid where it signed is another check."""
+    """Return every key ever registered, by key id. A separate check covers whether a key was valid when used."""
     keys: dict[str, KeyLine] = {}
-    for entry in _with_a_key(TileFolder(folder, size)):
+    for entry in _key_entries(TileFolder(folder, size)):
         data = recorded_event(entry).data
         match data:
             case LogOpened():
@@ -47,13 +47,13 @@ def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
     return keys
 
 
-def _with_a_key(files: TileFolder) -> Iterator[Entry]:
-    """The recorded entries that register a key. What cannot be read registers none, and fails the check of its form."""
+def _key_entries(files: TileFolder) -> Iterator[Entry]:
+    """Yield the recorded entries that register a key. Unparsable entries are skipped; the format check reports them."""
     for position, raw in files.entries():
         try:
             entry = read_entry(position, raw)
             kind = type_of(payload_of(entry.jws or b"")) if entry.is_recorded else ""
         except (EntryError, MalformedError):
             continue
-        if kind in _SAYS_A_KEY:
+        if kind in _KEY_EVENT_TYPES:
             yield entry

@@ -1,9 +1,9 @@
 """
-Judging a log again: every entry must follow, by the pure judges, from what stands before it.
+Replay of a log through the pure judges (deciders), to check that every entry follows from the earlier ones.
 
-What is proven: every entry is authentic (:mod:`thidua.audit.authentic`), every judgement and every own event is
-what the judge of that version gives, and nothing that was due was left out. What is not: an event refused
-for its form stands as its hash alone and is counted as not judged again.
+This proves that every entry is authentic (:mod:`thidua.audit.authentic`), that every decision and derived
+event matches the output of that judge version, and that no due event was omitted. An event that failed schema
+validation is stored only as a hash, so it is counted as not replayed.
 """
 
 from __future__ import annotations
@@ -32,9 +32,10 @@ if TYPE_CHECKING:
 
 class NotFollowingError(RejectError):
     """
-    An entry does not follow from what stands before it.
+    A log entry does not follow from the earlier entries when they are replayed.
 
-    ``left_out``: an own event that was due is missing; otherwise another judgement is recorded than the judge gives.
+    ``left_out`` is true if a due derived event is missing. Otherwise the recorded decision differs from the
+    judge's.
     """
 
     def __init__(self, position: int, what: str, *, left_out: bool = False) -> None:
@@ -46,7 +47,7 @@ class NotFollowingError(RejectError):
 
 @dataclass(slots=True)
 class Rejudged:
-    """How many entries were judged again, by what they are and by which judge version; ``signatures`` that were checked."""
+    """Counts of replayed entries by kind and by judge version, and the number of signatures verified."""
 
     recorded: int = 0
     refused: int = 0
@@ -57,24 +58,24 @@ class Rejudged:
 
 
 @dataclass(frozen=True, slots=True)
-class _Voice:
-    """A service as the author of own payloads; nothing is signed here."""
+class _Author:
+    """The service and log origin used to build a derived event's payload. It holds no signing key."""
 
     service: str
     origin: str
 
 
 @dataclass(slots=True)
-class _Pending:
-    """Own events that must come next from one service, in order, with the arrival they follow from."""
+class _PendingEvents:
+    """The derived events that a service must emit next, in order, with the hash and arrival time of their cause."""
 
     cause: str
     rx_ms: int
-    owned: deque[tuple[int, Own]] = field(default_factory=deque)
+    events: deque[tuple[int, Own]] = field(default_factory=deque)
 
 
 class Missing(NamedTuple):
-    """An own event that must come next: who says it in which judge version, its arrival and exact payload."""
+    """A derived event that must come next in the log: its service, judge version, arrival time and exact payload."""
 
     service: str
     version: int
@@ -84,10 +85,11 @@ class Missing(NamedTuple):
 
 class Rejudging:
     """
-    Takes a log's entries in order; raises :class:`NotFollowingError` or ``NotAuthenticError`` at the first fault.
+    A replayer that reads log entries in order and re-checks each decision.
 
-    *root_spki* is the root key as the auditor got it from outside. Memory grows by what judges keep and by one
-    number for each event id, not by the entries.
+    It raises :class:`NotFollowingError` or ``NotAuthenticError`` at the first error. *root_spki* is the root
+    key that the auditor obtained independently. Memory use is the judges' state plus one integer per event
+    id; entries are not retained.
     """
 
     def __init__(
@@ -104,25 +106,25 @@ class Rejudging:
         self.authentic = Authenticity(origin, root_spki, one_reading=one_reading)
         self._signatures = signatures
         self._folds = {judge.service: Folded(judge) for judge in judges}
-        # As the services themselves take in the log: most events change one state of three.
-        self._wanted = [
+        # Filter by event type, as the services do: most events affect only one of the three states.
+        self._types_by_fold = [
             (fold, {name.decode() for name in fold.wanted}) for fold in self._folds.values()
         ]
-        self._pending: dict[str, _Pending] = {}
+        self._pending: dict[str, _PendingEvents] = {}
 
     def run(self, entries: Iterable[Entry]) -> Rejudged:
-        """Judge all *entries* again and say how many there were."""
+        """Replay all *entries* and return the counts."""
         for entry in entries:
             self.take(entry)
         self.finish()
         return self.counts
 
     def take(self, entry: Entry) -> Opened | None:
-        """Judge the next entry again; its event, ``None`` for one that was refused for its form."""
+        """Replay the next entry and return its event, or ``None`` if the event failed schema validation."""
         service = judged_by(entry)
         fold = self._folds.get(service)
         if fold is None:
-            raise NotFollowingError(entry.position, f"nobody here judges for {service}")
+            raise NotFollowingError(entry.position, f"no judge is installed for {service}")
         opened = self.authentic.take(entry, signatures=self._signatures)
         self.counts.signatures = self.authentic.signatures
         if opened is None:
@@ -137,68 +139,72 @@ class Rejudging:
             raise JudgeTooOldError(service, fold.judge.version, version)
         self.counts.versions[version] = self.counts.versions.get(version, 0) + 1
         if opened.event.source == own_source(service):
-            self._own(entry, fold, opened, version)
+            self._check_derived_event(entry, fold, opened, version)
         else:
-            self._judge(entry, fold, opened, version)
+            self._check_decision(entry, fold, opened, version)
         if entry.is_recorded:
             self._evolve(opened.event)
         return opened
 
     def _evolve(self, event: Event) -> None:
         kind = event.data.TYPE
-        for fold, wanted in self._wanted:
+        for fold, wanted in self._types_by_fold:
             if kind in wanted:
                 fold.apply(event)
             else:
                 fold.pass_by(event.subject)
 
     def finish(self) -> None:
-        """Check that no own event is missing at the end."""
+        """Check that no derived event is missing at the end of the log."""
         for service, pending in self._pending.items():
-            if pending.owned:
+            if pending.events:
                 raise NotFollowingError(
                     self.authentic.position,
-                    f"{service} left out {pending.owned[0][1].data.TYPE}",
+                    f"{service} left out {pending.events[0][1].data.TYPE}",
                     left_out=True,
                 )
 
     def version(self, service: str) -> int:
-        """The judge version by which *service* decides what comes next."""
+        """Return the judge version that *service* uses for its next decision."""
         return self._folds[service].version()
 
     def missing(self) -> Missing | None:
-        """The own event that must come next where a log was cut within an append; ``None`` where it ends whole."""
+        """Return the next derived event of a log that was truncated during an append, or ``None`` if it is complete."""
         for service, pending in self._pending.items():
-            if pending.owned:
+            if pending.events:
                 head = self.authentic.head(service, own_kid(service))
-                payload = self._payload(service, pending, pending.rx_ms, head)
+                payload = self._expected_payload(service, pending, pending.rx_ms, head)
                 return Missing(service, self.version(service), pending.rx_ms, payload)
         return None
 
-    def _payload(self, service: str, pending: _Pending, rx_ms: int, after: ChainHead) -> bytes:
-        ordinal, own = pending.owned[0]
-        cause = own.cause or pending.cause
-        voice = _Voice(service, self.origin)
-        return own_payload(voice, own, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after)
+    def _expected_payload(
+        self, service: str, pending: _PendingEvents, rx_ms: int, after: ChainHead
+    ) -> bytes:
+        ordinal, derived = pending.events[0]
+        cause = derived.cause or pending.cause
+        author = _Author(service, self.origin)
+        return own_payload(author, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after)
 
-    def _judge(self, entry: Entry, fold: Folded[Any], opened: Opened, version: int) -> None:
+    def _check_decision(
+        self, entry: Entry, fold: Folded[Any], opened: Opened, version: int
+    ) -> None:
         event = opened.event
         judge = fold.judge
-        self._nothing_pending(entry, judge.service)
+        self._check_nothing_pending(entry, judge.service)
         if event.since > version:
             kind = opened.envelope.type
             raise NotFollowingError(entry.position, f"{kind} is of judge version {event.since}")
         judgement: Recorded | Refused
-        # A recorded event with a used id is not authentic and came no further.
+        # A recorded event with a duplicate id has already failed the authenticity check.
         if not entry.is_recorded and self.authentic.is_used(opened):
             judgement = Refused(Code.DUPLICATE_ID, {"id": event.id})
         else:
             view = fold.view(version=version)
-            owed = judge.due(view, event.subject, event.rx)
-            if owed:
+            due = judge.due(view, event.subject, event.rx)
+            if due:
                 raise NotFollowingError(
                     entry.position,
-                    f"{owed[0].data.TYPE} was due before and left out",
+                    f"{due[0].data.TYPE} was due before and left out",
                     left_out=True,
                 )
             judgement = judge.judge(event, view, event.rx)
@@ -215,40 +221,42 @@ class Rejudging:
                         entry.position, "the judge accepts it, the log says refused"
                     )
                 if follows:
-                    self._pending[judge.service] = _Pending(
+                    self._pending[judge.service] = _PendingEvents(
                         event.hash, entry.rx_ms, deque(enumerate(follows))
                     )
                 self.counts.recorded += 1
 
-    def _own(self, entry: Entry, fold: Folded[Any], opened: Opened, version: int) -> None:
-        judge, said = fold.judge, opened.envelope
+    def _check_derived_event(
+        self, entry: Entry, fold: Folded[Any], opened: Opened, version: int
+    ) -> None:
+        judge, envelope = fold.judge, opened.envelope
         pending = self._pending.get(judge.service)
-        if pending is None or not pending.owned:
+        if pending is None or not pending.events:
             view = fold.view(version=version)
-            owed = judge.due(view, opened.event.subject, opened.event.rx)
-            pending = self._pending[judge.service] = _Pending(
-                "", entry.rx_ms, deque(enumerate(owed))
+            due = judge.due(view, opened.event.subject, opened.event.rx)
+            pending = self._pending[judge.service] = _PendingEvents(
+                "", entry.rx_ms, deque(enumerate(due))
             )
-        if not pending.owned:
+        if not pending.events:
             raise NotFollowingError(
                 entry.position, f"{opened.event.data.TYPE} follows from nothing"
             )
-        own = pending.owned[0][1]
-        # It is authentic, so what it says of its chain is so.
-        after = ChainHead(said.seq - 1, said.prev)
-        expected = self._payload(judge.service, pending, entry.rx_ms, after)
-        pending.owned.popleft()
+        derived = pending.events[0][1]
+        # The entry has been authenticated, so its chain fields can be trusted.
+        after = ChainHead(envelope.seq - 1, envelope.prev)
+        expected = self._expected_payload(judge.service, pending, entry.rx_ms, after)
+        pending.events.popleft()
         if not entry.is_recorded or parse_jws(entry.jws or b"").payload != expected:
             raise NotFollowingError(
-                entry.position, f"{own.data.TYPE} says something else than follows"
+                entry.position, f"{derived.data.TYPE} differs from the expected derived event"
             )
         self.counts.own += 1
 
-    def _nothing_pending(self, entry: Entry, service: str) -> None:
+    def _check_nothing_pending(self, entry: Entry, service: str) -> None:
         pending = self._pending.get(service)
-        if pending is not None and pending.owned:
+        if pending is not None and pending.events:
             raise NotFollowingError(
                 entry.position,
-                f"{pending.owned[0][1].data.TYPE} was left out before it",
+                f"{pending.events[0][1].data.TYPE} was left out before it",
                 left_out=True,
             )

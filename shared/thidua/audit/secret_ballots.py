@@ -1,4 +1,4 @@
-"""Secret ballots of a log, counted again by their own proof: what was published is what their archives say (V16)."""
+"""Check V16: verify the proofs of each secret ballot in a log and compare them with the published result."""
 
 from __future__ import annotations
 
@@ -31,36 +31,37 @@ if TYPE_CHECKING:
     from thidua.log.entry import Entry
 
 CHECK: Final = "V16"
-_OF_SECRET_BALLOTS: Final = re.compile(
+_SECRET_BALLOT_TYPES: Final = re.compile(
     r"thidua\.ballots\.(?:election|trustee|credential|secret|tally|partially|result|roll-frozen|ballot-voided)"
 )
-_BY_BALLOTS: Final = b'"by":"ballots/'
+_BALLOTS_SERVICE_MARKER: Final = b'"by":"ballots/'
 NOTHING_HELD: Final = "không có phiếu kín trong sổ / no secret ballot in this log"
 
 
 def archives_in(entries: Iterable[Entry]) -> Archives:
     """
-    The secret ballots told in *entries*.
+    Build the election archives of the secret ballots in *entries*.
 
-    Raises what reading an entry raises; what stands out of order raises LookupError or BallotFaultError.
+    Errors from parsing an entry propagate. Events that are out of order raise LookupError or
+    BallotFaultError.
     """
     archives = Archives()
     for entry in entries:
-        if _is_told(entry):
+        if _is_secret_ballot_entry(entry):
             archives.take(recorded_event(entry))
     return archives
 
 
-def _is_told(entry: Entry) -> bool:
-    """Whether an event may be of a secret ballot; most of a log is not, and is not read for it."""
+def _is_secret_ballot_entry(entry: Entry) -> bool:
+    """Return whether an entry may belong to a secret ballot. Most do not, and this avoids parsing them fully."""
     if not entry.is_recorded or not entry.by.startswith("ballots/"):
         return False
-    return _OF_SECRET_BALLOTS.match(type_of(payload_of(entry.jws or b""))) is not None
+    return _SECRET_BALLOT_TYPES.match(type_of(payload_of(entry.jws or b""))) is not None
 
 
 @dataclass(slots=True)
 class Telling:
-    """The entries of a folder that tell of secret ballots, or why they could not be found."""
+    """The log entries that belong to secret ballots, or the error that prevented collecting them."""
 
     entries: list[Entry] = field(default_factory=list)
     fault: str | None = None
@@ -68,7 +69,7 @@ class Telling:
 
     @contextmanager
     def noting(self) -> Iterator[None]:
-        """Turn what reading and holding raise into what is said of it."""
+        """Catch errors from reading and verifying, and store their messages in ``fault`` or ``unreadable``."""
         try:
             yield
         except ArchiveUnreadableError as error:
@@ -76,84 +77,91 @@ class Telling:
         except (ThiduaError, EnvelopeError, FormError) as error:
             self.fault = str(error)
         except (LookupError, ValueError, TypeError) as error:
-            # The export believes what was judged; what it cannot follow was never judged so.
+            # The export trusts recorded events, so a sequence that it cannot process was never accepted by
+            # the judge.
             name = type(error).__name__
             self.fault = f"phiếu kín không theo thứ tự / a secret ballot out of order: {name}"
 
 
 def telling_part(folder: Path, size: int) -> Telling:
-    """The entries that tell of secret ballots; of the others no more than who judged them is looked at."""
-    told = Telling()
-    with told.noting():
+    """Collect the log entries that belong to secret ballots, without parsing other services' entries."""
+    collected = Telling()
+    with collected.noting():
         for position, raw in TileFolder(folder, size).entries():
-            if _BY_BALLOTS in raw and _is_told(entry := read_entry(position, raw)):
-                told.entries.append(entry)
-    return told
+            if _BALLOTS_SERVICE_MARKER in raw and _is_secret_ballot_entry(
+                entry := read_entry(position, raw)
+            ):
+                collected.entries.append(entry)
+    return collected
 
 
 def hold_secret_ballots(told: Telling, found: Findings, jobs: int = 0) -> None:
-    """Say of *found* whether every secret ballot that was *told* holds by its own proof."""
-    held = 0
+    """Verify the proofs of every secret ballot in *told* and record the result in *found*."""
+    verified_count = 0
     if told.fault is None and told.unreadable is None:
         with told.noting():
-            held = hold_archives(archives_in(told.entries), jobs)
+            verified_count = hold_archives(archives_in(told.entries), jobs)
     if told.unreadable is not None:
         found.unreadable(CHECK, told.unreadable)
     elif told.fault is not None:
         found.fails(CHECK, None, told.fault)
-    elif held:
-        found.holds(CHECK, held)
+    elif verified_count:
+        found.holds(CHECK, verified_count)
     else:
         found.nothing(CHECK, NOTHING_HELD)
 
 
 def hold_archives(archives: Archives, jobs: int = 0) -> int:
-    """How many secret ballots were opened and hold; raises BallotFaultError for the first that does not."""
-    opened = [one for one in archives if one.opened is not None]
-    for one in opened:
-        _hold(one, jobs)
+    """Verify every opened secret ballot and return their number; raise BallotFaultError for the first invalid one."""
+    opened = [exported for exported in archives if exported.opened is not None]
+    for exported in opened:
+        _verify_ballot(exported, jobs)
     return len(opened)
 
 
-def _hold(one: Exported, jobs: int) -> None:
-    """Raise BallotFaultError unless the archive verifies and says what the log published."""
-    path = f"{one.subject}/{one.ballot}"
-    fixed, opened, texts = one.fixed, one.opened, one.texts
+def _verify_ballot(exported: Exported, jobs: int) -> None:
+    """Raise BallotFaultError unless the election archive verifies and matches what the log published."""
+    path = f"{exported.subject}/{exported.ballot}"
+    fixed, opened, texts = exported.fixed, exported.opened, exported.texts
     if fixed is None or opened is None or texts is None:
         raise BallotFaultError(path, "election-fixed before election-opened", Shape.NOTHING)
-    raw = one.bel
-    worth = jobs_for(raw.count(b'"type":"Ballot"'))
+    raw = exported.bel
+    useful_jobs = jobs_for(raw.count(b'"type":"Ballot"'))
     try:
-        verified = verify_archive(raw, jobs=min(jobs or os.cpu_count() or 1, worth))
-    except BallotFaultError as fault:
-        raise BallotFaultError(f"{path}/{fault.path}", fault.expected, fault.given) from None
-    said = {
+        verified = verify_archive(raw, jobs=min(jobs or os.cpu_count() or 1, useful_jobs))
+    except BallotFaultError as error:
+        raise BallotFaultError(f"{path}/{error.path}", error.expected, error.given) from None
+    comparisons = {
         "fingerprint": (verified.election.fingerprint, fixed.fingerprint),
         "opened": (verified.election.fingerprint, opened.fingerprint),
-        "uuid": (verified.election.uuid, one.draft.uuid),
+        "uuid": (verified.election.uuid, exported.draft.uuid),
         "trustees": (hex_hash(texts[1]), fixed.trustees),
         "credentials": (hex_hash(texts[2]), opened.credentials),
-        "draft": (_member(texts[0], "x_log"), one.drafted_by),
+        "draft": (_election_field(texts[0], "x_log"), exported.drafted_by),
     }
-    for name, (computed, told) in said.items():
-        if computed != told:
-            raise BallotFaultError(f"{path}/{name}", str(computed), str(told))
-    _published(one, verified, path)
+    for name, (computed, logged) in comparisons.items():
+        if computed != logged:
+            raise BallotFaultError(f"{path}/{name}", str(computed), str(logged))
+    _check_published_result(exported, verified, path)
 
 
-def _published(one: Exported, verified: Verified, path: str) -> None:
-    """The sums and the figures of every nominee are those that the trustees opened."""
-    if one.published is None:
+def _check_published_result(exported: Exported, verified: Verified, path: str) -> None:
+    """Check that the published totals and each nominee's counts match what the trustees decrypted."""
+    if exported.published is None:
         return
     result = verified.result
-    if result is None or one.result is None or result != one.result.result:
-        raise BallotFaultError(f"{path}/result", str(result), str(one.result and one.result.result))
+    if result is None or exported.result is None or result != exported.result.result:
+        raise BallotFaultError(
+            f"{path}/result", str(result), str(exported.result and exported.result.result)
+        )
     counted = len(verified.trackers)
-    answers = answers_of(one.draft.form, one.draft.nominees, result, counted)
-    told = {unit: (marks.yes, marks.no, marks.none) for unit, marks in one.published.marks.items()}
-    if answers != told or one.published.valid != counted:
-        raise BallotFaultError(f"{path}/tally", str(answers), str(told))
+    answers = answers_of(exported.draft.form, exported.draft.nominees, result, counted)
+    published = {
+        unit: (marks.yes, marks.no, marks.none) for unit, marks in exported.published.marks.items()
+    }
+    if answers != published or exported.published.valid != counted:
+        raise BallotFaultError(f"{path}/tally", str(answers), str(published))
 
 
-def _member(election: str, name: str) -> object:
+def _election_field(election: str, name: str) -> object:
     return parse(election, "election").get(name)

@@ -1,4 +1,4 @@
-"""An archive folder that is held to a policy before anything is said of what it contains."""
+"""Read access to an archive folder after verifying it against a trust policy."""
 
 from __future__ import annotations
 
@@ -24,9 +24,10 @@ NEWEST: Final = "checkpoint"
 @dataclass(frozen=True, slots=True)
 class HeldFolder:
     """
-    A folder whose checkpoint is signed as its policy asks, and whose tiles have the signed root.
+    An archive folder whose checkpoint satisfies a trust policy and whose tiles match the signed root.
 
-    Every entry is held to its leaf as it is read: :class:`ArchiveFaultError` names the first that differs.
+    Each entry is checked against its leaf hash as it is read; :class:`ArchiveFaultError` names the first
+    mismatch.
     """
 
     folder: Path
@@ -37,30 +38,30 @@ class HeldFolder:
 
     @property
     def size(self) -> int:
-        """How many entries stand under the checkpoint."""
+        """The number of entries that the checkpoint covers."""
         return self.checkpoint.size
 
     def entries(self, after: int = 0, until: int | None = None) -> Iterator[tuple[int, bytes]]:
-        """Positions and bytes of the entries after a position, up to *until*."""
+        """Yield the position and bytes of each entry after *after*, up to *until*."""
         for position, raw in self.files.entries(after, until):
             if leaf_hash(raw) != self.files.leaf(position):
                 raise ArchiveFaultError(f"position {position}", "the entry of its leaf", "another")
             yield position, raw
 
     def pages(self, after: int, most: int) -> list[tuple[int, bytes]]:
-        """At most so many entries after a position."""
+        """Return at most *most* entries after the position *after*."""
         return list(self.entries(after, min(after + most, self.size)))
 
     def proof(self, position: int) -> EntryProof:
-        """The proof that an entry stands under the checkpoint."""
+        """Return the inclusion proof of the entry at *position* under the checkpoint."""
         return prove(self.files, position, self.checkpoint)
 
     def position(self, asked: str) -> int:
         """
-        The position that *asked* means: a position, a time, ``checkpoint``, or the file of a kept checkpoint.
+        Resolve *asked* to a log position. It may be a position, a time, ``checkpoint`` or a checkpoint file.
 
-        Raises ``MomentError`` for all other text, for a position beyond the log and for a file that is no
-        checkpoint, and :class:`ArchiveFaultError` for a checkpoint of another history.
+        Raises ``MomentError`` for any other text, a position past the end of the log or a file that is not a
+        checkpoint. Raises :class:`ArchiveFaultError` for a checkpoint from a different history.
         """
         if asked == NEWEST:
             return self.size
@@ -68,7 +69,7 @@ class HeldFolder:
             moment = read_moment(asked)
         except MomentError:
             if Path(asked).is_file():
-                return self._beginning(Path(asked))
+                return self._size_of_earlier_checkpoint(Path(asked))
             raise
         if isinstance(moment, int):
             if moment > self.size:
@@ -76,30 +77,31 @@ class HeldFolder:
             return moment
         return position_before(self.entries(), moment)
 
-    def _beginning(self, path: Path) -> int:
+    def _size_of_earlier_checkpoint(self, path: Path) -> int:
         try:
-            kept = read_checkpoint(path.read_bytes()[: MOST_NOTE_BYTES + 1])
+            earlier = read_checkpoint(path.read_bytes()[: MOST_NOTE_BYTES + 1])
         except ArchiveFaultError:
             raise MomentError(str(path)) from None
-        self.policy.check(kept)
-        if kept.size > self.size or self.files.root(kept.size) != kept.root:
-            raise ArchiveFaultError(str(path), "a beginning of this log", "another history")
-        return kept.size
+        self.policy.check(earlier)
+        if earlier.size > self.size or self.files.root(earlier.size) != earlier.root:
+            raise ArchiveFaultError(str(path), "a prefix of this log", "another history")
+        return earlier.size
 
 
 def hold(folder: Path, policy: Policy) -> HeldFolder:
     """
-    The folder held to *policy*: signature, quorum and root.
+    Verify an archive folder's signature, witness quorum and root against *policy*.
 
-    Raises :class:`ArchiveFaultError` when one says no, ``ArchiveUnreadableError`` when a file cannot be read.
+    Raises :class:`ArchiveFaultError` if a check fails, or ``ArchiveUnreadableError`` if a file cannot be
+    read.
     """
     if not folder.is_dir():
-        raise ArchiveUnreadableError(str(folder), "không phải thư mục / is no folder")
+        raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
     quorum = policy.check(checkpoint)
     if not quorum.reached:
-        told = ", ".join(sorted(quorum.cosigned)) or "none"
-        raise ArchiveFaultError(CHECKPOINT, f"the quorum {policy.quorum}", told)
+        cosigners = ", ".join(sorted(quorum.cosigned)) or "none"
+        raise ArchiveFaultError(CHECKPOINT, f"the quorum {policy.quorum}", cosigners)
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
     if checkpoint.size == 0 or files.root() != checkpoint.root:

@@ -1,4 +1,4 @@
-"""Verifying a folder against a policy: every numbered check, over several processes, trusting nothing in it."""
+"""Full verification of an untrusted archive folder against a policy, running all checks in parallel processes."""
 
 from __future__ import annotations
 
@@ -34,10 +34,10 @@ if TYPE_CHECKING:
     from thidua.deciding import Judge
 
 SHARE: Final = 4096
-"""Entries of one piece of work; a multiple of the bundle's width."""
+"""The number of entries in one unit of work; a multiple of the bundle width."""
 FEW: Final = 2
 SELDOM: Final = 50_000, 20, 20
-"""When the workers look for garbage, as ``gc.set_threshold`` takes it."""
+"""The garbage collection thresholds for workers, as arguments to ``gc.set_threshold``."""
 
 Progress = Callable[[int, int], None]
 Parts = WorkerFindings | tuple[WorkerFindings, ...]
@@ -45,7 +45,7 @@ Parts = WorkerFindings | tuple[WorkerFindings, ...]
 
 @dataclass(frozen=True, slots=True)
 class Verified:
-    """What a verification found: a result for every numbered check, and what was verified."""
+    """A verification report: the log that was verified and the result of every numbered check."""
 
     origin: str
     size: int
@@ -56,17 +56,17 @@ class Verified:
 
     @property
     def fails(self) -> bool:
-        """Whether a proof says no."""
-        return any(one.verdict is Verdict.FAILS for one in self.results)
+        """Whether any check failed."""
+        return any(result.verdict is Verdict.FAILS for result in self.results)
 
     @property
     def holds(self) -> bool:
-        """Whether everything was checked and holds."""
+        """Whether every check ran and passed."""
         good = (Verdict.HOLDS, Verdict.NOTHING)
-        return self.size > 0 and all(one.verdict in good for one in self.results)
+        return self.size > 0 and all(result.verdict in good for result in self.results)
 
     def document(self) -> dict[str, Any]:
-        """The report for machines."""
+        """Return the report as a JSON-serialisable dict."""
         return {
             "schema_version": 1,
             "origin": self.origin,
@@ -77,15 +77,19 @@ class Verified:
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
             "checks": [
-                {**asdict(one), "verdict": str(one.verdict), "title": CHECKS[one.check].title_en}
-                for one in self.results
+                {
+                    **asdict(result),
+                    "verdict": str(result.verdict),
+                    "title": CHECKS[result.check].title_en,
+                }
+                for result in self.results
             ],
         }
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """What is verified, and with what. ``judges`` and ``rebuilding`` come from the installed application."""
+    """The input and options of a verification. ``judges`` and ``rebuilding`` come from the installed application."""
 
     folder: Path
     policy: Policy
@@ -99,9 +103,9 @@ class Task:
 
 def policy_in(path: Path, folder: Path) -> Policy:
     """
-    The policy in a file; raises :class:`PolicyFileError` when it cannot be used.
+    Read a trust policy file; raise :class:`PolicyFileError` if it is unusable.
 
-    One that lies in the folder it is to judge is refused, since that proves nothing.
+    A policy inside the archive folder is rejected, because an archive cannot vouch for itself.
     """
     if path.resolve().is_relative_to(folder.resolve()):
         raise PolicyFileError(path, "nằm trong chính kho lưu / it lies inside the archive")
@@ -118,204 +122,209 @@ def policy_in(path: Path, folder: Path) -> Policy:
 
 def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
     """
-    Every check over the folder; never raises for what is in it.
+    Run every check on the archive folder. Invalid content is reported in the result, never raised.
 
-    Work done before with the same root is not repeated for signatures when ``resume`` names a file.
+    If ``resume`` names a file, signatures that were already verified under the same root are skipped.
     """
-    found = Findings()
-    checkpoint, quorum = _head(task, found)
+    findings = Findings()
+    checkpoint, quorum = _check_checkpoint(task, findings)
     if checkpoint is None:
         for check in CHECKS:
             if check != "V03":
-                found.not_checked(
+                findings.not_checked(
                     check, "không có mã xác nhận đọc được", "no checkpoint could be read"
                 )
-        return Verified(task.policy.log.name, 0, "", found.results())
+        return Verified(task.policy.log.name, 0, "", findings.results())
     if checkpoint.size == 0:
-        found.fails("V01", None, "sổ trống, không có gì để kiểm / the log is empty")
+        findings.fails("V01", None, "sổ trống, không có gì để kiểm / the log is empty")
     if quorum is not None:
-        _say_quorum(task, quorum, found)
-    _kept(task, checkpoint, found)
-    published = _published(task, checkpoint, found)
-    counts = _work(task, checkpoint, published, found, progress)
-    found.nothing("V17", "kho lưu không kèm tài liệu / no documents beside this log")
-    found.nothing("V18", "không đưa biên nhận nào / no receipts were given")
-    rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, found)
+        _report_quorum(task, quorum, findings)
+    _check_stored_checkpoints(task, checkpoint, findings)
+    published = _read_published_fingerprints(task, checkpoint, findings)
+    counts = _run_workers(task, checkpoint, published, findings, progress)
+    findings.nothing("V17", "kho lưu không kèm tài liệu / no documents beside this log")
+    findings.nothing("V18", "không đưa biên nhận nào / no receipts were given")
+    rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
     root = checkpoint.root.hex()
-    return Verified(checkpoint.origin, checkpoint.size, root, found.results(), counts, rows)
+    return Verified(checkpoint.origin, checkpoint.size, root, findings.results(), counts, rows)
 
 
-def _head(task: Task, found: Findings) -> tuple[Checkpoint | None, Quorum | None]:
+def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None, Quorum | None]:
     try:
         raw = read_inside(task.folder, CHECKPOINT, MOST_NOTE_BYTES)
-        checkpoint = read_checkpoint(_whole(raw, CHECKPOINT))
+        checkpoint = read_checkpoint(_require_complete_note(raw, CHECKPOINT))
     except ArchiveFaultError as error:
-        found.fails("V03", None, str(error))
+        findings.fails("V03", None, str(error))
         return None, None
     except ArchiveUnreadableError as error:
-        found.unreadable("V03", str(error))
+        findings.unreadable("V03", str(error))
         return None, None
     try:
         Policy(task.policy.log).check(checkpoint)
     except ArchiveFaultError as error:
-        found.fails("V03", None, str(error))
+        findings.fails("V03", None, str(error))
         return checkpoint, None
-    found.holds("V03", 1)
+    findings.holds("V03", 1)
     try:
         return checkpoint, task.policy.check(checkpoint)
     except ArchiveFaultError as error:
-        found.fails("V04", None, str(error))
+        findings.fails("V04", None, str(error))
         return checkpoint, None
 
 
-def _whole(note: bytes, where: str) -> bytes:
-    """A signed note; one whose last newline is missing was cut."""
+def _require_complete_note(note: bytes, where: str) -> bytes:
+    """Return the signed note, or raise ``ArchiveCutError`` if a missing final newline shows that it was truncated."""
     if not note.endswith(b"\n"):
         raise ArchiveCutError(where, "no last newline")
     return note
 
 
-def _say_quorum(task: Task, quorum: Quorum, found: Findings) -> None:
+def _report_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
     if not task.policy.witnesses:
-        found.nothing("V04", "chính sách không nêu nhân chứng / the policy names no witness")
+        findings.nothing("V04", "chính sách không nêu nhân chứng / the policy names no witness")
     elif quorum.reached:
-        found.holds("V04", len(quorum.cosigned))
+        findings.holds("V04", len(quorum.cosigned))
     else:
-        told = ", ".join(sorted(quorum.cosigned)) or "–"
-        found.fails("V04", None, f"chưa đủ nhân chứng, mới có / below quorum, only: {told}")
+        cosigners = ", ".join(sorted(quorum.cosigned)) or "–"
+        findings.fails("V04", None, f"chưa đủ nhân chứng, mới có / below quorum, only: {cosigners}")
 
 
-def _kept(task: Task, newest: Checkpoint, found: Findings) -> None:
-    """Every kept checkpoint is ours and a beginning of the newest."""
+def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings) -> None:
+    """Check that every stored checkpoint is signed by the log and is a prefix of the latest one (V05)."""
     files, count = TileFolder(task.folder, newest.size), 0
     try:
         for note in KeptNotes(task.folder, KEPT).every():
-            _beginning(task, note, files)
+            _check_prefix(task, note, files)
             count += 1
     except ArchiveFaultError as error:
-        found.fails("V05", None, str(error))
+        findings.fails("V05", None, str(error))
     except ArchiveUnreadableError as error:
-        found.unreadable("V05", str(error))
+        findings.unreadable("V05", str(error))
     else:
-        found.holds("V05", count)
+        findings.holds("V05", count)
 
 
-def _beginning(task: Task, note: KeptNote, files: TileFolder) -> None:
+def _check_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
     where, size = note.where, note.position
-    one = read_checkpoint(_whole(note.raw, where))
-    if size != one.size or one.size > files.size:
-        raise ArchiveFaultError(where, f"size {size}, at most {files.size}", f"{one.size}")
-    if one.origin != task.policy.log.name or not one.signed_by(task.policy.log)[0]:
+    checkpoint = read_checkpoint(_require_complete_note(note.raw, where))
+    if size != checkpoint.size or checkpoint.size > files.size:
+        raise ArchiveFaultError(where, f"size {size}, at most {files.size}", f"{checkpoint.size}")
+    if checkpoint.origin != task.policy.log.name or not checkpoint.signed_by(task.policy.log)[0]:
         raise ArchiveFaultError(where, f"a signature of {task.policy.log.name}", "none")
-    if files.root(one.size) != one.root:
-        raise ArchiveFaultError(where, "the beginning of this log", "another history")
+    if files.root(checkpoint.size) != checkpoint.root:
+        raise ArchiveFaultError(where, "a prefix of this log", "another history")
 
 
-def _published(task: Task, newest: Checkpoint, found: Findings) -> PublishedPrints | None:
-    """The newest published fingerprints of the read models."""
+def _read_published_fingerprints(
+    task: Task, newest: Checkpoint, findings: Findings
+) -> PublishedPrints | None:
+    """Return the latest published read-model fingerprints, or ``None`` after recording why they are unavailable."""
     try:
         note = next(KeptNotes(task.folder, FOLDER).every(newest_first=True), None)
         if note is None:
-            found.not_checked("V15", "kho lưu không có mã băm công bố", "no published fingerprints")
+            findings.not_checked(
+                "V15", "kho lưu không có mã băm công bố", "no published fingerprints"
+            )
             return None
-        prints = read_prints(_whole(note.raw, note.where), task.policy.log)
+        prints = read_prints(_require_complete_note(note.raw, note.where), task.policy.log)
     except ArchiveFaultError as error:
-        found.fails("V15", None, str(error))
+        findings.fails("V15", None, str(error))
         return None
     except ArchiveUnreadableError as error:
-        found.unreadable("V15", str(error))
+        findings.unreadable("V15", str(error))
         return None
     if prints.position > newest.size:
-        found.fails("V15", None, f"{note.where}: position {prints.position} > {newest.size}")
+        findings.fails("V15", None, f"{note.where}: position {prints.position} > {newest.size}")
         return None
     return prints
 
 
-def _work(
+def _run_workers(
     task: Task,
     checkpoint: Checkpoint,
     published: PublishedPrints | None,
-    found: Findings,
+    findings: Findings,
     progress: Progress,
 ) -> dict[str, int]:
-    """The parts that read every entry, over several processes."""
+    """Run the checks that read every entry, in parallel processes, and return their counts."""
     folder, size = task.folder, checkpoint.size
-    # A process costs more than a small log.
+    # Starting a process takes longer than verifying a small log.
     jobs = task.jobs or (1 if size <= SHARE else os.cpu_count() or 1)
     counts: dict[str, int] = {}
-    waiting: dict[Future[Parts], str | None] = {}
+    futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
-    with _collecting_seldom(), parts.workers(jobs) as pool:
-        for work in _serial(task, jobs, size, published, found):
-            waiting[pool.submit(*work)] = None
-        waiting[pool.submit(parts.root_part, folder, size, checkpoint.root)] = None
-        telling = pool.submit(telling_part, folder, size)
-        keys = _keys(task, size, found)
+    with _reduced_gc(), parts.workers(jobs) as pool:
+        for work in _sequential_jobs(task, jobs, size, published, findings):
+            futures[pool.submit(*work)] = None
+        futures[pool.submit(parts.root_part, folder, size, checkpoint.root)] = None
+        ballot_entries = pool.submit(telling_part, folder, size)
+        keys = _load_keys(task, size, findings)
         bundles, step = -(-size // WIDTH), SHARE // WIDTH
         for first in range(0, bundles, step):
             last = min(first + step, bundles)
             name = f"{first * WIDTH}-{min(last * WIDTH, size)}"
             is_done = keys is not None and name in done.shares
             if is_done:
-                found.holds("V06", min(last * WIDTH, size) - first * WIDTH)
-            under = None if is_done else keys
-            waiting[pool.submit(parts.share_part, folder, size, first, last, under)] = name
-        for number, future in enumerate(as_completed(waiting), 1):
-            share, result = waiting[future], future.result()
+                findings.holds("V06", min(last * WIDTH, size) - first * WIDTH)
+            share_keys = None if is_done else keys
+            futures[pool.submit(parts.share_part, folder, size, first, last, share_keys)] = name
+        for number, future in enumerate(as_completed(futures), 1):
+            share, result = futures[future], future.result()
             for part in result if isinstance(result, tuple) else (result,):
-                _take(part, found, counts, published)
+                _merge_findings(part, findings, counts, published)
                 if share is not None and "V06" in part.held:
                     done.note(share)
-            progress(number, len(waiting))
-    hold_secret_ballots(telling.result(), found, task.jobs)
+            progress(number, len(futures))
+    hold_secret_ballots(ballot_entries.result(), findings, task.jobs)
     return counts
 
 
-def _serial(
-    task: Task, jobs: int, size: int, published: PublishedPrints | None, found: Findings
+def _sequential_jobs(
+    task: Task, jobs: int, size: int, published: PublishedPrints | None, findings: Findings
 ) -> Iterator[tuple[Any, ...]]:
-    """The work that takes the entries in order: to judge them again, and to rebuild what was published."""
+    """Yield the jobs that must read the entries in order: replaying decisions and rebuilding the read models."""
     folder, origin, root = task.folder, task.policy.log.name, task.policy.root_spki
     rebuilding = task.rebuilding if published is not None else None
-    to = Held(tuple(task.judges), origin, root, published.position if published else 0)
+    context = Held(tuple(task.judges), origin, root, published.position if published else 0)
     if published is not None and rebuilding is None:
-        found.not_checked("V15", "cần cài thidua-services", "needs thidua-services")
+        findings.not_checked("V15", "cần cài thidua-services", "needs thidua-services")
     if not task.judges:
         for check in ("V13", "V14"):
-            found.not_checked(
+            findings.not_checked(
                 check, "cần cài thidua-services", "needs the application thidua-services"
             )
         yield parts.authentic_part, folder, size, origin, root
     elif root is None:
-        told = "chính sách không nêu khóa gốc", "the policy does not name the root key"
-        found.not_checked("V07", *told)
-    # Where signatures keep the other process busy, events need not be read a second time.
-    together = jobs == 1 or (jobs <= FEW and task.signatures)
-    if task.judges and rebuilding is not None and together:
-        yield parts.judged_and_rebuilt_parts, folder, size, to, rebuilding
+        reason = "chính sách không nêu khóa gốc", "the policy does not name the root key"
+        findings.not_checked("V07", *reason)
+    # When signatures keep the other process busy, replay and rebuild in one pass to avoid parsing events
+    # twice.
+    single_pass = jobs == 1 or (jobs <= FEW and task.signatures)
+    if task.judges and rebuilding is not None and single_pass:
+        yield parts.judged_and_rebuilt_parts, folder, size, context, rebuilding
         return
     if task.judges:
-        yield parts.judged_part, folder, size, to
+        yield parts.judged_part, folder, size, context
     if rebuilding is not None:
-        yield parts.rebuilt_part, folder, size, to, rebuilding
+        yield parts.rebuilt_part, folder, size, context, rebuilding
 
 
-def _keys(task: Task, size: int, found: Findings) -> dict[str, KeyLine] | None:
-    """The keys to check signatures with; ``None`` when they are not checked, and why is said."""
+def _load_keys(task: Task, size: int, findings: Findings) -> dict[str, KeyLine] | None:
+    """Return the keys for verifying signatures, or ``None`` after recording why signatures are not checked."""
     if not task.signatures:
-        found.not_checked("V06", "đã chọn không kiểm chữ ký", "left out on request")
+        findings.not_checked("V06", "đã chọn không kiểm chữ ký", "left out on request")
         return None
     try:
         return keys_of(task.folder, size)
     except (ThiduaError, EnvelopeError, FormError) as error:
-        told = f"no keys could be read: {error}"
-        found.not_checked("V06", f"không đọc được khóa: {error}", told)
+        reason = f"no keys could be read: {error}"
+        findings.not_checked("V06", f"không đọc được khóa: {error}", reason)
         return None
 
 
 @contextmanager
-def _collecting_seldom() -> Iterator[None]:
-    """Entries are read by the thousand and leave no cycles behind; forked workers collect as seldom."""
+def _reduced_gc() -> Iterator[None]:
+    """Run the garbage collector less often, here and in forked workers: parsing entries creates no reference cycles."""
     before = gc.get_threshold()
     gc.set_threshold(*SELDOM)
     try:
@@ -324,46 +333,51 @@ def _collecting_seldom() -> Iterator[None]:
         gc.set_threshold(*before)
 
 
-def _take(
-    part: WorkerFindings, found: Findings, counts: dict[str, int], published: PublishedPrints | None
+def _merge_findings(
+    part: WorkerFindings,
+    findings: Findings,
+    counts: dict[str, int],
+    published: PublishedPrints | None,
 ) -> None:
     for name, number in part.counts.items():
         counts[name] = counts.get(name, 0) + number
     for fault in part.faults:
-        found.fails(fault.check, fault.position, fault.what)
+        findings.fails(fault.check, fault.position, fault.what)
     for check in part.checks:
         if check in part.held:
-            found.holds(check, part.held[check])
+            findings.holds(check, part.held[check])
         elif part.unreadable is not None:
-            found.unreadable(check, part.unreadable)
+            findings.unreadable(check, part.unreadable)
         elif part.faults:
-            found.cut_short(check)
+            findings.cut_short(check)
         elif published is not None:
-            _compare(part, published, found)
+            _compare_fingerprints(part, published, findings)
 
 
-def _compare(part: WorkerFindings, published: PublishedPrints, found: Findings) -> None:
+def _compare_fingerprints(
+    part: WorkerFindings, published: PublishedPrints, findings: Findings
+) -> None:
     compared = compare(published, part.prints, part.versions)
     count, release = len(compared.equal), published.release
     # An archive may be older than this release, or this release older than the archive.
     vi = "; ".join(f"{name}: {why.vi}" for name, why in compared.unlike.items())
     en = "; ".join(f"{name}: {why.en}" for name, why in compared.unlike.items())
     if compared.differing:
-        told = ", ".join(compared.differing)
-        what = f"số liệu khác / figures differ at position {published.position}: {told}"
-        found.fails("V15", None, what)
+        names = ", ".join(compared.differing)
+        what = f"số liệu khác / figures differ at position {published.position}: {names}"
+        findings.fails("V15", None, what)
     elif compared.unlike and release is None:
-        found.not_checked(
+        findings.not_checked(
             "V15",
             f"không bản phát hành nào đã biết công bố như vậy; {count} bảng số liệu khớp; không so được: {vi}",
             f"published by no release known here; {count} read models agree; could not be compared: {en}",
         )
     elif release is None or published.versions == part.versions:
-        found.holds("V15", count)
+        findings.holds("V15", count)
     else:
         vi = f"do bản phát hành {release} công bố; {count} bảng số liệu khớp; không so: {vi or '–'}"
         en = f"published by release {release}; {count} read models agree; not compared: {en or '–'}"
         if count:
-            found.holds("V15", count, vi, en)
+            findings.holds("V15", count, vi, en)
         else:
-            found.nothing("V15", vi, en)
+            findings.nothing("V15", vi, en)

@@ -1,8 +1,8 @@
 """
-Who judged an entry: held to the founding rule, the judge version in force, and the service that a type names.
+Validation of an entry's ``by`` field against the genesis rule, the active judge version and the event's type.
 
-Whoever writes the log writes ``by`` too. Without this an event that a judge refuses could be recorded by calling it
-a founding entry, or by a version that nobody activated.
+The log's writer also writes ``by``. Without this check, it could record an event that the judge (decider)
+would refuse, by labelling it as a genesis entry or naming a judge version that was never activated.
 """
 
 from __future__ import annotations
@@ -22,23 +22,23 @@ if TYPE_CHECKING:
 
 
 class WhoJudged:
-    """Takes a log's entries in order; knows which version each service judged by last."""
+    """A checker that reads log entries in order and tracks the judge version that each service last used."""
 
     def __init__(self) -> None:
-        self._founding = FoundingRule()
+        self._genesis_rule = FoundingRule()
         self.versions: dict[str, int] = {}
 
     def fault(self, entry: Entry, opened: Opened | None, root: Registry) -> str | None:
         """
-        What is wrong with the entry's ``by``; ``None`` when it may stand.
+        Return the reason why the entry's ``by`` field is invalid, or ``None`` if it is valid.
 
-        *opened* is its event, ``None`` for one refused for its form; *root* the founding authority's registry
-        as it was before the entry.
+        *opened* is the entry's event, or ``None`` if it failed schema validation. *root* is the root
+        authority's registry as it was before the entry.
         """
         if entry.by == GENESIS:
             if opened is None or not entry.is_recorded:
-                return "mục khởi tạo không thể là từ chối / no founding entry is a refusal"
-            fault = self._founding.fault(entry.position, opened.event)
+                return "mục khởi tạo không thể là từ chối / a genesis entry cannot be a refusal"
+            fault = self._genesis_rule.fault(entry.position, opened.event)
             return fault and f"không phải mục khởi tạo / {GENESIS} is for founding entries: {fault}"
         service, _, number = entry.by.partition("/")
         kind = entry.said["type"] if entry.said is not None else ""
@@ -51,14 +51,19 @@ class WhoJudged:
             in_force = root.judges.get(service, 1)
             return f"{entry.by}: đang áp dụng / in force is {service}/{in_force}"
         self.versions[service] = version
-        return _refused_otherwise(entry)
+        return _refusal_stage_error(entry)
 
 
-def _refused_otherwise(entry: Entry) -> str | None:
-    """A refusal for the form keeps an event's bytes out of the log, so it is told from one for state or rule."""
+def _refusal_stage_error(entry: Entry) -> str | None:
+    """
+    Return an error unless the refusal code matches the way the refused event is stored.
+
+    A schema refusal keeps the event's bytes out of the log, whereas a refusal for state or rule keeps them
+    in.
+    """
     if entry.refused is None:
         return None
     row = CATALOGUE.get(entry.refused["code"])
     if row is not None and (row.stage is Stage.FORM) == (entry.said is not None):
         return None
-    return f"không từ chối như vậy / no event is refused so: {entry.refused['code']}"
+    return f"không từ chối như vậy / invalid refusal code for this entry: {entry.refused['code']}"

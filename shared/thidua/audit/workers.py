@@ -1,4 +1,4 @@
-"""The parts of a verification that run in processes of their own, each over the folder alone."""
+"""The verification jobs that run in worker processes; each needs only the archive folder."""
 
 from __future__ import annotations
 
@@ -30,25 +30,25 @@ JUDGED = (*AUTHENTIC, "V13", "V14")
 
 
 class Rebuild(Protocol):
-    """The application's read models being built anew, entry by entry; ``versions`` name the projection of each."""
+    """An in-progress rebuild of the application's read models, fed one log entry at a time."""
 
     @property
     def versions(self) -> Mapping[str, str]:
-        """By which projection each read model is."""
+        """The projection version of each read model, by name."""
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
-        """The next entry, with its event where that was *opened* before."""
+        """Apply the next log entry. Pass *opened* if its event has already been decoded."""
 
     def prints(self) -> Mapping[str, str]:
-        """The fingerprint of every read model as the entries until here give it."""
+        """Return the fingerprint of each read model after the entries applied so far."""
 
 
 Rebuilding = Callable[[], AbstractContextManager[Rebuild]]
-"""What an application registers; it is called in the process that rebuilds."""
+"""A factory for a read-model rebuild, registered by the application and called in the worker process."""
 
 
 class Fault(NamedTuple):
-    """A check that fails: which, where, and what was found."""
+    """A failed check: its number, the log position and a description of the failure."""
 
     check: str
     position: int | None
@@ -56,21 +56,22 @@ class Fault(NamedTuple):
 
 
 def workers(jobs: int) -> Executor:
-    """So many processes that take parts; for one alone a thread will do."""
+    """Return an executor with *jobs* worker processes, or with a single thread if *jobs* is 1."""
     if jobs == 1:
         return ThreadPoolExecutor(1)
-    # Forked workers import nothing anew, which takes longer than a small log; beside other threads that is not safe.
-    is_alone = sys.platform == "linux" and threading.active_count() == 1
-    context = multiprocessing.get_context("fork" if is_alone else "spawn")
+    # Forking avoids re-importing modules, which takes longer than verifying a small log, but is unsafe with
+    # other threads.
+    can_fork = sys.platform == "linux" and threading.active_count() == 1
+    context = multiprocessing.get_context("fork" if can_fork else "spawn")
     return ProcessPoolExecutor(jobs, mp_context=context)
 
 
 @dataclass(slots=True)
 class WorkerFindings:
     """
-    What one part found of its *checks*: those that hold, with how many did, faults, and what could not be read.
+    The results of one worker's *checks*: passes with their counts, failures and any read error.
 
-    A check that is in none of these was not brought to its end.
+    A check that appears in none of these did not finish.
     """
 
     checks: tuple[str, ...]
@@ -83,12 +84,12 @@ class WorkerFindings:
 
     @property
     def is_whole(self) -> bool:
-        """Whether nothing is wrong."""
+        """Whether the worker found no failure and no unreadable file."""
         return not self.faults and self.unreadable is None
 
 
 class Held(NamedTuple):
-    """What entries are held to: the log's judges and origin, the root key from outside, the published position."""
+    """The inputs for replaying a log: judges, origin, trusted root key and the position of the published figures."""
 
     judges: Sequence[Judge[Any]]
     origin: str
@@ -96,7 +97,7 @@ class Held(NamedTuple):
     published: int = 0
 
 
-_OF_AUTHENTICITY = {
+_CHECK_BY_RULE = {
     "signature": "V06",
     "key": "V07",
     "chain": "V08",
@@ -111,25 +112,25 @@ _OF_AUTHENTICITY = {
 def share_part(
     folder: Path, size: int, first: int, last: int, keys: Mapping[str, KeyLine] | None
 ) -> WorkerFindings:
-    """Entries of the bundles *first* to *last* against their leaves (V01) and, with *keys*, their signatures (V06)."""
+    """Check the entries of bundles *first* to *last* against their leaf hashes (V01) and, given *keys*, signatures (V06)."""
     part, files = (
         WorkerFindings(("V01",) if keys is None else ("V01", "V06")),
         TileFolder(folder, size),
     )
     count = signatures = 0
-    with _into(part):
+    with _recording_errors(part):
         for index in range(first, last):
             hashes, before = files.tile(0, index), index * WIDTH
             try:
                 entries = files.bundle(index)
             except ArchiveCutError as error:
-                # An entry that was changed before the end says more than that the end is missing.
-                _hold(part, error.entries, hashes, before)
+                # An altered entry is a more significant finding than the truncation that follows it.
+                _check_leaves(part, error.entries, hashes, before)
                 raise
-            _hold(part, entries, hashes, before)
+            _check_leaves(part, entries, hashes, before)
             count += len(entries)
             if keys is not None:
-                signatures += _signatures(part, entries, before, keys)
+                signatures += _verify_signatures(part, entries, before, keys)
             if part.faults:
                 return part
     if part.is_whole:
@@ -140,10 +141,10 @@ def share_part(
     return part
 
 
-def _hold(
+def _check_leaves(
     part: WorkerFindings, entries: Sequence[bytes], hashes: Sequence[bytes], after: int
 ) -> None:
-    """Note the first of a bundle's *entries* that differs from its leaf hash."""
+    """Record a failure for the first of a bundle's *entries* that differs from its leaf hash."""
     for offset, entry in enumerate(entries):
         if leaf_hash(entry) != hashes[offset]:
             what = "mục khác lá / the entry differs from its leaf"
@@ -151,10 +152,10 @@ def _hold(
             return
 
 
-def _signatures(
+def _verify_signatures(
     part: WorkerFindings, entries: Sequence[bytes], after: int, keys: Mapping[str, KeyLine]
 ) -> int:
-    """Check a bundle's signatures up to the first that is wrong; how many are right."""
+    """Verify a bundle's signatures, stopping at the first invalid one, and return the number that are valid."""
     count = 0
     for position, raw in enumerate(entries, after + 1):
         token = read_entry(position, raw).jws
@@ -179,12 +180,14 @@ def _signatures(
 
 
 def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
-    """The tiles among themselves, and their root against the signed one (V02)."""
+    """Check that the hash tiles are consistent with each other and with the signed root (V02)."""
     part, files = WorkerFindings(("V02",)), TileFolder(folder, size)
     try:
         check_levels(files)
         if files.root() != root:
-            part.faults.append(Fault("V02", None, "gốc khác gốc đã ký / another root than signed"))
+            part.faults.append(
+                Fault("V02", None, "gốc khác gốc đã ký / the root differs from the signed root")
+            )
         else:
             part.held["V02"] = None
     except ArchiveFaultError as error:
@@ -195,53 +198,57 @@ def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
 
 
 def judged_part(folder: Path, size: int, to: Held) -> WorkerFindings:
-    """Chains, keys, arrival, ids, and every judgement again (V07-V14)."""
-    return _judged(folder, size, to, lambda *_: None)
+    """Check chains, keys, arrival order and ids, and replay every decision (V07-V14)."""
+    return _replay(folder, size, to, lambda *_: None)
 
 
 def judged_and_rebuilt_parts(
     folder: Path, size: int, to: Held, rebuilding: Rebuilding
 ) -> tuple[WorkerFindings, WorkerFindings]:
-    """What :func:`judged_part` and :func:`rebuilt_part` find, with every event read once for both."""
+    """Run :func:`judged_part` and :func:`rebuilt_part` in one pass, parsing each event only once."""
     rebuilt = WorkerFindings(("V15",))
-    with _into(rebuilt), rebuilding() as rebuild:
+    with _recording_errors(rebuilt), rebuilding() as rebuild:
 
-        def tell(entry: Entry, opened: Opened | None) -> None:
+        def on_entry(entry: Entry, opened: Opened | None) -> None:
             if entry.position <= to.published and rebuilt.is_whole:
                 try:
                     rebuild.take(entry, opened)
                 except StopError as error:
                     rebuilt.unreadable = str(error)
 
-        judged = _judged(folder, size, to, tell)
+        judged = _replay(folder, size, to, on_entry)
         if judged.is_whole and rebuilt.is_whole:
             rebuilt.prints, rebuilt.versions = dict(rebuild.prints()), dict(rebuild.versions)
-    # What a judge ended at may be no matter to the read models.
+    # An error that stopped the replay may not affect the read models, so rebuild them separately.
     return judged, rebuilt if judged.is_whole else rebuilt_part(folder, size, to, rebuilding)
 
 
-def _judged(
-    folder: Path, size: int, to: Held, tell: Callable[[Entry, Opened | None], None]
+def _replay(
+    folder: Path, size: int, context: Held, on_entry: Callable[[Entry, Opened | None], None]
 ) -> WorkerFindings:
     rejudging = Rejudging(
-        to.judges, origin=to.origin, root_spki=to.root_spki, signatures=False, one_reading=True
+        context.judges,
+        origin=context.origin,
+        root_spki=context.root_spki,
+        signatures=False,
+        one_reading=True,
     )
     authentic, part = rejudging.authentic, WorkerFindings((*JUDGED, "V11"))
-    with _into(part):
-        for entry in _entries_for(authentic, folder, size):
+    with _recording_errors(part):
+        for entry in _prefetch_entries(authentic, folder, size):
             try:
                 opened = rejudging.take(entry)
             except (LookupError, ValueError, TypeError, AttributeError, ArithmeticError) as error:
-                # Judges believe what is recorded; what they cannot fold was never judged by them.
-                what = f"bộ xét không nhận / the judges cannot take it: {type(error).__name__}"
+                # Judges trust recorded events, so an event that they cannot apply was never accepted by them.
+                what = f"bộ xét không nhận / the judges cannot apply this event: {type(error).__name__}"
                 part.faults.append(Fault("V13", authentic.position, what))
                 break
-            tell(entry, opened)
+            on_entry(entry, opened)
         else:
             rejudging.finish()
     counts = rejudging.counts
-    _conclude(part, JUDGED, authentic.position - counts.said)
-    _seen(part, authentic, TileFolder(folder, size))
+    _mark_passed(part, JUDGED, authentic.position - counts.said)
+    _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
     part.counts = {
         "reached": authentic.position,
         "recorded": counts.recorded,
@@ -254,28 +261,30 @@ def _judged(
 
 
 def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) -> WorkerFindings:
-    """Chains, keys, arrival and ids alone, where no judges are installed (V07-V12)."""
-    part, said = WorkerFindings((*AUTHENTIC, "V11")), 0
+    """Check only chains, keys, arrival order and ids (V07-V12), for use when no judges are installed."""
+    part, schema_refusals = WorkerFindings((*AUTHENTIC, "V11")), 0
     authentic = Authenticity(origin, root_spki, one_reading=True)
-    with _into(part):
-        for entry in _entries_for(authentic, folder, size):
-            said += authentic.take(entry, signatures=False) is None
-    _conclude(part, AUTHENTIC, authentic.position - said)
-    _seen(part, authentic, TileFolder(folder, size))
+    with _recording_errors(part):
+        for entry in _prefetch_entries(authentic, folder, size):
+            schema_refusals += authentic.take(entry, signatures=False) is None
+    _mark_passed(part, AUTHENTIC, authentic.position - schema_refusals)
+    _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
     part.counts = {"reached": authentic.position}
     return part
 
 
-def _conclude(part: WorkerFindings, checks: Sequence[str], events: int) -> None:
-    """All *checks* hold when the part came to its end; of the form it is said for how many *events*."""
+def _mark_passed(part: WorkerFindings, checks: Sequence[str], events: int) -> None:
+    """Mark all *checks* as passed if the worker finished without error; *events* is the count for the format check."""
     if part.is_whole:
         part.held = {**dict.fromkeys(checks), "V12": events}
 
 
-def _seen(part: WorkerFindings, authentic: Authenticity, files: TileFolder) -> None:
-    """Checkpoints that publishers named as seen are beginnings of this log (V11)."""
-    whole = part.is_whole
-    with _into(part):
+def _check_seen_checkpoints(
+    part: WorkerFindings, authentic: Authenticity, files: TileFolder
+) -> None:
+    """Check that every checkpoint that a publisher reported having seen is a prefix of this log (V11)."""
+    was_clean = part.is_whole
+    with _recording_errors(part):
         for (size, root), position in authentic.seen.items():
             if size >= position or encode_base64url(files.root(size)) != root:
                 what = (
@@ -283,17 +292,17 @@ def _seen(part: WorkerFindings, authentic: Authenticity, files: TileFolder) -> N
                 )
                 part.faults.append(Fault("V11", position, what))
                 return
-        if whole:
+        if was_clean:
             part.held["V11"] = None
 
 
 @contextmanager
-def _into(part: WorkerFindings) -> Iterator[None]:
-    """Turn what reading and holding entries raises into what *part* found."""
+def _recording_errors(part: WorkerFindings) -> Iterator[None]:
+    """Catch errors from reading and verifying entries, and record them in *part*."""
     try:
         yield
     except NotAuthenticError as error:
-        part.faults.append(Fault(_OF_AUTHENTICITY[error.check], error.position, error.what))
+        part.faults.append(Fault(_CHECK_BY_RULE[error.check], error.position, error.what))
     except NotFollowingError as error:
         part.faults.append(Fault("V14" if error.left_out else "V13", error.position, error.what))
     except EntryError as error:
@@ -305,16 +314,16 @@ def _into(part: WorkerFindings) -> Iterator[None]:
 
 
 def rebuilt_part(folder: Path, size: int, to: Held, rebuilding: Rebuilding) -> WorkerFindings:
-    """The read models of the first entries, up to the published position, built anew (V15)."""
+    """Rebuild the read models up to the published position and return their fingerprints (V15)."""
     part = WorkerFindings(("V15",))
-    with _into(part), rebuilding() as rebuild:
+    with _recording_errors(part), rebuilding() as rebuild:
         for entry in entries_of(folder, size, until=to.published):
             rebuild.take(entry)
         part.prints, part.versions = dict(rebuild.prints()), dict(rebuild.versions)
     return part
 
 
-def _entries_for(authentic: Authenticity, folder: Path, size: int) -> Iterator[Entry]:
+def _prefetch_entries(authentic: Authenticity, folder: Path, size: int) -> Iterator[Entry]:
     for before, bundle in TileFolder(folder, size).bundles():
         yield from authentic.read_ahead([*enumerate(bundle, before + 1)])
 
@@ -322,6 +331,6 @@ def _entries_for(authentic: Authenticity, folder: Path, size: int) -> Iterator[E
 def entries_of(
     folder: Path, size: int, after: int = 0, until: int | None = None
 ) -> Iterator[Entry]:
-    """The entries of a folder, read."""
+    """Yield the parsed entries of an archive folder."""
     for position, raw in TileFolder(folder, size).entries(after, until):
         yield read_entry(position, raw)

@@ -1,4 +1,4 @@
-"""What stands at an address of an archive, for whoever serves or copies one that shrinks: no address ever told is lost."""
+"""Reading archive files by path, so that every path ever published still resolves after the archive is compacted."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ _NOTE: Final = re.compile(rf"({KEPT}|{PRINTS})/([0-9]{{12}})")
 
 def read_address(archive: Path, address: str) -> bytes:
     """
-    The bytes at an address: its file's, or what a full tile or a pack has of it.
+    Return the content at an archive path, from its own file or else from a full tile or a pack of notes.
 
-    Raises ``ArchiveUnreadableError`` when nothing ever stood there, or may not be read.
+    Raises ``ArchiveUnreadableError`` if the path never existed or cannot be read.
     """
     if note := _NOTE.fullmatch(address):
         return KeptNotes(archive, note[1]).read(int(note[2]))

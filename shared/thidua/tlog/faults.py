@@ -1,4 +1,4 @@
-"""What can be wrong with an archive: a proof that says no, and a file that cannot be read at all."""
+"""Archive errors: failed verification and unreadable files."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from thidua.errors import RejectError, StopError
 
 class ArchiveFaultError(RejectError):
     """
-    The archive contradicts itself, its signatures or its policy: a proof says no.
+    The archive failed verification: it contradicts itself, its signatures or the trust policy.
 
     *where* names the file, line or position.
     """
@@ -22,9 +22,9 @@ class ArchiveFaultError(RejectError):
 
 
 class ArchiveUnreadableError(StopError):
-    """A file of the archive is missing, cut or may not be read: nothing is proven, either way."""
+    """An archive file is missing, truncated or unreadable, so verification can neither pass nor fail."""
 
-    remedy = "Lấy lại bản sao đầy đủ của kho lưu. / Get a whole copy of the archive."
+    remedy = "Lấy lại bản sao đầy đủ của kho lưu. / Get a complete copy of the archive."
 
     def __init__(self, where: str, fault: str) -> None:
         super().__init__(f"{where}: {fault}")
@@ -33,7 +33,7 @@ class ArchiveUnreadableError(StopError):
 
 
 class ArchiveCutError(ArchiveUnreadableError):
-    """A file of the archive ends too soon; ``entries`` are those of a bundle that stand whole before its end."""
+    """An archive file is truncated. For a bundle, ``entries`` holds the complete entries before the truncation."""
 
     def __init__(self, where: str, expected: str, entries: tuple[bytes, ...] = ()) -> None:
         super().__init__(where, f"bị cắt / is cut: {expected}")

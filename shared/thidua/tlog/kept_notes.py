@@ -1,7 +1,8 @@
 """
-The signed notes that an archive keeps by position, ``checkpoints/`` and ``fingerprints/``: a file each, older ones packed.
+Storage of an archive's signed notes (``checkpoints/`` and ``fingerprints/``) by log position.
 
-A pack is a ``.tar.gz`` with the files as they were, under the names they had, so that any ``tar`` brings them back.
+Each note starts as its own file, and older notes are moved into packs. A pack is a ``.tar.gz`` of the
+unchanged files under their original names, so any ``tar`` can restore them.
 """
 
 from __future__ import annotations
@@ -23,20 +24,20 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 PACKED: Final = 1024
-"""Positions whose notes share a pack."""
+"""The number of consecutive log positions whose notes share one pack file."""
 PACK: Final = ".tar.gz"
 _BLOCK: Final = 512
-_END: Final = bytes(2 * _BLOCK)
-_MOST_BYTES: Final = PACKED * (_BLOCK + MOST_NOTE_BYTES) + len(_END)
+_TAR_TRAILER: Final = bytes(2 * _BLOCK)
+_MAX_PACK_BYTES: Final = PACKED * (_BLOCK + MOST_NOTE_BYTES) + len(_TAR_TRAILER)
 _DIGITS: Final = 12
 _HEADER: Final = tarfile.TarInfo("0" * _DIGITS).tobuf(tarfile.USTAR_FORMAT)
-_TOLD: Final = re.compile(rb"([0-9]{12}).{112}([0-7]{11})", re.DOTALL)
-"""A file's name and size in the block before it."""
+_NAME_AND_SIZE: Final = re.compile(rb"([0-9]{12}).{112}([0-7]{11})", re.DOTALL)
+"""The pattern of the file name and size in a tar header block."""
 _GZIP: Final = 16 + zlib.MAX_WBITS
 
 
 class KeptNote(NamedTuple):
-    """A note, its position, and where it was found."""
+    """A stored signed note with its log position and the path where it was found."""
 
     position: int
     raw: bytes
@@ -45,66 +46,70 @@ class KeptNote(NamedTuple):
 
 class KeptNotes:
     """
-    The notes in one *folder* of an archive.
+    The signed notes in one *folder* of an archive.
 
-    What cannot be read raises ``ArchiveUnreadableError``, a pack that no archive writes ``ArchiveFaultError``.
+    Methods raise ``ArchiveUnreadableError`` for an unreadable file and ``ArchiveFaultError`` for a malformed
+    pack.
     """
 
     def __init__(self, archive: Path, folder: str) -> None:
         self._archive, self._folder = archive, folder
 
     def alone(self) -> list[int]:
-        """The positions whose notes have a file of their own, in order."""
-        return sorted(int(name) for name in self._names() if _is_position(name))
+        """Return the sorted positions of the notes that are stored as separate files."""
+        return sorted(int(name) for name in self._file_names() if _is_position(name))
 
     def read(self, position: int) -> bytes:
-        """The note of a position."""
+        """Return the note for a log position, from its own file or from a pack."""
         try:
             return read_inside(self._archive, self._path(position), MOST_NOTE_BYTES)
         except ArchiveUnreadableError:
-            found = self.packed(_pack_of(position)).get(position)
-            if found is None:
+            note = self.packed(_pack_start(position)).get(position)
+            if note is None:
                 raise
-            return found
+            return note
 
     def every(self, *, newest_first: bool = False) -> Iterator[KeptNote]:
-        """All notes in order; one that is packed just now may come twice, and none is left out."""
-        alone: dict[int, list[int]] = {}
+        """Yield all notes in order. A note that is being packed concurrently may appear twice, but none is skipped."""
+        unpacked: dict[int, list[int]] = {}
         for position in self.alone():
-            alone.setdefault(_pack_of(position), []).append(position)
-        for first in sorted(self._packs() | alone.keys(), reverse=newest_first):
-            found = [
+            unpacked.setdefault(_pack_start(position), []).append(position)
+        for first in sorted(self._pack_starts() | unpacked.keys(), reverse=newest_first):
+            notes = [
                 KeptNote(position, self.read(position), self._path(position))
-                for position in alone.get(first, ())
+                for position in unpacked.get(first, ())
             ]
             where = self.pack_path(first)
-            found += [KeptNote(at, raw, f"{where} {at}") for at, raw in self.packed(first).items()]
-            yield from sorted(found, reverse=newest_first)
+            notes += [
+                KeptNote(note_position, raw, f"{where} {note_position}")
+                for note_position, raw in self.packed(first).items()
+            ]
+            yield from sorted(notes, reverse=newest_first)
 
     def addresses(self, until: int) -> Iterator[str]:
-        """Where in the archive the notes up to a position are read: packs that hold no later one, and single notes."""
-        alone = set(self.alone())
-        for first in sorted(self._packs()):
+        """Yield the paths of the notes up to position *until*: packs that contain no later note, then single notes."""
+        single = set(self.alone())
+        for first in sorted(self._pack_starts()):
             if first + PACKED <= until + 1:
                 yield self.pack_path(first)
             else:
-                alone |= self.packed(first).keys()
-        yield from (self._path(position) for position in sorted(alone) if position <= until)
+                single |= self.packed(first).keys()
+        yield from (self._path(position) for position in sorted(single) if position <= until)
 
     def packed(self, first: int) -> dict[int, bytes]:
-        """The notes in the pack that begins at *first*; none when there is no such pack."""
+        """Return the notes in the pack that starts at position *first*; empty if there is no such pack."""
         where = self.pack_path(first)
         if not os.path.lexists(self._archive / where):
             return {}
-        return _unpacked(read_inside(self._archive, where, _MOST_BYTES), where, first)
+        return _read_pack(read_inside(self._archive, where, _MAX_PACK_BYTES), where, first)
 
     def pack(self, positions: Sequence[int]) -> None:
         """
-        Put notes of one pack's positions into it and take their own files away.
+        Move the notes at *positions*, which must belong to one pack, into that pack and delete their files.
 
-        Each is in the pack on disk before its file goes: whoever ends in between leaves it in both.
+        The pack is written to disk before any file is deleted, so a crash leaves a note in both places.
         """
-        first = _pack_of(positions[0])
+        first = _pack_start(positions[0])
         notes = self.packed(first)
         for position in positions:
             notes[position] = read_inside(self._archive, self._path(position), MOST_NOTE_BYTES)
@@ -115,18 +120,18 @@ class KeptNotes:
             (self._archive / self._path(position)).unlink()
 
     def pack_path(self, first: int) -> str:
-        """Where the pack stands that begins at a position."""
+        """Return the path of the pack that starts at position *first*."""
         return f"{self._folder}/{first:0{_DIGITS}d}{PACK}"
 
     def _path(self, position: int) -> str:
         return f"{self._folder}/{position:0{_DIGITS}d}"
 
-    def _packs(self) -> set[int]:
-        """The positions at which packs begin."""
-        names = (name.removesuffix(PACK) for name in self._names() if name.endswith(PACK))
+    def _pack_starts(self) -> set[int]:
+        """Return the first position of each existing pack."""
+        names = (name.removesuffix(PACK) for name in self._file_names() if name.endswith(PACK))
         return {int(name) for name in names if _is_position(name)}
 
-    def _names(self) -> list[str]:
+    def _file_names(self) -> list[str]:
         try:
             return [path.name for path in (self._archive / self._folder).iterdir()]
         except FileNotFoundError:
@@ -136,47 +141,47 @@ class KeptNotes:
 
 
 def write_pack(notes: Mapping[int, bytes]) -> bytes:
-    """The pack of these notes by position; the same notes give the same bytes."""
+    """Return a deterministic ``.tar.gz`` of the notes, which are keyed by log position."""
     parts: list[bytes] = []
     for position, raw in sorted(notes.items()):
-        parts += (_header(position, len(raw)), raw, bytes(-len(raw) % _BLOCK))
-    return compress(b"".join((*parts, _END)), 6, mtime=0)
+        parts += (_tar_header(position, len(raw)), raw, bytes(-len(raw) % _BLOCK))
+    return compress(b"".join((*parts, _TAR_TRAILER)), 6, mtime=0)
 
 
-def _unpacked(data: bytes, where: str, first: int) -> dict[int, bytes]:
+def _read_pack(data: bytes, where: str, first: int) -> dict[int, bytes]:
     stream = zlib.decompressobj(_GZIP)
     try:
-        tar = stream.decompress(data, _MOST_BYTES)
+        tar = stream.decompress(data, _MAX_PACK_BYTES)
     except zlib.error as error:
         raise ArchiveFaultError(where, "gzip", str(error)) from None
     if stream.unconsumed_tail or stream.unused_data:
-        raise ArchiveFaultError(where, f"one file of at most {_MOST_BYTES} bytes", "more")
+        raise ArchiveFaultError(where, f"one file of at most {_MAX_PACK_BYTES} bytes", "more")
     if not stream.eof:
         raise ArchiveCutError(where, "gzip")
     notes: dict[int, bytes] = {}
-    at, last, end = 0, first - 1, len(tar) - len(_END)
-    while at < end:
-        told = _TOLD.match(tar, at)
-        position, size = (int(told[1]), int(told[2], 8)) if told else (-1, 0)
-        begins, ends = at + _BLOCK, at + _BLOCK + size
+    offset, last, end = 0, first - 1, len(tar) - len(_TAR_TRAILER)
+    while offset < end:
+        header = _NAME_AND_SIZE.match(tar, offset)
+        position, size = (int(header[1]), int(header[2], 8)) if header else (-1, 0)
+        body_start, body_end = offset + _BLOCK, offset + _BLOCK + size
         is_next = last < position < first + PACKED and size <= MOST_NOTE_BYTES
-        if not is_next or tar[at:begins] != _header(position, size) or ends > end:
+        if not is_next or tar[offset:body_start] != _tar_header(position, size) or body_end > end:
             raise ArchiveFaultError(where, f"a note after {last}", "another thing")
-        notes[position] = tar[begins:ends]
-        at, last = ends + -size % _BLOCK, position
-    if at != end or tar[at:] != _END:
+        notes[position] = tar[body_start:body_end]
+        offset, last = body_end + -size % _BLOCK, position
+    if offset != end or tar[offset:] != _TAR_TRAILER:
         raise ArchiveFaultError(where, "the end of a tar", "another")
     return notes
 
 
-def _header(position: int, size: int) -> bytes:
-    """The block before a file in a tar, as ``tarfile`` writes it, in a tenth of its time."""
+def _tar_header(position: int, size: int) -> bytes:
+    """Return the tar header block for a note; identical to ``tarfile``'s output and ten times faster."""
     head = b"%012d%b%011o%b" % (position, _HEADER[_DIGITS:124], size, _HEADER[135:148])
     tail = _HEADER[156:]
     return b"%b%06o\0 %b" % (head, sum(head) + sum(b" " * 8) + sum(tail), tail)
 
 
-def _pack_of(position: int) -> int:
+def _pack_start(position: int) -> int:
     return position - position % PACKED
 
 

@@ -1,4 +1,4 @@
-"""Signed notes of C2SP signed-note, the checkpoints in them (tlog-checkpoint) and cosignatures (tlog-cosignature)."""
+"""Signed notes (C2SP signed-note), checkpoints (tlog-checkpoint) and witness cosignatures (tlog-cosignature)."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 LOG: Final = 0x01
-"""Type of a log's Ed25519 key: it signs the note's text."""
+"""The type byte of a log's Ed25519 key, which signs a note's text."""
 COSIGNATURE: Final = 0x04
-"""Type of a witness's Ed25519 key: it signs the time and the text."""
+"""The type byte of a witness's Ed25519 key, which signs a timestamp and the note's text."""
 MOST_NOTE_BYTES: Final = 65_536
 MOST_SIGNATURES: Final = 64
 _ED25519_SPKI: Final = bytes.fromhex("302a300506032b6570032100")
@@ -36,7 +36,7 @@ def _b64(raw: bytes) -> str:
     return base64.b64encode(raw).decode()
 
 
-def _un_b64(text: str, where: str) -> bytes:
+def _decode_b64(text: str, where: str) -> bytes:
     try:
         raw = base64.b64decode(text, validate=True)
     except (binascii.Error, ValueError):
@@ -47,7 +47,7 @@ def _un_b64(text: str, where: str) -> bytes:
 
 
 class NoteKey(NamedTuple):
-    """A public key that signs notes, as its ``vkey`` line gives it: ``name+id+base64(type, key)``."""
+    """A public key for verifying signed notes, written as a ``vkey`` string: ``name+id+base64(type, key)``."""
 
     name: str
     kind: int
@@ -55,34 +55,34 @@ class NoteKey(NamedTuple):
 
     @property
     def id(self) -> bytes:
-        """The four bytes by which a signature line names its key."""
+        """The four-byte key id that appears in signature lines."""
         return sha256(self.name.encode() + b"\n" + bytes([self.kind]) + self.public).digest()[:4]
 
     @property
     def vkey(self) -> str:
-        """The line to print on paper."""
+        """The key as a ``vkey`` string, suitable for printing on paper."""
         return f"{self.name}+{self.id.hex()}+{_b64(bytes([self.kind]) + self.public)}"
 
     @classmethod
     def parse(cls, vkey: str) -> NoteKey:
-        """The key of a ``vkey`` line; raises :class:`ArchiveFaultError`."""
+        """Parse a ``vkey`` string; raise :class:`ArchiveFaultError` if it is invalid."""
         name, first, rest = vkey.partition("+")
-        told, second, body = rest.partition("+")
+        key_id, second, body = rest.partition("+")
         if not first or not second or not _NAME.fullmatch(name):
             raise ArchiveFaultError("vkey", "name+id+key", ascii(vkey[:80]))
-        raw = _un_b64(body, "vkey")
+        raw = _decode_b64(body, "vkey")
         if len(raw) != 1 + HASH_SIZE or raw[0] not in (LOG, COSIGNATURE):
             raise ArchiveFaultError("vkey", "an Ed25519 key of type 1 or 4", ascii(vkey[:80]))
         key = cls(name, raw[0], raw[1:])
-        if key.id.hex() != told:
-            raise ArchiveFaultError("vkey", f"id {key.id.hex()}", ascii(told[:16]))
+        if key.id.hex() != key_id:
+            raise ArchiveFaultError("vkey", f"id {key.id.hex()}", ascii(key_id[:16]))
         return key
 
     def check(self, text: str, signature: bytes) -> int | None:
         """
-        Return the time of a cosignature, ``None`` for a log's signature, when it holds over *text*.
+        Verify a signature over *text*; return a cosignature's timestamp, or ``None`` for a log signature.
 
-        Raises :class:`ArchiveFaultError` when it does not.
+        Raises :class:`ArchiveFaultError` if the signature is invalid.
         """
         message, when = text.encode(), None
         if self.kind == COSIGNATURE:
@@ -103,7 +103,7 @@ class NoteKey(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class NoteSigner:
-    """A private Ed25519 key under the name that its notes are signed with."""
+    """A private Ed25519 key for signing notes, with the name that appears in its signature lines."""
 
     name: str
     key: SigningKey
@@ -111,12 +111,12 @@ class NoteSigner:
 
     @property
     def public(self) -> NoteKey:
-        """Its public half."""
+        """The signer's public key."""
         spki = decode_base64url(self.key.verifying_key.spki.encode())
         return NoteKey(self.name, self.kind, spki[len(_ED25519_SPKI) :])
 
     def line(self, text: str, *, time: int = 0) -> str:
-        """The signature line under *text*; a witness also says the Unix *time* at which it signs."""
+        """Sign *text* and return the signature line. A witness's signature also covers the Unix *time*."""
         message, stamp = text.encode(), b""
         if self.kind == COSIGNATURE:
             stamp = time.to_bytes(_TIME_BYTES, "big")
@@ -134,16 +134,16 @@ class Signature(NamedTuple):
 
     @property
     def line(self) -> str:
-        """As it stands in the note."""
+        """The signature formatted as a line of a signed note."""
         return f"{_DASH}{self.name} {_b64(self.key_id + self.payload)}\n"
 
 
 @dataclass(frozen=True, slots=True)
 class Checkpoint:
     """
-    A tree head: the log's origin, its size and root, and the signatures under them.
+    A signed tree head: the log's origin, size and Merkle root, with the signatures over them.
 
-    ``text`` is what was signed, to the byte.
+    ``text`` is the exact text that was signed.
     """
 
     origin: str
@@ -154,103 +154,111 @@ class Checkpoint:
 
     @property
     def note(self) -> str:
-        """The whole signed note."""
-        return f"{self.text}\n{''.join(one.line for one in self.signatures)}"
+        """The checkpoint serialised as a signed note: its text and signature lines."""
+        return f"{self.text}\n{''.join(signature.line for signature in self.signatures)}"
 
     @property
     def short(self) -> str:
-        """The short form for paper: size and the first ten bytes of the root."""
+        """An abbreviation for printed documents: the size and the first ten bytes of the root."""
         return f"{self.size} · {' '.join(re.findall('.{4}', self.root[:10].hex()))}"
 
     def signed_by(self, key: NoteKey) -> tuple[bool, int | None]:
         """
-        Whether *key* signed it, and when if it is a witness's.
+        Return whether *key* signed the checkpoint, and the timestamp if it is a witness key.
 
-        Raises :class:`ArchiveFaultError` when a line says so and its signature does not hold.
+        Raises :class:`ArchiveFaultError` if a signature line names the key but is invalid.
         """
-        of_key = [one for one in self.signatures if (one.name, one.key_id) == (key.name, key.id)]
-        times = [key.check(self.text, one.payload) for one in of_key]
+        matching = [
+            signature
+            for signature in self.signatures
+            if (signature.name, signature.key_id) == (key.name, key.id)
+        ]
+        times = [key.check(self.text, signature.payload) for signature in matching]
         return bool(times), times[-1] if times else None
 
     def only(self, names: Iterable[str]) -> Checkpoint:
-        """The checkpoint with the signature lines of these names alone."""
+        """Return a copy of the checkpoint with only the signatures of the given signer names."""
         wanted = set(names)
-        kept = tuple(one for one in self.signatures if one.name in wanted)
+        kept = tuple(signature for signature in self.signatures if signature.name in wanted)
         return Checkpoint(self.origin, self.size, self.root, self.text, kept)
 
     def signed(self, *lines: str) -> Checkpoint:
-        """The checkpoint with more signature lines; one of a key that is there already replaces it."""
-        added = [_signature(line.rstrip("\n")) for line in lines]
-        new = {(one.name, one.key_id) for one in added}
-        kept = [one for one in self.signatures if (one.name, one.key_id) not in new]
+        """Return a copy of the checkpoint with added signature lines, replacing earlier ones from the same keys."""
+        added = [_parse_signature_line(line.rstrip("\n")) for line in lines]
+        new = {(signature.name, signature.key_id) for signature in added}
+        kept = [
+            signature
+            for signature in self.signatures
+            if (signature.name, signature.key_id) not in new
+        ]
         return Checkpoint(self.origin, self.size, self.root, self.text, (*kept, *added))
 
     def cosigned(self, answer: str, key: NoteKey) -> Checkpoint:
         """
-        The checkpoint with what *key* signed in a witness's answer, which has a line for each of its keys.
+        Return a copy of the checkpoint with the cosignature of *key* from a witness's response.
 
-        Lines of other keys are left out, whatever they are. Raises :class:`ArchiveFaultError` when none is of *key*, or its
-        signature does not hold.
+        The response has one line for each of the witness's keys; all other lines are ignored. Raises
+        :class:`ArchiveFaultError` if there is no valid signature from *key*.
         """
-        added = self
+        result = self
         for line in answer.splitlines():
             try:
-                signature = _signature(line)
+                signature = _parse_signature_line(line)
             except ArchiveFaultError:
                 continue
             if (signature.name, signature.key_id) == (key.name, key.id):
-                added = added.signed(line)
-        if added is self or not added.signed_by(key)[0]:
+                result = result.signed(line)
+        if result is self or not result.signed_by(key)[0]:
             raise ArchiveFaultError(f"answer of {key.name}", "a signature of its key", "none")
-        return added
+        return result
 
 
 def unsigned(origin: str, size: int, root: bytes) -> Checkpoint:
-    """The checkpoint of a tree before anybody signed it."""
+    """Return an unsigned checkpoint for a tree."""
     return Checkpoint(origin, size, root, f"{origin}\n{size}\n{_b64(root)}\n")
 
 
 def read_note(note: bytes | str, what: str = "note") -> tuple[str, tuple[Signature, ...]]:
     """
-    The text of a signed note and its signature lines; no signature has been checked.
+    Parse a signed note into its text and signature lines, without verifying the signatures.
 
-    Raises :class:`ArchiveFaultError`, and nothing else, for all other bytes; *what* names the note.
+    Raises only :class:`ArchiveFaultError`, for any malformed input; *what* names the note in the message.
     """
     raw = note.encode() if isinstance(note, str) else note
     if len(raw) > MOST_NOTE_BYTES:
         raise ArchiveFaultError(what, f"at most {MOST_NOTE_BYTES} bytes", f"{len(raw)}")
     try:
-        told = raw.decode()
+        decoded = raw.decode()
     except UnicodeDecodeError:
         raise ArchiveFaultError(what, "UTF-8", "other bytes") from None
-    text, blank, tail = told.rpartition("\n\n")
+    text, blank, tail = decoded.rpartition("\n\n")
     if not blank or not tail.endswith("\n"):
         raise ArchiveFaultError(what, "a text, an empty line, signatures", "none")
-    signatures = tuple(_signature(line) for line in tail[:-1].split("\n"))
+    signatures = tuple(_parse_signature_line(line) for line in tail[:-1].split("\n"))
     if len(signatures) > MOST_SIGNATURES:
         raise ArchiveFaultError(what, f"at most {MOST_SIGNATURES} signatures", "more")
     return f"{text}\n", signatures
 
 
 def read_checkpoint(note: bytes | str) -> Checkpoint:
-    """The checkpoint in a signed note; as :func:`read_note`."""
+    """Parse a signed note as a checkpoint, without verifying it. Raises the same error as :func:`read_note`."""
     text, signatures = read_note(note, "checkpoint")
     lines = text[:-1].split("\n")
     if any(not line.isprintable() or not line for line in lines) or len(lines) < 3:  # noqa: PLR2004 - origin, size, root
         raise ArchiveFaultError("checkpoint", "origin, size and root", ascii(text[:80]))
     if not _SIZE.fullmatch(lines[1]):
         raise ArchiveFaultError("checkpoint", "a size in decimal", ascii(lines[1][:40]))
-    root = _un_b64(lines[2], "checkpoint")
+    root = _decode_b64(lines[2], "checkpoint")
     if len(root) != HASH_SIZE:
         raise ArchiveFaultError("checkpoint", "a root of 32 bytes", f"{len(root)} bytes")
     return Checkpoint(lines[0], int(lines[1]), root, text, signatures)
 
 
-def _signature(line: str) -> Signature:
+def _parse_signature_line(line: str) -> Signature:
     name, space, blob = line.removeprefix(_DASH).partition(" ")
     if not line.startswith(_DASH) or not space or not _NAME.fullmatch(name):
         raise ArchiveFaultError("checkpoint", "a signature line", ascii(line[:80]))
-    raw = _un_b64(blob, "checkpoint")
+    raw = _decode_b64(blob, "checkpoint")
     if len(raw) <= _ID_BYTES:
         raise ArchiveFaultError("checkpoint", "a key id and a signature", f"{len(raw)} bytes")
     return Signature(name, raw[:_ID_BYTES], raw[_ID_BYTES:])

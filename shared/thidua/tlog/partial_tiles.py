@@ -1,7 +1,7 @@
 """
-Partial tiles whose full tile is there: C2SP tlog-tiles lets a log delete them, and the full tile answers for them.
+Deletion of partial tiles that a full tile has superseded (C2SP tlog-tiles), and serving them from the full tile.
 
-Sealed one entry at a time, an archive would hold every bundle 128 times over.
+Without deletion, an archive sealed one entry at a time would store each bundle about 128 times.
 """
 
 from __future__ import annotations
@@ -36,14 +36,14 @@ _ADDRESS: Final = re.compile(
 
 def read_tile(archive: Path, address: str) -> bytes:
     """
-    The bytes of a tile or bundle at its address; those of a partial one come from the full one when only that is left.
+    Return the tile or bundle at an archive path. A deleted partial tile is cut from the full tile.
 
-    Raises ``ArchiveUnreadableError`` when neither is there, and for what is no such address.
+    Raises ``ArchiveUnreadableError`` if neither exists, or if the path is not a tile path.
     """
-    found = _ADDRESS.fullmatch(address)
-    if found is None:
+    match = _ADDRESS.fullmatch(address)
+    if match is None:
         raise ArchiveUnreadableError(ascii(address), "không có / is missing")
-    full, kind, width = found[1], found[2], int(found[3] or WIDTH)
+    full, kind, width = match[1], match[2], int(match[3] or WIDTH)
     try:
         return read_inside(archive, address, MOST_BUNDLE_BYTES)
     except ArchiveUnreadableError:
@@ -57,17 +57,17 @@ def read_tile(archive: Path, address: str) -> bytes:
 
 def delete_partials(archive: Path, size: int) -> int:
     """
-    Delete the partial tiles whose full tile the tree of *size* has; how many files that were.
+    Delete the partial tiles that have a full tile in the tree of *size*; return the number of files deleted.
 
-    Each full tile is read back and held to the tree before. Raises ``ArchiveFaultError`` when it differs; what is left
-    then, or when the process ends, goes the next time.
+    Each full tile is first read back and checked against the tree, and ``ArchiveFaultError`` is raised if it
+    differs. Files left behind by an error or a crash are deleted on the next run.
     """
     files, deleted = TileFolder(archive, size), 0
-    for kind, index, folder in list(_partials(archive)):
+    for kind, index, folder in list(_partial_tile_folders(archive)):
         level = 0 if kind == ENTRIES else int(kind)
         if index >= size >> (LEVEL_BITS * (level + 1)):
             continue
-        _read_back(files, kind, index)
+        _verify_full_tile(files, kind, index)
         for path in folder.iterdir():
             path.unlink()
             deleted += 1
@@ -75,16 +75,16 @@ def delete_partials(archive: Path, size: int) -> int:
     return deleted
 
 
-def _partials(archive: Path) -> Iterator[tuple[str, int, Path]]:
-    """The folders of partial tiles: kind, index, and the folder itself."""
+def _partial_tile_folders(archive: Path) -> Iterator[tuple[str, int, Path]]:
+    """Yield the kind, index and path of each folder of partial tiles."""
     for kind in (archive / TILES).glob("*"):
         for folder in kind.rglob("*.p"):
             parts = folder.relative_to(kind).with_suffix("").parts
             yield kind.name, int("".join(part.removeprefix("x") for part in parts)), folder
 
 
-def _read_back(files: TileFolder, kind: str, index: int) -> None:
-    """Hold a full tile to the one above it, and a full bundle to its leaves."""
+def _verify_full_tile(files: TileFolder, kind: str, index: int) -> None:
+    """Check a full hash tile against its parent tile, or a full bundle against its leaf hashes."""
     if kind == ENTRIES:
         if [*map(leaf_hash, files.bundle(index))] != files.tile(0, index):
             raise ArchiveFaultError(bundle_path(index), "the entries of its leaves", "others")

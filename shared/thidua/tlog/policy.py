@@ -1,4 +1,4 @@
-"""What a verifier trusts: log key, witnesses and quorum, as a C2SP tlog-policy file says, and the log's root key."""
+"""A verifier's trust policy (C2SP tlog-policy): log key, witnesses and quorum, plus the event log's root key."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ if TYPE_CHECKING:
 MOST_POLICY_BYTES: Final = 65_536
 NONE: Final = "none"
 ROOT: Final = "#root "
-"""The line with the event log's root key: a comment to other programs."""
+"""The prefix of the policy line that holds the event log's root key. Other programs treat it as a comment."""
 
 
 class PolicyFileError(StopError):
-    """The verifier's own policy file cannot be used: nothing is said about the archive, either way."""
+    """The verifier's policy file is unusable, so the archive was not verified."""
 
     remedy = (
         "Chép lại chính sách từ hồ sơ giấy, để ngoài kho lưu. / "
-        "Copy the policy again from the founding papers, outside the archive."
+        "Copy the policy again from the log's paper records, outside the archive."
     )
 
     def __init__(self, path: Path, fault: str) -> None:
@@ -37,7 +37,7 @@ class PolicyFileError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """A named group: *least* of its members, witnesses or other groups, must have signed."""
+    """A group of witnesses or nested groups, of which at least *least* members must have signed."""
 
     least: int
     members: tuple[str, ...]
@@ -45,7 +45,7 @@ class Group:
 
 @dataclass(frozen=True, slots=True)
 class Quorum:
-    """Who of the witnesses has cosigned a checkpoint and when, and whether that is enough."""
+    """The witnesses that cosigned a checkpoint, with their timestamps, and whether they form a quorum."""
 
     cosigned: Mapping[str, int]
     reached: bool
@@ -54,9 +54,9 @@ class Quorum:
 @dataclass(frozen=True, slots=True)
 class Policy:
     """
-    One log, its witnesses, and which of them together suffice.
+    A trust policy: a log's key, its witnesses, and the combinations of witnesses that form a quorum.
 
-    ``urls`` are where witnesses are asked; ``root_spki`` is the root key of the events, got on paper.
+    ``urls`` are the witnesses' endpoints. ``root_spki`` is the event log's root key, obtained on paper.
     """
 
     log: NoteKey
@@ -68,10 +68,10 @@ class Policy:
 
     def check(self, checkpoint: Checkpoint) -> Quorum:
         """
-        Check the log's signature and every witness's.
+        Verify the log's and the witnesses' signatures on a checkpoint, and return the quorum status.
 
-        Raises :class:`ArchiveFaultError` when the log did not sign, the origin is another, or a signature does not
-        hold; a witness that did not sign is no fault.
+        Raises :class:`ArchiveFaultError` if the log did not sign, the origin differs or a signature is
+        invalid. A missing witness signature is not an error.
         """
         if checkpoint.origin != self.log.name:
             raise ArchiveFaultError("checkpoint", f"origin {self.log.name}", checkpoint.origin)
@@ -85,18 +85,18 @@ class Policy:
         return Quorum(cosigned, self.suffices(set(cosigned)))
 
     def suffices(self, names: set[str]) -> bool:
-        """Whether these witnesses together are a quorum."""
-        return self.quorum == NONE or self._holds(self.quorum, names)
+        """Return whether the named witnesses form a quorum."""
+        return self.quorum == NONE or self._is_satisfied(self.quorum, names)
 
-    def _holds(self, name: str, names: set[str]) -> bool:
+    def _is_satisfied(self, name: str, names: set[str]) -> bool:
         group = self.groups.get(name)
         if group is None:
             return name in names
-        return sum(self._holds(member, names) for member in group.members) >= group.least
+        return sum(self._is_satisfied(member, names) for member in group.members) >= group.least
 
 
 def read_policy(text: str) -> Policy:
-    """The policy in a file's text; raises :class:`ArchiveFaultError` with the line."""
+    """Parse the text of a policy file; raise :class:`ArchiveFaultError` with the line number if it is invalid."""
     if len(text) > MOST_POLICY_BYTES:
         raise ArchiveFaultError("policy", f"at most {MOST_POLICY_BYTES} characters", "more")
     log: NoteKey | None = None
@@ -113,14 +113,20 @@ def read_policy(text: str) -> Policy:
             case []:
                 pass
             case ["log", vkey, *_] if log is None:
-                log = _key(vkey, LOG, where)
-            case ["witness", name, vkey, *url] if _new(name, witnesses, groups) and len(url) <= 1:
-                witnesses[name] = _another(_key(vkey, COSIGNATURE, where), witnesses, where)
+                log = _parse_key(vkey, LOG, where)
+            case ["witness", name, vkey, *url] if (
+                _is_unused_name(name, witnesses, groups) and len(url) <= 1
+            ):
+                witnesses[name] = _require_unique_key(
+                    _parse_key(vkey, COSIGNATURE, where), witnesses, where
+                )
                 urls |= dict.fromkeys([name], url[0]) if url else {}
-            case ["group", name, least, *members] if members and _new(name, witnesses, groups):
-                # Each name counts in one way alone, so it stands in one group.
+            case ["group", name, least, *members] if members and _is_unused_name(
+                name, witnesses, groups
+            ):
+                # A name may belong to only one group, so that it counts once.
                 placed = {member for group in groups.values() for member in group.members}
-                groups[name] = _group(least, members, {*witnesses, *groups} - placed, where)
+                groups[name] = _parse_group(least, members, {*witnesses, *groups} - placed, where)
             case ["quorum", name] if quorum is None and name in {NONE, *witnesses, *groups}:
                 quorum = name
             case _:
@@ -131,7 +137,7 @@ def read_policy(text: str) -> Policy:
 
 
 def write_policy(policy: Policy) -> str:
-    """The policy as a file's text."""
+    """Serialise a policy as the text of a policy file."""
     lines = [f"{ROOT}{policy.root_spki}"] if policy.root_spki else []
     lines.append(f"log {policy.log.vkey}")
     for name, key in policy.witnesses.items():
@@ -141,26 +147,26 @@ def write_policy(policy: Policy) -> str:
     return "\n".join([*lines, f"quorum {policy.quorum}"]) + "\n"
 
 
-def _new(name: str, *taken: Mapping[str, object]) -> bool:
-    return name != NONE and not any(name in names for names in taken)
+def _is_unused_name(name: str, *namespaces: Mapping[str, object]) -> bool:
+    return name != NONE and not any(name in names for names in namespaces)
 
 
-def _key(vkey: str, kind: int, where: str) -> NoteKey:
+def _parse_key(vkey: str, kind: int, where: str) -> NoteKey:
     key = NoteKey.parse(vkey)
     if key.kind != kind:
         raise ArchiveFaultError(where, f"a key of type {kind}", f"type {key.kind}")
     return key
 
 
-def _another(key: NoteKey, known: Mapping[str, NoteKey], where: str) -> NoteKey:
-    """*key*, which no other witness has: under two names it would count twice in a quorum."""
+def _require_unique_key(key: NoteKey, known: Mapping[str, NoteKey], where: str) -> NoteKey:
+    """Return *key* after checking that no other witness uses it; under two names it would count twice in a quorum."""
     for name, other in known.items():
         if other.public == key.public:
             raise ArchiveFaultError(where, "a key of its own", f"the key of {name!a}")
     return key
 
 
-def _group(least: str, members: list[str], known: set[str], where: str) -> Group:
+def _parse_group(least: str, members: list[str], known: set[str], where: str) -> Group:
     number = {"any": 1, "all": len(members)}.get(least)
     if number is None and least.isascii() and least.isdecimal():
         number = int(least[:4])

@@ -1,4 +1,4 @@
-"""The proof that one entry stands in the log, as a file beside it: C2SP tlog-proof."""
+"""Inclusion proof files for single log entries (C2SP tlog-proof)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ MOST_HASHES: Final = 63
 
 @dataclass(frozen=True, slots=True)
 class EntryProof:
-    """Where an entry stands, the hashes from its leaf to the root, and the checkpoint with that root."""
+    """An inclusion proof: an entry's position, the hashes from its leaf to the root, and the signed checkpoint."""
 
     position: int
     hashes: tuple[bytes, ...]
@@ -31,15 +31,15 @@ class EntryProof:
 
     @property
     def text(self) -> str:
-        """The file."""
-        lines = "".join(f"{base64.b64encode(one).decode()}\n" for one in self.hashes)
+        """The proof serialised in the tlog-proof file format."""
+        lines = "".join(f"{base64.b64encode(digest).decode()}\n" for digest in self.hashes)
         return f"{HEADER}\nindex {self.position - 1}\n{lines}\n{self.checkpoint.note}"
 
     def check(self, entry: bytes, policy: Policy) -> Quorum:
         """
-        Return the quorum under the checkpoint when *entry* stands where the proof says.
+        Verify that *entry* is at the proof's position, and return the checkpoint's witness quorum status.
 
-        Raises :class:`ArchiveFaultError` when the entry, the proof or a signature does not hold.
+        Raises :class:`ArchiveFaultError` if the entry, the proof or a signature is invalid.
         """
         quorum = policy.check(self.checkpoint)
         checkpoint = self.checkpoint
@@ -51,21 +51,21 @@ class EntryProof:
 
 
 def prove(folder: TileFolder, position: int, checkpoint: Checkpoint) -> EntryProof:
-    """The proof of the entry at *position* under *checkpoint*."""
+    """Build the inclusion proof of the entry at *position* under *checkpoint*."""
     if not 1 <= position <= checkpoint.size:
         raise ArchiveFaultError(f"position {position}", f"1 to {checkpoint.size}", "beyond")
     return EntryProof(position, tuple(folder.inclusion(position, checkpoint.size)), checkpoint)
 
 
 def read_proof(text: bytes | str) -> EntryProof:
-    """The proof in a file; raises :class:`ArchiveFaultError`, and nothing else, for all other bytes."""
+    """Parse a tlog-proof file; raise only :class:`ArchiveFaultError`, for any malformed input."""
     raw = text.encode() if isinstance(text, str) else text
     if len(raw) > MOST_PROOF_BYTES:
         raise ArchiveFaultError("tlog-proof", f"at most {MOST_PROOF_BYTES} bytes", f"{len(raw)}")
     head, blank, note = raw.partition(b"\n\n")
     lines = head.decode("ascii", "replace").split("\n")
     if len(lines) > 1 and lines[1].startswith(EXTRA):
-        # Others may put words of their own there, which nothing vouches for.
+        # Other programs may put their own data on this line. It is not authenticated.
         del lines[1]
     index = lines[1].removeprefix("index ") if len(lines) > 1 else ""
     if not blank or lines[0] != HEADER or not index.isdecimal() or str(int(index[:16])) != index:
@@ -73,11 +73,11 @@ def read_proof(text: bytes | str) -> EntryProof:
     if len(lines) > MOST_HASHES + 2:
         raise ArchiveFaultError("tlog-proof", f"at most {MOST_HASHES} hashes", f"{len(lines)}")
     return EntryProof(
-        int(index) + 1, tuple(_hash(line) for line in lines[2:]), read_checkpoint(note)
+        int(index) + 1, tuple(_decode_hash(line) for line in lines[2:]), read_checkpoint(note)
     )
 
 
-def _hash(line: str) -> bytes:
+def _decode_hash(line: str) -> bytes:
     try:
         raw = base64.b64decode(line, validate=True)
     except (binascii.Error, ValueError):

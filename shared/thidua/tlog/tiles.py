@@ -1,4 +1,4 @@
-"""The files of an archive as C2SP tlog-tiles lays them out, and every proof computed from them."""
+"""The archive's file layout (C2SP tlog-tiles), and the Merkle roots and proofs computed from it."""
 
 from __future__ import annotations
 
@@ -17,75 +17,75 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
 WIDTH: Final = 256
-"""Hashes of a full tile, entries of a full bundle."""
+"""The number of hashes in a full tile, and of entries in a full bundle."""
 LEVEL_BITS: Final = 8
 MOST_LEVELS: Final = 8
 CHECKPOINT: Final = "checkpoint"
 KEPT: Final = "checkpoints"
 TILES: Final = "tile"
-"""Folder of the files that never change."""
+"""The name of the folder that holds the immutable tile files."""
 ENTRIES: Final = "entries"
-"""Its part with the bundles; the others are numbered by level."""
-_LENGTH: Final = 2
-MOST_BUNDLE_BYTES: Final = WIDTH * (_LENGTH + MAX_ENTRY_BYTES)
+"""The name of the tile subfolder for entry bundles; the other subfolders are numbered by tree level."""
+_LENGTH_PREFIX_BYTES: Final = 2
+MOST_BUNDLE_BYTES: Final = WIDTH * (_LENGTH_PREFIX_BYTES + MAX_ENTRY_BYTES)
 
 
 def tile_path(level: int, index: int, width: int = WIDTH) -> str:
-    """Where the hash tile *index* of *level* stands; a partial one is named by its *width*."""
-    return f"{TILES}/{level}/{_numbered(index)}{_partial(width)}"
+    """Return the path of hash tile *index* at *level*. The path of a partial tile includes its *width*."""
+    return f"{TILES}/{level}/{_index_path(index)}{_partial_suffix(width)}"
 
 
 def bundle_path(index: int, width: int = WIDTH) -> str:
-    """Where the entry bundle *index* stands."""
-    return f"{TILES}/{ENTRIES}/{_numbered(index)}{_partial(width)}"
+    """Return the path of entry bundle *index*."""
+    return f"{TILES}/{ENTRIES}/{_index_path(index)}{_partial_suffix(width)}"
 
 
 def kept_path(size: int) -> str:
-    """Where the checkpoint of *size* is kept."""
+    """Return the path of the stored checkpoint for the tree of *size*."""
     return f"{KEPT}/{size:012d}"
 
 
-def _numbered(index: int) -> str:
+def _index_path(index: int) -> str:
     parts = [f"{index % 1000:03d}"]
     while index := index // 1000:
         parts.append(f"x{index % 1000:03d}")
     return "/".join(reversed(parts))
 
 
-def _partial(width: int) -> str:
+def _partial_suffix(width: int) -> str:
     return "" if width == WIDTH else f".p/{width}"
 
 
 def write_bundle(entries: Iterable[bytes]) -> bytes:
-    """An entry bundle: each entry after its length in two bytes; no entry is longer than that allows."""
-    return b"".join(len(entry).to_bytes(_LENGTH, "big") + entry for entry in entries)
+    """Serialise entries as a bundle, each prefixed with its two-byte length. No entry exceeds that length."""
+    return b"".join(len(entry).to_bytes(_LENGTH_PREFIX_BYTES, "big") + entry for entry in entries)
 
 
 def read_bundle(data: bytes, width: int, where: str) -> list[bytes]:
     """
-    The *width* entries of a bundle.
+    Parse a bundle of *width* entries.
 
-    Raises :class:`ArchiveCutError` when it ends before the last of them does, and :class:`ArchiveFaultError` when
-    anything stands after it.
+    Raises :class:`ArchiveCutError` if the data is truncated, and :class:`ArchiveFaultError` if it has
+    trailing bytes.
     """
     entries: list[bytes] = []
-    at, size = 0, len(data)
+    offset, size = 0, len(data)
     for _ in range(width):
-        begin = at + _LENGTH
-        if begin > size or (at := begin + (data[at] << 8 | data[at + 1])) > size:
+        begin = offset + _LENGTH_PREFIX_BYTES
+        if begin > size or (offset := begin + (data[offset] << 8 | data[offset + 1])) > size:
             raise ArchiveCutError(where, f"{len(entries)} / {width}", tuple(entries))
-        entries.append(data[begin:at])
-    if at != len(data):
-        raise ArchiveFaultError(where, f"{width} entries in {at} bytes", f"{len(data)} bytes")
+        entries.append(data[begin:offset])
+    if offset != len(data):
+        raise ArchiveFaultError(where, f"{width} entries in {offset} bytes", f"{len(data)} bytes")
     return entries
 
 
 class TileFolder:
     """
-    The archive in a folder, up to *size*; every hash and proof comes from its files, nothing else is believed.
+    A reader for the first *size* entries of an archive folder. All hashes and proofs come from its files.
 
-    Raises :class:`ArchiveUnreadableError` for files that are missing or end too soon, and :class:`ArchiveFaultError`
-    for those that are links, no plain files or larger than they may be, and for what they should not say.
+    Methods raise :class:`ArchiveUnreadableError` for missing or truncated files, and
+    :class:`ArchiveFaultError` for symbolic links, special files, oversized files and invalid content.
     """
 
     def __init__(self, folder: Path, size: int) -> None:
@@ -95,42 +95,49 @@ class TileFolder:
         self._roots: dict[tuple[int, int, int], bytes] = {}
 
     def read(self, relative: str, most: int) -> bytes:
-        """A file's bytes, at most *most* of them."""
+        """Read a file of at most *most* bytes from the archive folder."""
         return read_inside(self.folder, relative, most)
 
     def tile(self, level: int, index: int) -> list[bytes]:
-        """The hashes of a tile that the tree of this size has."""
+        """Return the hashes of a tile, limited to the tree's size."""
         key = (level, index)
-        found = self._tiles.get(key)
-        if found is None:
+        cached = self._tiles.get(key)
+        if cached is None:
             count = self.size >> (LEVEL_BITS * level)
             width = min(WIDTH, count - index * WIDTH)
             if width <= 0:
                 raise ArchiveFaultError(tile_path(level, index), f"a tree of {self.size}", "beyond")
-            relative, data, holds = self._either(tile_path(level, index), width, WIDTH * HASH_SIZE)
-            if len(data) < holds * HASH_SIZE:
-                raise ArchiveCutError(relative, f"{len(data)} bytes / {holds} hashes")
-            if len(data) > holds * HASH_SIZE:
-                raise ArchiveFaultError(relative, f"{holds} hashes", f"{len(data)} bytes")
-            hashes = [data[at : at + HASH_SIZE] for at in range(0, width * HASH_SIZE, HASH_SIZE)]
+            relative, data, stored_count = self._read_full_or_partial(
+                tile_path(level, index), width, WIDTH * HASH_SIZE
+            )
+            if len(data) < stored_count * HASH_SIZE:
+                raise ArchiveCutError(relative, f"{len(data)} bytes / {stored_count} hashes")
+            if len(data) > stored_count * HASH_SIZE:
+                raise ArchiveFaultError(relative, f"{stored_count} hashes", f"{len(data)} bytes")
+            hashes = [
+                data[offset : offset + HASH_SIZE]
+                for offset in range(0, width * HASH_SIZE, HASH_SIZE)
+            ]
             if len(self._tiles) > WIDTH:
                 self._tiles.pop(next(iter(self._tiles)))
-            found = self._tiles[key] = hashes
-        return found
+            cached = self._tiles[key] = hashes
+        return cached
 
     def bundle(self, index: int) -> list[bytes]:
-        """The entries of a bundle that the tree of this size has."""
+        """Return the entries of a bundle, limited to the tree's size."""
         width = min(WIDTH, self.size - index * WIDTH)
-        relative, data, holds = self._either(bundle_path(index), width, MOST_BUNDLE_BYTES)
-        return read_bundle(data, holds, relative)[:width]
+        relative, data, stored_count = self._read_full_or_partial(
+            bundle_path(index), width, MOST_BUNDLE_BYTES
+        )
+        return read_bundle(data, stored_count, relative)[:width]
 
     def bundles(self, first: int = 0, last: int | None = None) -> Iterator[tuple[int, list[bytes]]]:
-        """The bundles *first* to before *last*, each with the position before its first entry."""
+        """Yield bundles *first* to *last* (exclusive), each with the position that precedes its first entry."""
         for index in range(first, -(-self.size // WIDTH) if last is None else last):
             yield index * WIDTH, self.bundle(index)
 
     def entries(self, after: int = 0, until: int | None = None) -> Iterator[tuple[int, bytes]]:
-        """Positions (from 1) and bytes of the entries after a position, up to *until*."""
+        """Yield the 1-based position and bytes of each entry after *after*, up to *until*."""
         end = self.size if until is None else min(until, self.size)
         for before, bundle in self.bundles(after // WIDTH, -(-end // WIDTH)):
             for position, entry in enumerate(bundle, before + 1):
@@ -138,31 +145,31 @@ class TileFolder:
                     yield position, entry
 
     def leaf(self, position: int) -> bytes:
-        """The leaf hash at a position as the tiles have it."""
+        """Return the leaf hash that the tiles store for a position."""
         index = position - 1
         return self.tile(0, index // WIDTH)[index % WIDTH]
 
     def root(self, size: int | None = None) -> bytes:
-        """The root of the tree of *size*."""
+        """Return the Merkle root of the tree of *size*."""
         size = self.size if size is None else size
-        return self._range(0, size) if size else EMPTY_ROOT
+        return self._range_root(0, size) if size else EMPTY_ROOT
 
     def inclusion(self, position: int, size: int | None = None) -> list[bytes]:
-        """The proof that a position stands in the tree of *size* (RFC 9162 section 2.1.3.1)."""
+        """Return the inclusion proof for a position in the tree of *size* (RFC 9162 section 2.1.3.1)."""
         index, low, high = position - 1, 0, self.size if size is None else size
         proof: list[bytes] = []
         while high - low > 1:
             middle = low + split(high - low)
             if index < middle:
-                proof.append(self._range(middle, high))
+                proof.append(self._range_root(middle, high))
                 high = middle
             else:
-                proof.append(self._range(low, middle))
+                proof.append(self._range_root(low, middle))
                 low = middle
         return proof[::-1]
 
     def consistency(self, old: int, new: int | None = None) -> list[bytes]:
-        """The proof that the tree of size *old* begins that of *new* (RFC 9162 section 2.1.4.1)."""
+        """Return the consistency proof between the trees of sizes *old* and *new* (RFC 9162 section 2.1.4.1)."""
         new = self.size if new is None else new
         if old in (0, new):
             return []
@@ -171,51 +178,57 @@ class TileFolder:
         while high != old:
             middle = low + split(high - low)
             if old <= middle:
-                proof.append(self._range(middle, high))
+                proof.append(self._range_root(middle, high))
                 high = middle
             else:
-                proof.append(self._range(low, middle))
+                proof.append(self._range_root(low, middle))
                 low, whole = middle, False
         if not whole:
-            proof.append(self._range(low, high))
+            proof.append(self._range_root(low, high))
         return proof[::-1]
 
-    def _range(self, start: int, end: int) -> bytes:
-        """The root over leaves *start* to *end* of a range that the split rule yields."""
+    def _range_root(self, start: int, end: int) -> bytes:
+        """Return the root of leaves *start* to *end*, which must be a range produced by the RFC 6962 split."""
         width = end - start
         if width & (width - 1) == 0 and start % width == 0:
             level, rest = divmod(width.bit_length() - 1, LEVEL_BITS)
             if end >> (LEVEL_BITS * level) <= self.size >> (LEVEL_BITS * level):
-                return self._complete(start, level, rest)
+                return self._subtree_root(start, level, rest)
         middle = start + split(width)
-        return node_hash(self._range(start, middle), self._range(middle, end))
+        return node_hash(self._range_root(start, middle), self._range_root(middle, end))
 
-    def _complete(self, start: int, level: int, rest: int) -> bytes:
-        """The root over ``1 << rest`` hashes of a level; neighbouring sizes have nearly all of them in common."""
+    def _subtree_root(self, start: int, level: int, rest: int) -> bytes:
+        """Return the root of ``1 << rest`` hashes on a level. It is cached because trees of similar size share most."""
         first = start >> (LEVEL_BITS * level)
         key = (level, first, rest)
-        found = self._roots.get(key)
-        if found is None:
-            at = first % WIDTH
-            found = root_of(self.tile(level, first // WIDTH)[at : at + (1 << rest)])
+        root = self._roots.get(key)
+        if root is None:
+            offset = first % WIDTH
+            root = root_of(self.tile(level, first // WIDTH)[offset : offset + (1 << rest)])
             if len(self._roots) > WIDTH:
                 self._roots.pop(next(iter(self._roots)))
-            self._roots[key] = found
-        return found
+            self._roots[key] = root
+        return root
 
-    def _either(self, full: str, width: int, most: int) -> tuple[str, bytes, int]:
-        """The full file if it is there, else the partial one of just this width; and how many it holds."""
+    def _read_full_or_partial(
+        self, full: str, width: int, max_bytes: int
+    ) -> tuple[str, bytes, int]:
+        """Read the full tile if it exists, or else the partial one; return its path, content and item count."""
         if width != WIDTH and not os.path.lexists(self.folder / full):
-            return full + _partial(width), self.read(full + _partial(width), most), width
-        return full, self.read(full, most), WIDTH
+            return (
+                full + _partial_suffix(width),
+                self.read(full + _partial_suffix(width), max_bytes),
+                width,
+            )
+        return full, self.read(full, max_bytes), WIDTH
 
 
 def check_levels(folder: TileFolder) -> None:
-    """Hold every hash tile to the tiles below it; :class:`ArchiveFaultError` names the first that differs."""
+    """Check every hash tile against the tiles below it; :class:`ArchiveFaultError` names the first mismatch."""
     for level, above in pairwise(range(MOST_LEVELS)):
         for index in range(folder.size >> (LEVEL_BITS * above)):
-            said = folder.tile(above, index // WIDTH)[index % WIDTH]
-            if root_of(folder.tile(level, index)) != said:
+            stored = folder.tile(above, index // WIDTH)[index % WIDTH]
+            if root_of(folder.tile(level, index)) != stored:
                 raise ArchiveFaultError(
                     tile_path(above, index // WIDTH), "the roots of the tiles below", "others"
                 )
@@ -223,10 +236,10 @@ def check_levels(folder: TileFolder) -> None:
 
 def read_inside(folder: Path, relative: str, most: int) -> bytes:
     """
-    The bytes of a plain file inside *folder*, at most *most* of them.
+    Read a regular file of at most *most* bytes from inside *folder*.
 
-    An archive from a stranger may hold links, pipes and endless files: no archive does that was written as one, so
-    they raise :class:`ArchiveFaultError`; what is missing or may not be read raises :class:`ArchiveUnreadableError`.
+    An untrusted archive may contain links, pipes and endless files. A genuine archive never does, so these
+    raise :class:`ArchiveFaultError`. A missing or unreadable file raises :class:`ArchiveUnreadableError`.
     """
     root = os.path.realpath(folder)
     path = Path(root) / relative
@@ -235,13 +248,13 @@ def read_inside(folder: Path, relative: str, most: int) -> bytes:
     try:
         descriptor = open_untrusted(path)
         with os.fdopen(descriptor, "rb") as file:
-            told = os.fstat(descriptor)
-            if not stat.S_ISREG(told.st_mode):
+            file_stat = os.fstat(descriptor)
+            if not stat.S_ISREG(file_stat.st_mode):
                 raise ArchiveFaultError(relative, "tệp / a plain file", "thứ khác / another thing")
-            if told.st_size > most:
-                raise ArchiveFaultError(relative, f"at most {most} bytes", f"{told.st_size}")
-            # Asking for *most* would reserve that much memory for every file.
-            return file.read(told.st_size)
+            if file_stat.st_size > most:
+                raise ArchiveFaultError(relative, f"at most {most} bytes", f"{file_stat.st_size}")
+            # Reading *most* bytes would allocate that much memory for every file.
+            return file.read(file_stat.st_size)
     except FileNotFoundError:
         raise ArchiveUnreadableError(relative, "không có / is missing") from None
     except OSError as error:

@@ -1,8 +1,8 @@
 """
-A witness: cosigns a log's checkpoint only when it continues what it has seen (C2SP tlog-witness).
+A witness, which cosigns a log's checkpoint only if it extends the last one it signed (C2SP tlog-witness).
 
-It keeps one line for each log, the size and root it last signed, on disk before it answers. Whoever shows
-it another history gets no signature.
+The witness writes the last signed size and root of each log to disk before it responds. It refuses to sign a
+conflicting history.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ SIZE_TYPE: Final = "text/x.tlog.size"
 
 
 class Answer(NamedTuple):
-    """What a witness answers over HTTP."""
+    """A witness's HTTP response."""
 
     status: HTTPStatus
     body: str = ""
@@ -41,7 +41,7 @@ class Answer(NamedTuple):
 
 
 class Seen(NamedTuple):
-    """What a witness last signed of a log."""
+    """The size and root of the last checkpoint that a witness signed for a log."""
 
     size: int = 0
     root: bytes = EMPTY_ROOT
@@ -49,7 +49,7 @@ class Seen(NamedTuple):
 
 @dataclass(slots=True)
 class Witness:
-    """Cosigns for the logs whose keys it was given; ``folder`` keeps what it has seen."""
+    """A witness that cosigns checkpoints of the configured logs and stores its state in ``folder``."""
 
     signer: NoteSigner
     logs: Mapping[str, NoteKey]
@@ -57,7 +57,7 @@ class Witness:
     _one: threading.Lock = field(default_factory=threading.Lock)
 
     def seen(self, origin: str) -> Seen:
-        """What it last signed of the log *origin*; raises :class:`ArchiveFaultError` when its own file is damaged."""
+        """Return the last size and root signed for the log *origin*; raise :class:`ArchiveFaultError` if the state is corrupt."""
         path = self._path(origin)
         if not path.exists():
             return Seen()
@@ -67,7 +67,7 @@ class Witness:
         return Seen(checkpoint.size, checkpoint.root)
 
     def add_checkpoint(self, request: bytes, *, now: int) -> Answer:
-        """The answer to ``POST /add-checkpoint`` at Unix time *now*."""
+        """Handle ``POST /add-checkpoint`` at Unix time *now* and return the response."""
         try:
             old, proof, checkpoint = read_request(request)
         except ArchiveFaultError as error:
@@ -84,18 +84,20 @@ class Witness:
         if old > checkpoint.size:
             return Answer(HTTPStatus.BAD_REQUEST, "old size beyond the checkpoint\n")
         with self._one:
-            return self._judge(old, proof, checkpoint, now)
+            return self._cosign_if_consistent(old, proof, checkpoint, now)
 
-    def _judge(self, old: int, proof: Sequence[bytes], given: Checkpoint, now: int) -> Answer:
-        seen = self.seen(given.origin)
+    def _cosign_if_consistent(
+        self, old: int, proof: Sequence[bytes], checkpoint: Checkpoint, now: int
+    ) -> Answer:
+        seen = self.seen(checkpoint.origin)
         if old != seen.size:
             return Answer(HTTPStatus.CONFLICT, f"{seen.size}\n", SIZE_TYPE)
-        if not consistent(seen.size, given.size, seen.root, given.root, proof):
+        if not consistent(seen.size, checkpoint.size, seen.root, checkpoint.root, proof):
             return Answer(HTTPStatus.UNPROCESSABLE_ENTITY, "another history than was seen\n")
-        line = self.signer.line(given.text, time=now)
-        mine = unsigned(given.origin, given.size, given.root)
-        kept = Checkpoint(mine.origin, mine.size, mine.root, given.text).signed(line)
-        write_whole(self._path(given.origin), kept.note.encode())
+        line = self.signer.line(checkpoint.text, time=now)
+        head = unsigned(checkpoint.origin, checkpoint.size, checkpoint.root)
+        cosigned = Checkpoint(head.origin, head.size, head.root, checkpoint.text).signed(line)
+        write_whole(self._path(checkpoint.origin), cosigned.note.encode())
         return Answer(HTTPStatus.OK, line)
 
     def _path(self, origin: str) -> Path:
@@ -103,14 +105,14 @@ class Witness:
 
 
 def write_request(files: TileFolder, checkpoint: Checkpoint, old: int) -> bytes:
-    """What a log sends a witness that has seen *old* entries."""
+    """Build the ``add-checkpoint`` request body for a witness that has seen *old* entries."""
     proof = files.consistency(old, checkpoint.size) if old else []
-    lines = "".join(f"{base64.b64encode(one).decode()}\n" for one in proof)
+    lines = "".join(f"{base64.b64encode(digest).decode()}\n" for digest in proof)
     return f"old {old}\n{lines}\n{checkpoint.note}".encode()
 
 
 def read_request(raw: bytes) -> tuple[int, tuple[bytes, ...], Checkpoint]:
-    """The old size, the proof and the checkpoint; raises :class:`ArchiveFaultError` for all other bytes."""
+    """Parse an ``add-checkpoint`` request into old size, proof and checkpoint; raise :class:`ArchiveFaultError` if malformed."""
     if len(raw) > MOST_REQUEST_BYTES:
         raise ArchiveFaultError("request", f"at most {MOST_REQUEST_BYTES} bytes", f"{len(raw)}")
     head, blank, note = raw.partition(b"\n\n")
@@ -124,6 +126,6 @@ def read_request(raw: bytes) -> tuple[int, tuple[bytes, ...], Checkpoint]:
         proof = tuple(base64.b64decode(line, validate=True) for line in lines)
     except (binascii.Error, ValueError):
         raise ArchiveFaultError("request", "hashes in base64", ascii(head[:60])) from None
-    if any(len(one) != HASH_SIZE for one in proof):
+    if any(len(digest) != HASH_SIZE for digest in proof):
         raise ArchiveFaultError("request", "hashes of 32 bytes", "others")
     return int(old), proof, read_checkpoint(note)

@@ -1,4 +1,4 @@
-"""Writing an archive's files: whole or not at all, on disk before anything else says so, never changed afterwards."""
+"""Atomic, durable writing of an archive's immutable files, which reach the disk before anything refers to them."""
 
 from __future__ import annotations
 
@@ -24,17 +24,18 @@ if TYPE_CHECKING:
 
 def write_whole(path: Path, data: bytes, *, folders: set[Path] | None = None) -> None:
     """
-    Put *data* in *path* through another file: readers see the old bytes or the new ones, after a crash too.
+    Write *data* to *path* atomically, so that readers see the old or the new content, even after a crash.
 
-    *folders* collects the folders to be synced later, once for many files; without it this one is synced now.
+    If *folders* is given, the parent folder is added to it so that the caller can sync once for many files.
+    Otherwise the folder is synced immediately.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
-    beside = path.with_name(f"{path.name}.tmp")
-    with beside.open("wb") as file:
+    temporary = path.with_name(f"{path.name}.tmp")
+    with temporary.open("wb") as file:
         file.write(data)
         file.flush()
         os.fsync(file.fileno())
-    beside.replace(path)
+    temporary.replace(path)
     if folders is None:
         sync_folders({path.parent})
     else:
@@ -42,17 +43,17 @@ def write_whole(path: Path, data: bytes, *, folders: set[Path] | None = None) ->
 
 
 def sync_folders(folders: Iterable[Path]) -> None:
-    """Bring new names in *folders* to disk."""
+    """Flush the directory entries of *folders* to disk."""
     for folder in folders:
         sync_folder(folder)
 
 
 class TileWriter:
     """
-    The one writer of an archive's tiles, from *size* on.
+    The single writer of an archive's tiles, which appends after the first *size* entries.
 
-    ``add`` keeps entries in memory; ``write`` brings to disk every file that a tree of the new size needs, and
-    reads it back. Only a size that was written may be signed.
+    ``add`` buffers entries in memory. ``write`` stores every file that the larger tree needs and reads it
+    back. Only a size that has been written may be signed.
     """
 
     def __init__(self, folder: Path, size: int = 0) -> None:
@@ -60,12 +61,12 @@ class TileWriter:
         self.size = size
         self._levels: list[list[bytes]] = []
         self._bundle: list[bytes] = []
-        self._full: list[tuple[str, bytes]] = []
-        self._fresh: list[bytes] = []
-        self._take_up()
+        self._completed_files: list[tuple[str, bytes]] = []
+        self._unwritten_entries: list[bytes] = []
+        self._load_partial_tiles()
 
-    def _take_up(self) -> None:
-        """Read the rightmost, partial files of the tree."""
+    def _load_partial_tiles(self) -> None:
+        """Load the rightmost (partial) tiles and bundle of the existing tree."""
         files = TileFolder(self.folder, self.size)
         level = 0
         while count := self.size >> (LEVEL_BITS * level):
@@ -76,15 +77,17 @@ class TileWriter:
             self._bundle = files.bundle(self.size // WIDTH)
 
     def add(self, entries: Sequence[bytes]) -> None:
-        """Take in the next entries."""
+        """Append entries to the tree in memory."""
         for entry in entries:
             self._bundle.append(entry)
             if len(self._bundle) == WIDTH:
-                self._full.append((bundle_path(self.size // WIDTH), write_bundle(self._bundle)))
+                self._completed_files.append(
+                    (bundle_path(self.size // WIDTH), write_bundle(self._bundle))
+                )
                 self._bundle = []
             self._push(0, leaf_hash(entry), self.size)
             self.size += 1
-        self._fresh += entries
+        self._unwritten_entries += entries
 
     def _push(self, level: int, digest: bytes, index: int) -> None:
         if level == len(self._levels):
@@ -92,12 +95,12 @@ class TileWriter:
         tile = self._levels[level]
         tile.append(digest)
         if len(tile) == WIDTH:
-            self._full.append((tile_path(level, index // WIDTH), b"".join(tile)))
+            self._completed_files.append((tile_path(level, index // WIDTH), b"".join(tile)))
             self._levels[level] = []
             self._push(level + 1, root_of(tile), index // WIDTH)
 
     def root(self) -> bytes:
-        """The root of the tree, from the open tiles upwards."""
+        """Return the Merkle root of the tree, computed upwards from the partial tiles."""
         right: list[bytes] = []
         for tile in self._levels:
             if tile or right:
@@ -106,11 +109,11 @@ class TileWriter:
 
     def write(self) -> bytes:
         """
-        Bring the tree to disk, read it back, and give its root.
+        Write the tree's new files to disk, read them back and return the root.
 
-        Raises :class:`ArchiveFaultError` when the disk gives other bytes than were written: nothing may be signed then.
+        Raises :class:`ArchiveFaultError` if the data read back differs; nothing may be signed in that case.
         """
-        files = [*self._full]
+        files = [*self._completed_files]
         if width := self.size % WIDTH:
             files.append((bundle_path(self.size // WIDTH, width), write_bundle(self._bundle)))
         for level, tile in enumerate(self._levels):
@@ -122,18 +125,18 @@ class TileWriter:
             write_whole(self.folder / relative, data, folders=folders)
         sync_folders(folders)
         root = self.root()
-        self._read_back(root)
-        self._full, self._fresh = [], []
+        self._verify_written(root)
+        self._completed_files, self._unwritten_entries = [], []
         return root
 
-    def _read_back(self, root: bytes) -> None:
+    def _verify_written(self, root: bytes) -> None:
         files = TileFolder(self.folder, self.size)
         if files.root() != root:
             raise ArchiveFaultError("tiles", "the root just written", "another")
-        first = self.size - len(self._fresh)
-        held = [entry for _, entry in files.entries(first)]
-        if held != self._fresh:
+        first = self.size - len(self._unwritten_entries)
+        stored = [entry for _, entry in files.entries(first)]
+        if stored != self._unwritten_entries:
             raise ArchiveFaultError("entries", "the bytes just written", "others")
-        for position, entry in enumerate(self._fresh, first + 1):
+        for position, entry in enumerate(self._unwritten_entries, first + 1):
             if files.leaf(position) != leaf_hash(entry):
                 raise ArchiveFaultError(f"position {position}", "its leaf hash", "another")

@@ -63,7 +63,7 @@ def test_a_takeover_that_was_cut_off_is_done_again(
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patched:
-        patched.setattr(outbox_store, "_fill", cut)
+        patched.setattr(outbox_store, "_import_journal_state", cut)
         with pytest.raises(KeyboardInterrupt):
             Outbox(released)
 
