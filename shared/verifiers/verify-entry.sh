@@ -1,7 +1,7 @@
 #!/bin/sh
-# One entry of the log, checked with openssl and coreutils alone, offline:
+# Verify one log entry offline, using only openssl and coreutils:
 #   verify-entry.sh ENTRY ENTRY.tlog-proof 'VKEY OF THE LOG, FROM PAPER'
-# Exit 0: the entry's bytes stand in a tree that the log's key signed. 4: they do not. It does not check witnesses.
+# Exit 0: the entry is included in a tree that the log's key signed. 4: it is not. Witnesses are not checked.
 set -eu
 entry=$1 proof=$2 vkey=$3
 work=$(mktemp -d)
@@ -42,7 +42,7 @@ key=${vkey#*+}
 sed -n "s/^— [^ ]* //p" "$work/note" | while read -r blob; do
   printf %s "$blob" | base64 -d | tail -c 64 > "$work/signature"
   openssl pkeyutl -verify -pubin -keyform DER -inkey "$work/key" -rawin -in "$work/text" \
-    -sigfile "$work/signature" > "$work/told" 2>&1 && touch "$work/signed" || :
+    -sigfile "$work/signature" > "$work/output" 2>&1 && touch "$work/signed" || :
 done
 [ -e "$work/signed" ] || no 'the signature of the log'
 echo "ĐÚNG / holds: $origin, $size"

@@ -1,13 +1,13 @@
 #!/usr/bin/env node
-// A second verifier of an archive, sharing no code with the first: Node.js alone, one file, no network.
+// An independent archive verifier that shares no code with `thidua verify`. It needs only Node.js and works offline.
 //
 //   node verify.mjs FOLDER POLICY [--json] [--disclosure FILE]...
 //
-// Checks, by the same numbers as `thidua verify`: V01 entries and leaves, V02 tiles and root, V03 the log's
-// signature, V04 witnesses, V05 kept checkpoints, V06 publishers' signatures, V07 keys by position, V08 chains,
-// V09 ids, V10 arrival, V12 form, V20 who judged, and V19 personal data that was disclosed to you, when you give it.
-// It does not judge again (V13, V14) and rebuilds no figures (V15).
-// Exit 0: all of these hold. 4: a proof says no. 9: something could not be checked.
+// It runs these checks, numbered as in `thidua verify`: V01 entries and leaves, V02 tiles and root, V03 the log's
+// signature, V04 witnesses, V05 stored checkpoints, V06 publishers' signatures, V07 keys by position, V08 chains,
+// V09 ids, V10 arrival, V12 format, V20 deciding service and version, and V19 disclosed personal data, if any is given.
+// It does not replay decisions (V13, V14) or rebuild the published figures (V15).
+// Exit 0: all checks passed. 4: a check failed. 9: something could not be checked.
 
 import { createHash, createHmac, createPublicKey, verify as verifySignature } from "node:crypto";
 import { closeSync, constants, existsSync, fstatSync, lstatSync, openSync, readSync, readdirSync, readFileSync, realpathSync } from "node:fs";
@@ -16,27 +16,27 @@ import { gunzipSync } from "node:zlib";
 
 const WIDTH = 256;
 const WEEK = 7 * 86400000;
-const MOST_ENTRY = 65535;
-const MOST_PACK = 1024 * (512 + 65536) + 1024;
+const MAX_ENTRY_BYTES = 65535;
+const MAX_PACK_BYTES = 1024 * (512 + 65536) + 1024;
 const ENTRY = /^\{"v":1,"rx":"[0-9TZ:.-]{24}","by":"[a-z]{2,20}\/[0-9]{1,4}",("jws":"[\w.-]+"|"refused":\{"code":.+("jws":"[\w.-]+"|"said":\{.+\}))\}$/;
-const PERSONS = /^thidua\.(units\.(delegate-appointed|personal-data-erased)|ballots\.counting-board-elected)\.v1$/;
+const PERSONAL_DATA_TYPES = /^thidua\.(units\.(delegate-appointed|personal-data-erased)|ballots\.counting-board-elected)\.v1$/;
 const JUDGES = ["units", "ballots", "pledges"];
-// What a log is founded with, in this order; then keys of services by name. Nothing else escapes judgement.
-const FOUNDING = ["log-opened", "authority-established", ...JUDGES.map(() => "judge-activated")];
-const TYPES = /^thidua\.units\.(log-opened\.v1|key-registered\.v[12]|key-rotated\.v1|key-revoked\.v1)$/;
-// A key that only prepares signs nothing but the change to its successor.
-const signs = (key, type) => Boolean(key?.active) && (key.use !== "prepare" || type === "thidua.units.key-rotated.v1");
+// The genesis entries, in order; service keys follow, sorted by name. No other entry is exempt from being judged.
+const GENESIS_TYPES = ["log-opened", "authority-established", ...JUDGES.map(() => "judge-activated")];
+const KEY_TYPES = /^thidua\.units\.(log-opened\.v1|key-registered\.v[12]|key-rotated\.v1|key-revoked\.v1)$/;
+// Return whether the key may sign this event type. A prepare-only key may sign only its own rotation.
+const maySign = (key, type) => Boolean(key?.active) && (key.use !== "prepare" || type === "thidua.units.key-rotated.v1");
 
-class Fails extends Error {
+class CheckFailure extends Error {
   constructor(check, what, position = null) {
     super(what);
     this.check = check;
     this.position = position;
   }
 }
-class Unreadable extends Error {}
-// A file that ends too soon: nothing is proven, unless what stands before its end differs.
-class Cut extends Unreadable {
+class UnreadableError extends Error {}
+// A truncated file. Verification is inconclusive unless the content before the truncation is wrong.
+class TruncatedError extends UnreadableError {
   constructor(where, entries = []) {
     super(`${where}: is cut`);
     this.entries = entries;
@@ -47,7 +47,7 @@ const sha256 = (...parts) => parts.reduce((hash, part) => hash.update(part), cre
 const leafHash = (entry) => sha256(Buffer.from([0]), entry);
 const nodeHash = (left, right) => sha256(Buffer.from([1]), left, right);
 
-// RFC 6962 section 2.1, as it is written there.
+// Return the Merkle tree hash, following RFC 6962 section 2.1 literally.
 function treeHash(leaves, from = 0, to = leaves.length) {
   if (to === from) return sha256(Buffer.alloc(0));
   if (to - from === 1) return leaves[from];
@@ -56,34 +56,34 @@ function treeHash(leaves, from = 0, to = leaves.length) {
   return nodeHash(treeHash(leaves, from, from + middle), treeHash(leaves, from + middle, to));
 }
 
-// No archive holds links, pipes or endless files that was written as one.
+// Read a regular file inside the folder. A genuine archive contains no links, pipes or endless files.
 function readInside(folder, relative, most, check) {
   const root = realpathSync(folder);
   const path = join(root, relative);
   let file;
   try {
-    if (realpathSync(path) !== path || !path.startsWith(root + sep)) throw new Fails(check, `${relative}: is a link`);
+    if (realpathSync(path) !== path || !path.startsWith(root + sep)) throw new CheckFailure(check, `${relative}: is a link`);
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    const told = fstatSync(file);
-    if (!told.isFile()) throw new Fails(check, `${relative}: no plain file`);
-    if (told.size > most) throw new Fails(check, `${relative}: ${told.size} bytes, at most ${most}`);
-    const bytes = Buffer.alloc(told.size);
+    const stats = fstatSync(file);
+    if (!stats.isFile()) throw new CheckFailure(check, `${relative}: no plain file`);
+    if (stats.size > most) throw new CheckFailure(check, `${relative}: ${stats.size} bytes, at most ${most}`);
+    const bytes = Buffer.alloc(stats.size);
     let at = 0;
     while (at < bytes.length) {
       const got = readSync(file, bytes, at, bytes.length - at, null);
-      if (got === 0) throw new Cut(relative);
+      if (got === 0) throw new TruncatedError(relative);
       at += got;
     }
     return bytes;
   } catch (error) {
-    if (error instanceof Fails || error instanceof Unreadable) throw error;
-    throw new Unreadable(`${relative}: ${error.code ?? error.message}`);
+    if (error instanceof CheckFailure || error instanceof UnreadableError) throw error;
+    throw new UnreadableError(`${relative}: ${error.code ?? error.message}`);
   } finally {
     if (file !== undefined) closeSync(file);
   }
 }
 
-function numbered(index) {
+function indexPath(index) {
   let path = String(index % 1000).padStart(3, "0");
   for (let rest = Math.floor(index / 1000); rest > 0; rest = Math.floor(rest / 1000)) {
     path = `x${String(rest % 1000).padStart(3, "0")}/${path}`;
@@ -91,38 +91,38 @@ function numbered(index) {
   return path;
 }
 
-// The full file if it is there, else the partial one of just this width; and how many it holds.
-function tileOf(folder, kind, index, width, most) {
-  const full = `tile/${kind}/${numbered(index)}`;
+// Read the full tile if it exists, or else the partial one of this width. Return its path, content and item count.
+function readTile(folder, kind, index, width, most) {
+  const full = `tile/${kind}/${indexPath(index)}`;
   const isFull = width === WIDTH || lstatSync(join(folder, full), { throwIfNoEntry: false }) !== undefined;
   const relative = isFull ? full : `${full}.p/${width}`;
   return [relative, readInside(folder, relative, most, kind === "entries" ? "V01" : "V02"), isFull ? WIDTH : width];
 }
 
-function hashesOf(folder, level, index, width) {
-  const [where, bytes, holds] = tileOf(folder, level, index, width, WIDTH * 32);
-  if (bytes.length < holds * 32) throw new Cut(where);
-  if (bytes.length > holds * 32) throw new Fails("V02", `${where}: more than ${holds} hashes`);
+function readHashTile(folder, level, index, width) {
+  const [where, bytes, holds] = readTile(folder, level, index, width, WIDTH * 32);
+  if (bytes.length < holds * 32) throw new TruncatedError(where);
+  if (bytes.length > holds * 32) throw new CheckFailure("V02", `${where}: more than ${holds} hashes`);
   return [where, bytes.subarray(0, width * 32)];
 }
 
-function bundleOf(folder, index, width) {
-  const [where, bytes, holds] = tileOf(folder, "entries", index, width, WIDTH * (2 + MOST_ENTRY));
+function readBundle(folder, index, width) {
+  const [where, bytes, holds] = readTile(folder, "entries", index, width, WIDTH * (2 + MAX_ENTRY_BYTES));
   const entries = [];
   let at = 0;
   while (entries.length < holds) {
     const end = at + 2 > bytes.length ? Infinity : at + 2 + bytes.readUInt16BE(at);
-    if (end > bytes.length) throw new Cut(where, entries);
+    if (end > bytes.length) throw new TruncatedError(where, entries);
     entries.push(bytes.subarray(at + 2, end));
     at = end;
   }
-  if (at !== bytes.length) throw new Fails("V01", `${where}: more than ${holds} entries`);
+  if (at !== bytes.length) throw new CheckFailure("V01", `${where}: more than ${holds} entries`);
   return entries.slice(0, width);
 }
 
 const base64 = (text, check) => {
   const bytes = Buffer.from(text, "base64");
-  if (bytes.toString("base64") !== text) throw new Fails(check, `not base64: ${text.slice(0, 40)}`);
+  if (bytes.toString("base64") !== text) throw new CheckFailure(check, `not base64: ${text.slice(0, 40)}`);
   return bytes;
 };
 const base64url = (text) => {
@@ -134,30 +134,30 @@ const base64url = (text) => {
 const ed25519 = (raw) =>
   createPublicKey({ key: Buffer.concat([Buffer.from("302a300506032b6570032100", "hex"), raw]), format: "der", type: "spki" });
 
-function noteKey(vkey) {
+function parseNoteKey(vkey) {
   const match = /^([!-*,-~]{1,200})\+([0-9a-f]{8})\+(.+)$/.exec(vkey);
-  if (!match) throw new Fails("V03", `no vkey: ${vkey.slice(0, 60)}`);
+  if (!match) throw new CheckFailure("V03", `no vkey: ${vkey.slice(0, 60)}`);
   const body = base64(match[3], "V03");
   const id = sha256(Buffer.from(match[1]), Buffer.from("\n"), body).subarray(0, 4);
-  if (body.length !== 33 || id.toString("hex") !== match[2]) throw new Fails("V03", `vkey of ${match[1]}: wrong id`);
+  if (body.length !== 33 || id.toString("hex") !== match[2]) throw new CheckFailure("V03", `vkey of ${match[1]}: wrong id`);
   return { name: match[1], id, kind: body[0], key: ed25519(body.subarray(1)) };
 }
 
 function readNote(bytes, check) {
   const text = bytes.toString("utf8");
   const end = text.lastIndexOf("\n\n");
-  if (end < 0 || !text.endsWith("\n") || !Buffer.from(text).equals(bytes)) throw new Fails(check, "no signed note");
+  if (end < 0 || !text.endsWith("\n") || !Buffer.from(text).equals(bytes)) throw new CheckFailure(check, "no signed note");
   const signatures = text.slice(end + 2, -1).split("\n").map((line) => {
     const match = /^— (\S+) (\S+)$/.exec(line);
-    if (!match) throw new Fails(check, "no signature line");
+    if (!match) throw new CheckFailure(check, "no signature line");
     const blob = base64(match[2], check);
-    if (blob.length <= 4) throw new Fails(check, "a signature without its bytes");
+    if (blob.length <= 4) throw new CheckFailure(check, "a signature without its bytes");
     return { name: match[1], id: blob.subarray(0, 4), payload: blob.subarray(4) };
   });
   return { text: text.slice(0, end + 1), signatures };
 }
 
-// Whether the key signed the note; throws when a line says so and does not hold.
+// Return whether the key signed the note. Throw if a signature line names the key but is invalid.
 function signedBy(note, key, check) {
   let found = false;
   for (const { name, id, payload } of note.signatures) {
@@ -165,47 +165,47 @@ function signedBy(note, key, check) {
     let message = Buffer.from(note.text);
     let signature = payload;
     if (key.kind === 4) {
-      if (payload.length <= 8) throw new Fails(check, `${key.name}: a short cosignature`);
+      if (payload.length <= 8) throw new CheckFailure(check, `${key.name}: a short cosignature`);
       message = Buffer.from(`cosignature/v1\ntime ${payload.readBigUInt64BE(0)}\n${note.text}`);
       signature = payload.subarray(8);
     }
-    if (!verifySignature(null, message, key.key, signature)) throw new Fails(check, `${key.name}: its signature does not hold`);
+    if (!verifySignature(null, message, key.key, signature)) throw new CheckFailure(check, `${key.name}: its signature does not hold`);
     found = true;
   }
   return found;
 }
 
 function readCheckpoint(folder, relative, check) {
-  return checkpointIn(readInside(folder, relative, 65536, check), relative, check);
+  return parseCheckpoint(readInside(folder, relative, 65536, check), relative, check);
 }
 
-function checkpointIn(bytes, relative, check) {
-  if (bytes.at(-1) !== 10) throw new Cut(relative);
+function parseCheckpoint(bytes, relative, check) {
+  if (bytes.at(-1) !== 10) throw new TruncatedError(relative);
   const note = readNote(bytes, check);
   const lines = note.text.slice(0, -1).split("\n");
   if (lines.length < 3 || lines.some((line) => line === "") || !/^(0|[1-9][0-9]{0,15})$/.test(lines[1])) {
-    throw new Fails(check, "origin, size and root expected");
+    throw new CheckFailure(check, "origin, size and root expected");
   }
   const root = base64(lines[2], check);
-  if (root.length !== 32) throw new Fails(check, "a root of 32 bytes expected");
+  if (root.length !== 32) throw new CheckFailure(check, "a root of 32 bytes expected");
   return { ...note, origin: lines[0], size: Number(lines[1]), root };
 }
 
-// Older checkpoints stand together in a .tar.gz, under the names of the files they were.
-function packedIn(folder, relative, check) {
+// Read a pack: a .tar.gz of older checkpoints under their original file names.
+function readPack(folder, relative, check) {
   let tar;
   try {
-    tar = gunzipSync(readInside(folder, relative, MOST_PACK, check), { maxOutputLength: MOST_PACK });
+    tar = gunzipSync(readInside(folder, relative, MAX_PACK_BYTES, check), { maxOutputLength: MAX_PACK_BYTES });
   } catch (error) {
-    if (error instanceof Fails || error instanceof Unreadable) throw error;
-    if (error.code === "Z_BUF_ERROR") throw new Cut(relative);
-    throw new Fails(check, `${relative}: no gzip`);
+    if (error instanceof CheckFailure || error instanceof UnreadableError) throw error;
+    if (error.code === "Z_BUF_ERROR") throw new TruncatedError(relative);
+    throw new CheckFailure(check, `${relative}: no gzip`);
   }
   const found = [];
   for (let at = 0; tar[at]; ) {
     const [name, size] = [tar.toString("latin1", at, at + 12), parseInt(tar.toString("latin1", at + 124, at + 135), 8)];
     if (!/^[0-9]{12}$/.test(name) || !(size >= 0) || tar[at + 12] !== 0 || at + 512 + size > tar.length) {
-      throw new Fails(check, `${relative}: no pack of checkpoints`);
+      throw new CheckFailure(check, `${relative}: no pack of checkpoints`);
     }
     found.push([name, tar.subarray(at + 512, at + 512 + size)]);
     at += 512 + Math.ceil(size / 512) * 512;
@@ -218,19 +218,19 @@ function readPolicy(path) {
   for (const line of readFileSync(path, "utf8").split("\n")) {
     if (line.startsWith("#root ")) policy.root = line.slice(6).trim();
     const words = line.split("#")[0].trim().split(/\s+/);
-    if (words[0] === "log") policy.log = noteKey(words[1]);
-    else if (words[0] === "witness") policy.witnesses.set(words[1], noteKey(words[2]));
+    if (words[0] === "log") policy.log = parseNoteKey(words[1]);
+    else if (words[0] === "witness") policy.witnesses.set(words[1], parseNoteKey(words[2]));
     else if (words[0] === "group") {
       const members = words.slice(3);
       policy.groups.set(words[1], { least: { any: 1, all: members.length }[words[2]] ?? Number(words[2]), members });
     } else if (words[0] === "quorum") policy.quorum = words[1];
-    else if (words[0] !== "") throw new Fails("V03", `policy: ${line}`);
+    else if (words[0] !== "") throw new CheckFailure("V03", `policy: ${line}`);
   }
-  if (!policy.log) throw new Fails("V03", "the policy names no log");
+  if (!policy.log) throw new CheckFailure("V03", "the policy names no log");
   return policy;
 }
 
-// JSON.parse keeps the last of two members with one name; an entry or payload may not have two.
+// Parse JSON and reject duplicate keys, which JSON.parse accepts but entries and payloads must not have.
 function parseStrict(text) {
   const value = JSON.parse(text);
   let at = 0;
@@ -291,30 +291,30 @@ function checkJws({ alg, key }, input, signature) {
   }
 }
 
-const FIRST = sha256(Buffer.alloc(0)).toString("base64url");
+const EMPTY_CHAIN_HASH = sha256(Buffer.alloc(0)).toString("base64url");
 
 class Log {
   constructor(origin, rootSpki) {
     Object.assign(this, { origin, rootSpki, keys: new Map(), heads: new Map(), ids: new Set(), arrivals: new Map() });
-    Object.assign(this, { made: new Map(), erased: new Map(), judges: new Map(), last: new Map(), founded: 0 });
+    Object.assign(this, { committed: new Map(), erased: new Map(), judges: new Map(), last: new Map(), founded: 0 });
     this.sandbox = origin.startsWith("sandbox/");
     this.corrected = { right: 0, wrong: 0 };
   }
 
-  take(position, raw) {
+  verifyEntry(position, raw) {
     let entry;
     try {
       entry = parseStrict(raw.toString("utf8"));
     } catch (error) {
-      throw new Fails("V12", `no entry: ${error.message}`, position);
+      throw new CheckFailure("V12", `no entry: ${error.message}`, position);
     }
-    if (!ENTRY.test(raw.toString("latin1"))) throw new Fails("V12", "no entry: other members or bytes", position);
+    if (!ENTRY.test(raw.toString("latin1"))) throw new CheckFailure("V12", "no entry: other members or bytes", position);
     const [service] = String(entry.by).split("/");
     const judge = service === "genesis" ? "units" : service;
     if (entry.said) {
-      if (!signs(this.keys.get(entry.said.kid), entry.said.type)) throw new Fails("V07", `${entry.said.kid} signs nothing here`, position);
-      this.link(position, judge, entry.said, entry.said.hash, entry.rx, entry.said.subject);
-      return this.judgedBy(position, entry, entry.said);
+      if (!maySign(this.keys.get(entry.said.kid), entry.said.type)) throw new CheckFailure("V07", `${entry.said.kid} signs nothing here`, position);
+      this.advanceChain(position, judge, entry.said, entry.said.hash, entry.rx, entry.said.subject);
+      return this.checkJudge(position, entry, entry.said);
     }
     const [header, payload, signature] = String(entry.jws).split(".");
     let head, event, bytes;
@@ -323,30 +323,30 @@ class Log {
       event = parseStrict(base64url(payload).toString("utf8"));
       bytes = base64url(signature);
     } catch (error) {
-      throw new Fails("V12", `no signed event: ${error.message}`, position);
+      throw new CheckFailure("V12", `no signed event: ${error.message}`, position);
     }
     if (Object.keys(head).sort().join() !== "alg,kid,typ" || head.typ !== "thidua-event+jws") {
-      throw new Fails("V12", "another header than alg, kid, typ", position);
+      throw new CheckFailure("V12", "another header than alg, kid, typ", position);
     }
-    if (event.aud !== this.origin) throw new Fails("V12", `for ${event.aud}`, position);
+    if (event.aud !== this.origin) throw new CheckFailure("V12", `for ${event.aud}`, position);
     if (position === 1) {
-      if (event.type !== "thidua.units.log-opened.v1") throw new Fails("V07", "does not open a log", 1);
-      if (this.rootSpki && event.data.root_spki !== this.rootSpki) throw new Fails("V07", "another root key", 1);
+      if (event.type !== "thidua.units.log-opened.v1") throw new CheckFailure("V07", "does not open a log", 1);
+      if (this.rootSpki && event.data.root_spki !== this.rootSpki) throw new CheckFailure("V07", "another root key", 1);
       this.register(event.data.root_kid, event.source, event.data.root_alg, event.data.root_spki);
     }
     const key = this.keys.get(head.kid);
-    if (!signs(key, event.type) || key.owner !== event.source) throw new Fails("V07", `${head.kid} signs nothing here`, position);
+    if (!maySign(key, event.type) || key.owner !== event.source) throw new CheckFailure("V07", `${head.kid} signs nothing here`, position);
     if (head.alg !== key.alg || !checkJws(key, `${header}.${payload}`, bytes)) {
-      throw new Fails("V06", `the signature of ${head.kid} does not hold`, position);
+      throw new CheckFailure("V06", `the signature of ${head.kid} does not hold`, position);
     }
     const hash = sha256(Buffer.from(`${header}.${payload}`)).toString("base64url");
-    this.link(position, judge, { kid: head.kid, seq: event.seq, prev: event.prev }, hash, entry.rx, event.subject);
-    this.judgedBy(position, entry, event, head.kid);
+    this.advanceChain(position, judge, { kid: head.kid, seq: event.seq, prev: event.prev }, hash, entry.rx, event.subject);
+    this.checkJudge(position, entry, event, head.kid);
     if (entry.refused) return;
     const id = `${event.source}\0${event.id}`;
-    if (this.ids.has(id)) throw new Fails("V09", `id ${event.id} twice`, position);
+    if (this.ids.has(id)) throw new CheckFailure("V09", `id ${event.id} twice`, position);
     this.ids.add(id);
-    if (TYPES.test(event.type)) this.change(event);
+    if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event);
     if (event.type.startsWith("thidua.units.judge-activated.") && event.subject === this.root.subject) {
       const { service, version, at_once: binding = false } = event.data;
       this.judges.set(service, { version, binding });
@@ -354,89 +354,89 @@ class Log {
     if (event.type === "thidua.units.clock-corrected.v1" && event.subject === this.root.subject && !this.sandbox) {
       this.corrected = { right: Date.parse(event.time), wrong: Date.parse(entry.rx) };
     }
-    if (PERSONS.test(event.type)) this.person(position, event);
+    if (PERSONAL_DATA_TYPES.test(event.type)) this.recordCommitments(position, event);
   }
 
-  // Who judged: a founding entry by the fixed rule, else the service that the type names, in the version in force.
-  judgedBy(position, { by, rx, refused }, { type, subject, source, data }, kid) {
-    const no = (what) => new Fails("V20", `${by}: ${what}`, position);
+  // Check the "by" field: genesis entries follow a fixed rule; others name their type's service and its active version.
+  checkJudge(position, { by, rx, refused }, { type, subject, source, data }, kid) {
+    const failure = (what) => new CheckFailure("V20", `${by}: ${what}`, position);
     const [service, number] = by.split("/");
     if (service === "genesis") {
       if (position === 1) this.root = { subject, source: `/authorities/${subject}`, kid, rx, speaker: "" };
       const { root } = this;
       const isRoots = subject === root.subject && source === root.source && kid === root.kid && rx === root.rx;
-      if (refused || by !== "genesis/1" || position !== ++this.founded || !isRoots) throw no("no founding entry");
-      const name = FOUNDING[position - 1] ?? "key-registered";
-      if (!new RegExp(`^thidua\\.units\\.${name}\\.v[0-9]+$`).test(type)) throw no(`${type} founds nothing there`);
-      if (position === 1 && data.sandbox !== this.sandbox) throw no("a sandbox is named so");
-      if (name === "authority-established" && data.authority !== subject) throw no("another authority");
-      if (name === "judge-activated" && data.service !== JUDGES[position - 3]) throw no("another judge is next");
+      if (refused || by !== "genesis/1" || position !== ++this.founded || !isRoots) throw failure("no founding entry");
+      const name = GENESIS_TYPES[position - 1] ?? "key-registered";
+      if (!new RegExp(`^thidua\\.units\\.${name}\\.v[0-9]+$`).test(type)) throw failure(`${type} founds nothing there`);
+      if (position === 1 && data.sandbox !== this.sandbox) throw failure("a sandbox is named so");
+      if (name === "authority-established" && data.authority !== subject) throw failure("another authority");
+      if (name === "judge-activated" && data.service !== JUDGES[position - 3]) throw failure("another judge is next");
       if (name === "key-registered") {
         const owner = String(data.owner).replace("/services/", "");
-        if (data.owner !== `/services/${owner}` || data.kid !== `services/${owner}` || owner <= root.speaker) throw no("keys of services, by name");
+        if (data.owner !== `/services/${owner}` || data.kid !== `services/${owner}` || owner <= root.speaker) throw failure("keys of services, by name");
         root.speaker = owner;
         const { alg, spki, proof } = data;
         const key = { alg, key: createPublicKey({ key: base64url(spki), format: "der", type: "spki" }) };
         const message = `thidua-key-possession\n${this.origin}\n${data.kid}\n${spki}`;
-        if (!checkJws(key, message, base64url(proof))) throw no(`${data.kid}: its proof does not hold`);
+        if (!checkJws(key, message, base64url(proof))) throw failure(`${data.kid}: its proof does not hold`);
       }
       return;
     }
-    if (type.split(".")[1] !== service) throw no(`does not judge ${type}`);
+    if (type.split(".")[1] !== service) throw failure(`does not judge ${type}`);
     const version = Number(number);
     const { version: active, binding } = this.judges.get(service) ?? { version: 1, binding: false };
     const before = this.last.get(service) ?? 1;
-    if (binding ? version !== active : version < before || version > active) throw no(`in force is ${service}/${active}`);
+    if (binding ? version !== active : version < before || version > active) throw failure(`in force is ${service}/${active}`);
     this.last.set(service, version);
   }
 
-  // Commitments to persons, by subject and unit, and the entry after which nobody can open one any more.
-  person(position, { type, subject, data }) {
+  // Record the positions of personal-data commitments and their erasures, by subject and unit.
+  recordCommitments(position, { type, subject, data }) {
     const note = (map, ...of) => map.has(of.join("\0")) || map.set(of.join("\0"), position);
-    if (type.includes("delegate-appointed")) note(this.made, subject, data.unit, data.commitment);
+    if (type.includes("delegate-appointed")) note(this.committed, subject, data.unit, data.commitment);
     if (type.includes("personal-data-erased")) note(this.erased, data.cycle ?? subject, data.unit, data.commitment);
     for (const one of type.includes("counting-board-elected") ? data.members : []) {
-      if (one.commitment) note(this.made, subject, one.unit, one.commitment);
+      if (one.commitment) note(this.committed, subject, one.unit, one.commitment);
     }
   }
 
-  // What is told of the rows of a signed disclosure; throws when it proves nothing, or something else.
-  disclosed(name, bytes) {
-    const no = (what) => new Fails("V19", `${name}: ${what}`);
-    let head, said, signature, input;
+  // Verify a signed disclosure and return its rows. Throw if the signature or any row is invalid.
+  verifyDisclosure(name, bytes) {
+    const failure = (what) => new CheckFailure("V19", `${name}: ${what}`);
+    let head, disclosure, signature, input;
     try {
       const parts = bytes.toString("latin1").trim().split(".");
-      [head, said] = parts.slice(0, 2).map((part) => parseStrict(base64url(part).toString("utf8")));
+      [head, disclosure] = parts.slice(0, 2).map((part) => parseStrict(base64url(part).toString("utf8")));
       [signature, input] = [base64url(parts[2]), parts.slice(0, 2).join(".")];
-      if (parts.length !== 3 || head.typ !== "thidua-disclosure+jws" || said.rows.length === 0) throw new Error("another kind of file");
+      if (parts.length !== 3 || head.typ !== "thidua-disclosure+jws" || disclosure.rows.length === 0) throw new Error("another kind of file");
     } catch (error) {
-      throw new Unreadable(`${name}: no disclosure: ${error.message}`);
+      throw new UnreadableError(`${name}: no disclosure: ${error.message}`);
     }
-    if (said.aud !== this.origin) throw no(`for another log: ${said.aud}`);
+    if (disclosure.aud !== this.origin) throw failure(`for another log: ${disclosure.aud}`);
     const key = this.keys.get(head.kid);
-    if (!key || key.owner !== said.by || key.revoked || key.use === "prepare") throw no(`${head.kid} is not a valid key of ${said.by}`);
-    if (head.alg !== key.alg || !checkJws(key, input, signature)) throw no(`the signature of ${head.kid} does not hold`);
-    return said.rows.map(({ ref, unit, subject, field, salt, value, commitment }) => {
+    if (!key || key.owner !== disclosure.by || key.revoked || key.use === "prepare") throw failure(`${head.kid} is not a valid key of ${disclosure.by}`);
+    if (head.alg !== key.alg || !checkJws(key, input, signature)) throw failure(`the signature of ${head.kid} does not hold`);
+    return disclosure.rows.map(({ ref, unit, subject, field, salt, value, commitment }) => {
       const of = [subject, unit, commitment].join("\0");
-      if (![`/units/${unit}`, `/authorities/${subject.split("/")[0]}`].includes(said.by)) throw no(`${ref}: ${said.by} does not disclose for ${unit}`);
+      if (![`/units/${unit}`, `/authorities/${subject.split("/")[0]}`].includes(disclosure.by)) throw failure(`${ref}: ${disclosure.by} does not disclose for ${unit}`);
       const opened = createHmac("sha256", base64url(salt)).update(`pd/v1\0${ref}\0${value}`).digest("hex");
-      if (base64url(salt).length !== 32 || opened !== commitment) throw no(`${ref}: does not open its commitment: edited`);
-      if (!this.made.has(of)) throw no(`${ref}: no such commitment in the log`);
-      return { ref, unit, field, position: this.made.get(of), erased: this.erased.get(of) ?? null };
+      if (base64url(salt).length !== 32 || opened !== commitment) throw failure(`${ref}: does not open its commitment: edited`);
+      if (!this.committed.has(of)) throw failure(`${ref}: no such commitment in the log`);
+      return { ref, unit, field, position: this.committed.get(of), erased: this.erased.get(of) ?? null };
     });
   }
 
-  link(position, judge, { kid, seq, prev }, hash, rx, subject) {
-    const before = this.heads.get(`${judge} ${kid}`) ?? { seq: 0, hash: FIRST };
+  advanceChain(position, judge, { kid, seq, prev }, hash, rx, subject) {
+    const before = this.heads.get(`${judge} ${kid}`) ?? { seq: 0, hash: EMPTY_CHAIN_HASH };
     if (seq !== before.seq + 1 || prev !== before.hash) {
-      throw new Fails("V08", `${kid} says ${seq} after ${before.seq}`, position);
+      throw new CheckFailure("V08", `${kid} says ${seq} after ${before.seq}`, position);
     }
     this.heads.set(`${judge} ${kid}`, { seq, hash });
-    this.arrive(position, this.sandbox ? `${judge} ${subject}` : judge, Date.parse(rx));
+    this.checkArrival(position, this.sandbox ? `${judge} ${subject}` : judge, Date.parse(rx));
   }
 
-  // Arrivals never go back, but once for each service after the authority said that a clock far ahead is right again.
-  arrive(position, within, rx) {
+  // Arrival times never decrease, except once per service after the authority corrects a clock that ran far ahead.
+  checkArrival(position, within, rx) {
     this.opened ??= rx;
     const known = this.arrivals.get(within) ?? { last: this.opened, gaps: [], back: null };
     const { last, gaps, back } = known;
@@ -444,7 +444,7 @@ class Log {
       const { right, wrong } = this.corrected;
       const gap = gaps.find(([before, after]) => before < right + WEEK && right + WEEK <= after);
       const may = back !== this.corrected && Math.abs(last - wrong) <= WEEK && gap && rx >= Math.max(gap[0], right);
-      if (!may) throw new Fails("V10", "arrived before the one before it", position);
+      if (!may) throw new CheckFailure("V10", "arrived before the one before it", position);
       Object.assign(known, { back: this.corrected, gaps: gaps.filter(([, after]) => after <= rx) });
     } else if (rx - last >= WEEK) gaps.push([last, rx]);
     this.arrivals.set(within, Object.assign(known, { last: rx }));
@@ -456,7 +456,7 @@ class Log {
     this.keys.set(kid, { owner, alg, key, use, active: true });
   }
 
-  change({ type, data }) {
+  applyKeyEvent({ type, data }) {
     const old = this.keys.get(data.kid);
     if (type.includes("key-registered")) this.register(data.kid, data.owner, data.alg, data.spki, data.use);
     if (type.includes("key-rotated")) {
@@ -469,30 +469,30 @@ class Log {
 
 function main([folder, policyPath, ...options]) {
   const results = new Map();
-  const say = (check, verdict, what = "", position = null) => {
+  const record = (check, verdict, what = "", position = null) => {
     if (results.get(check)?.verdict !== "fails") results.set(check, { check, verdict, what, position });
   };
   const attempt = (checks, work) => {
     try {
       work();
-      for (const check of checks) if (!results.has(check)) say(check, "holds");
+      for (const check of checks) if (!results.has(check)) record(check, "holds");
     } catch (error) {
-      for (const check of checks) say(check, "not-checked", error.message);
-      if (error instanceof Fails) results.set(error.check, { check: error.check, verdict: "fails", what: error.message, position: error.position });
-      else if (!(error instanceof Unreadable)) say(checks[0], "not-checked", `${error.name}: ${error.message}`);
+      for (const check of checks) record(check, "not-checked", error.message);
+      if (error instanceof CheckFailure) results.set(error.check, { check: error.check, verdict: "fails", what: error.message, position: error.position });
+      else if (!(error instanceof UnreadableError)) record(checks[0], "not-checked", `${error.name}: ${error.message}`);
     }
   };
   let policy, head;
   attempt(["V03"], () => {
-    if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new Unreadable("the policy lies in the folder it is to judge");
+    if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new UnreadableError("the policy lies in the folder it is to judge");
     policy = readPolicy(policyPath);
     head = readCheckpoint(folder, "checkpoint", "V03");
-    if (head.origin !== policy.log.name || !signedBy(head, policy.log, "V03")) throw new Fails("V03", `not signed by ${policy.log.name}`);
+    if (head.origin !== policy.log.name || !signedBy(head, policy.log, "V03")) throw new CheckFailure("V03", `not signed by ${policy.log.name}`);
   });
-  const brought = options.flatMap((one, at) => (options[at - 1] === "--disclosure" ? [one] : []));
+  const disclosureFiles = options.flatMap((one, at) => (options[at - 1] === "--disclosure" ? [one] : []));
   const disclosed = [];
-  const rest = ["V01", "V02", "V04", "V05", "V06", "V07", "V08", "V09", "V10", "V12", "V20", ...(brought.length ? ["V19"] : [])];
-  if (!head || !policy) for (const check of rest) say(check, "not-checked", "no checkpoint");
+  const rest = ["V01", "V02", "V04", "V05", "V06", "V07", "V08", "V09", "V10", "V12", "V20", ...(disclosureFiles.length ? ["V19"] : [])];
+  if (!head || !policy) for (const check of rest) record(check, "not-checked", "no checkpoint");
   else {
     attempt(["V04"], () => {
       const signed = new Set([...policy.witnesses].filter(([, key]) => signedBy(head, key, "V04")).map(([name]) => name));
@@ -500,38 +500,38 @@ function main([folder, policyPath, ...options]) {
         const group = policy.groups.get(name);
         return group ? group.members.filter(holds).length >= group.least : signed.has(name);
       };
-      if (policy.quorum !== "none" && !holds(policy.quorum)) throw new Fails("V04", `only ${[...signed].join(", ") || "nobody"} cosigned`);
+      if (policy.quorum !== "none" && !holds(policy.quorum)) throw new CheckFailure("V04", `only ${[...signed].join(", ") || "nobody"} cosigned`);
     });
     const leaves = [];
     const log = new Log(head.origin, policy.root);
-    if (head.size === 0) say("V01", "fails", "an empty log");
+    if (head.size === 0) record("V01", "fails", "an empty log");
     attempt(["V01", "V02"], () => {
       for (let index = 0; index * WIDTH < head.size; index++) {
         const width = Math.min(WIDTH, head.size - index * WIDTH);
-        const [, hashes] = hashesOf(folder, 0, index, width);
-        const hold = (entry, at) => {
+        const [, hashes] = readHashTile(folder, 0, index, width);
+        const checkLeaf = (entry, at) => {
           const leaf = leafHash(entry);
           if (!leaf.equals(hashes.subarray(at * 32, at * 32 + 32))) {
-            throw new Fails("V01", "the entry differs from its leaf", index * WIDTH + at + 1);
+            throw new CheckFailure("V01", "the entry differs from its leaf", index * WIDTH + at + 1);
           }
           leaves.push(leaf);
         };
         try {
-          bundleOf(folder, index, width).forEach(hold);
+          readBundle(folder, index, width).forEach(checkLeaf);
         } catch (error) {
-          if (error instanceof Cut) error.entries.slice(0, width).forEach(hold);
+          if (error instanceof TruncatedError) error.entries.slice(0, width).forEach(checkLeaf);
           throw error;
         }
       }
-      if (!treeHash(leaves).equals(head.root)) throw new Fails("V02", "another root than the signed one");
+      if (!treeHash(leaves).equals(head.root)) throw new CheckFailure("V02", "another root than the signed one");
       let below = leaves;
       for (let level = 1; below.length >= WIDTH; level++) {
         const above = [];
         for (let at = 0; at + WIDTH <= below.length; at += WIDTH) above.push(treeHash(below.slice(at, at + WIDTH)));
         for (let index = 0; index * WIDTH < above.length; index++) {
           const part = above.slice(index * WIDTH, index * WIDTH + WIDTH);
-          const [where, hashes] = hashesOf(folder, level, index, part.length);
-          if (!hashes.equals(Buffer.concat(part))) throw new Fails("V02", `${where}: others than the tiles below give`);
+          const [where, hashes] = readHashTile(folder, level, index, part.length);
+          if (!hashes.equals(Buffer.concat(part))) throw new CheckFailure("V02", `${where}: others than the tiles below give`);
         }
         below = above;
       }
@@ -540,14 +540,14 @@ function main([folder, policyPath, ...options]) {
       const kept = existsSync(join(folder, "checkpoints")) ? readdirSync(join(folder, "checkpoints")) : [];
       const notes = kept.filter((one) => /^[0-9]+$/.test(one)).map((name) => [name, readCheckpoint(folder, `checkpoints/${name}`, "V05")]);
       for (const pack of kept.filter((one) => /^[0-9]+\.tar\.gz$/.test(one))) {
-        for (const [name, bytes] of packedIn(folder, `checkpoints/${pack}`, "V05")) notes.push([name, checkpointIn(bytes, `${pack} ${name}`, "V05")]);
+        for (const [name, bytes] of readPack(folder, `checkpoints/${pack}`, "V05")) notes.push([name, parseCheckpoint(bytes, `${pack} ${name}`, "V05")]);
       }
-      // In order of size every leaf is taken once: the complete trees so far, the largest first, as [width, root].
+      // Sorting by size lets each leaf be hashed once. `trees` holds the complete subtrees, largest first, as [width, root].
       const trees = [];
       let taken = 0;
       for (const [name, one] of notes.sort((a, b) => a[1].size - b[1].size)) {
         const ours = one.origin === policy.log.name && signedBy(one, policy.log, "V05");
-        if (!ours || one.size !== Number(name) || one.size > head.size) throw new Fails("V05", `checkpoints/${name}: not ours`);
+        if (!ours || one.size !== Number(name) || one.size > head.size) throw new CheckFailure("V05", `checkpoints/${name}: not ours`);
         if (leaves.length !== head.size) continue;
         for (; taken < one.size; taken++) {
           let tree = [1, leaves[taken]];
@@ -556,26 +556,26 @@ function main([folder, policyPath, ...options]) {
         }
         const root = trees.length ? trees.map((tree) => tree[1]).reduceRight((right, left) => nodeHash(left, right)) : treeHash([]);
         if (!root.equals(one.root)) {
-          throw new Fails("V05", `checkpoints/${name}: another history`);
+          throw new CheckFailure("V05", `checkpoints/${name}: another history`);
         }
       }
     });
     attempt(["V06", "V07", "V08", "V09", "V10", "V12", "V20"], () => {
-      if (!policy.root) throw new Unreadable("the policy does not name the root key");
+      if (!policy.root) throw new UnreadableError("the policy does not name the root key");
       for (let index = 0; index * WIDTH < head.size; index++) {
-        bundleOf(folder, index, Math.min(WIDTH, head.size - index * WIDTH)).forEach((entry, at) => {
+        readBundle(folder, index, Math.min(WIDTH, head.size - index * WIDTH)).forEach((entry, at) => {
           try {
-            log.take(index * WIDTH + at + 1, entry);
+            log.verifyEntry(index * WIDTH + at + 1, entry);
           } catch (error) {
-            // Members that are missing or of another type: what the log's own writer never writes.
-            throw error instanceof Fails ? error : new Fails("V12", `no event: ${error.message}`, index * WIDTH + at + 1);
+            // A field is missing or has the wrong type, which the log's own writer never produces.
+            throw error instanceof CheckFailure ? error : new CheckFailure("V12", `no event: ${error.message}`, index * WIDTH + at + 1);
           }
         });
       }
     });
-    if (brought.length) attempt(["V19"], () => {
-      if (results.get("V12").verdict !== "holds") throw new Unreadable("the log was not read to its end");
-      for (const name of brought) disclosed.push(...log.disclosed(name, readFileSync(name)));
+    if (disclosureFiles.length) attempt(["V19"], () => {
+      if (results.get("V12").verdict !== "holds") throw new UnreadableError("the log was not read to its end");
+      for (const name of disclosureFiles) disclosed.push(...log.verifyDisclosure(name, readFileSync(name)));
     });
   }
   const list = [...results.values()].sort((a, b) => (a.check < b.check ? -1 : 1));

@@ -1,11 +1,11 @@
-// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng .NET 8, không cần gói nào. / Publish one signed event with .NET 8 alone.
+// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng .NET 8, không cần gói nào. / Publish one signed event using only .NET 8.
 //
 //     dotnet run -- TYPE SUBJECT DATA.json
 //
 // THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE: docs/other-languages.md.
 // Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa vào sổ / not in the log.
 //
-// .NET 8 has no Ed25519, so this checks hash and position of the answer; check the door's signature with
+// .NET 8 has no Ed25519, so this checks only the hash and position in the response; check the door's signature with
 // `thidua receipt`, or with a library such as BouncyCastle: GET /v1/receipts/{hash}?signed=true.
 using System.Globalization;
 using System.Numerics;
@@ -33,13 +33,13 @@ var (type, subject, data) = (args[0], args[1], File.ReadAllText(args[2]));
 var service = type.Split('.')[1];
 using var http = new HttpClient { BaseAddress = new Uri(Env("URL")) };
 
-// Step 1. Where the key's chain with this service stands.
+// Step 1. Fetch the head of the key's chain with this service.
 var asked = JsonDocument.Parse(await http.GetStringAsync($"/v1/keys/{Env("KID")}/head?service={service}"));
 var head = asked.RootElement.GetProperty("heads").GetProperty(service);
 var seq = head.GetProperty("seq").GetInt64() + 1;
 var prev = head.GetProperty("hash").GetString() ?? Sha256u("");
 
-// Step 2. The event, and the text that is signed: base64url(header) "." base64url(event).
+// Step 2. Build the event and the signing input: base64url(header) "." base64url(event).
 var id = Guid.NewGuid();
 var time = DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 var header = $$"""{"alg":"ES256","kid":"{{Env("KID")}}","typ":"thidua-event+jws"}""";
@@ -47,7 +47,7 @@ var payload = $$"""{"specversion":"1.0","id":"{{id}}","source":"{{Env("SOURCE")}
 var input = B64u(Encoding.UTF8.GetBytes(header)) + "." + B64u(Encoding.UTF8.GetBytes(payload));
 var hash = Sha256u(input);
 
-// Step 3. ES256: .NET gives r and s with 32 bytes each, as JOSE wants them; of s and n - s only the smaller one is taken.
+// Step 3. Sign with ES256. .NET returns r and s as 32 bytes each, as JOSE requires; only the smaller of s and n - s is accepted.
 using var key = ECDsa.Create();
 key.ImportFromPem(File.ReadAllText(Env("KEY")));
 var signature = key.SignData(Encoding.UTF8.GetBytes(input), HashAlgorithmName.SHA256);
@@ -57,14 +57,14 @@ var low = BigInteger.Min(s, n - s).ToByteArray(isUnsigned: true, isBigEndian: tr
 signature.AsSpan(32).Clear();
 low.CopyTo(signature.AsSpan(64 - low.Length));
 
-// Step 4. Send it and wait for the judgement; an error's body says in Vietnamese what to mend.
+// Step 4. Send the event and wait for the decision. An error response explains the fix in Vietnamese.
 var request = new HttpRequestMessage(HttpMethod.Post, "/v1/events") { Content = new StringContent(input + "." + B64u(signature)) };
 request.Content.Headers.ContentType = new("application/jose");
 request.Headers.Add("Prefer", "wait=10");
 var answer = await (await http.SendAsync(request)).Content.ReadAsStringAsync();
 var told = JsonDocument.Parse(answer).RootElement;
 
-// Step 5. What became of it.
+// Step 5. Report the outcome.
 if (Text(told, "position") is not { } position)
 {
     Console.WriteLine($"CHƯA VÀO SỔ: {Text(told, "title_vi") ?? "chưa xét xong"}. {Text(told, "detail_vi")}");

@@ -25,7 +25,7 @@ trap 'rm -rf "$work"' EXIT
 b64u() { base64 -w0 | tr '+/' '-_' | tr -d '='; }
 unb64u() { tr -- '-_' '+/' | sed 's/$/===/' | base64 -di 2>/dev/null || true; }
 sha256u() { openssl dgst -sha256 -binary | b64u; }
-# A member of a JSON answer of the door; where jq is installed, use jq.
+# Print a field of a JSON response. Use jq instead if it is installed.
 member() { sed -En "s/.*\"$1\": ?(\"([^\"]*)\"|([0-9]+)).*/\2\3/p;q" <<<"$2"; }
 
 ask() { curl -sS "$@" || { echo "KHÔNG NỐI ĐƯỢC cổng tiếp nhận $url" >&2 && exit 1; }; }
@@ -50,8 +50,8 @@ printf '%s.%s' "$(printf '{"alg":"ES256","kid":"%s","typ":"thidua-event+jws"}' "
   "$(b64u <"$work/event")" >"$work/input"
 hash=$(sha256u <"$work/input")
 
-# openssl writes DER with two numbers r and s; JOSE wants 32 bytes of each. Only the smaller of s and n - s is
-# taken: a signature is random, and half of them have it, so sign until it is small.
+# openssl writes DER with two numbers r and s; JOSE requires 32 bytes for each. Only the smaller of s and n - s is
+# accepted. Signatures are random and half of them qualify, so sign again until one does.
 half=7FFFFFFF800000007FFFFFFFFFFFFFFFDE737D56D38BCF4279DCE5617E3192A8
 for _ in {1..64}; do
   openssl dgst -sha256 -sign "$THIDUA_KEY" -out "$work/der" "$work/input"
@@ -72,7 +72,7 @@ else
   echo "Cách sửa: $(member fix_vi "$told")"
 fi
 
-# The receipt signed by the door says the same as the answer.
+# Check that the server's signed receipt matches the response.
 ask "$url/v1/receipts/$hash?signed=true" >"$work/receipt"
 printf '%s' "$(cut -d. -f1-2 "$work/receipt")" >"$work/signed"
 cut -d. -f3 "$work/receipt" | unb64u >"$work/signature"

@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần thư viện chuẩn của Go. / Publish one signed event with Go's standard library alone.
+// Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần thư viện chuẩn của Go. / Publish one signed event using only Go's standard library.
 //
 //	go run publish.go TYPE SUBJECT DATA.json
 //
@@ -36,7 +36,7 @@ func fail(fault ...any) {
 	os.Exit(1)
 }
 
-// A file that cannot be read, or is not what it should be: one line.
+// Exit with a one-line message on an error, such as an unreadable or invalid file.
 func must[T any](value T, fault error) T {
 	if fault != nil {
 		fail("LỖI / error:", fault)
@@ -49,7 +49,7 @@ func sha256u(text string) string {
 	return b64u.EncodeToString(sum[:])
 }
 
-// The bytes of a PEM file.
+// Return the decoded content of a PEM file.
 func pemOf(name string) []byte {
 	block, _ := pem.Decode(must(os.ReadFile(env(name))))
 	if block == nil {
@@ -58,7 +58,7 @@ func pemOf(name string) []byte {
 	return block.Bytes
 }
 
-// The body of the door's answer, an error's too: it says in Vietnamese what to mend.
+// Send a request and return the response body, even for an error: it explains the fix in Vietnamese.
 func ask(method, path, body string) []byte {
 	request := must(http.NewRequest(method, strings.TrimSuffix(env("URL"), "/")+path, strings.NewReader(body)))
 	if body != "" {
@@ -73,7 +73,7 @@ func ask(method, path, body string) []byte {
 	return must(io.ReadAll(answer.Body))
 }
 
-// Numbers stay as they are written: a position is not to become a floating-point number.
+// Parse JSON, keeping numbers as text so that a position does not become a floating-point number.
 func read(text []byte) (told object) {
 	decoder := json.NewDecoder(strings.NewReader(string(text)))
 	decoder.UseNumber()
@@ -92,7 +92,7 @@ func notInTheLog(told object) {
 	os.Exit(1)
 }
 
-// r and s with 32 bytes each, as JOSE wants them; of s and n - s only the smaller one is taken.
+// Sign with ES256: r and s as 32 bytes each, as JOSE requires. Only the smaller of s and n - s is accepted.
 func es256(input string) string {
 	key, isEC := must(x509.ParsePKCS8PrivateKey(pemOf("KEY"))).(*ecdsa.PrivateKey)
 	if !isEC {
@@ -110,7 +110,7 @@ func es256(input string) string {
 	return b64u.EncodeToString(signature)
 }
 
-// The receipt signed by the door says the same as the answer.
+// Check that the server's signed receipt matches the response.
 func receiptHolds(told object, hash string) bool {
 	parts := strings.Split(string(ask("GET", "/v1/receipts/"+hash+"?signed=true", "")), ".")
 	key, isEd := must(x509.ParsePKIXPublicKey(pemOf("DOOR_KEY"))).(ed25519.PublicKey)

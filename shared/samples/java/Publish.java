@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng JDK 17, không cần thư viện. / Publish one signed event with the JDK 17 alone.
+// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng JDK 17, không cần thư viện. / Publish one signed event using only JDK 17.
 //
 //     java Publish.java TYPE SUBJECT DATA.json
 //
@@ -43,18 +43,18 @@ public class Publish {
         return b64u(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 
-    /** The bytes of a PEM file. */
+    /** Return the decoded content of a PEM file. */
     static byte[] pem(String name) throws Exception {
         return Base64.getDecoder().decode(Files.readString(Path.of(env(name))).replaceAll("-----[^-]+-----|\\s", ""));
     }
 
-    /** The first member of that name in a JSON answer of the door; "" when it has none. A program uses its JSON library. */
+    /** Return the first field with this name in a JSON response, or "". A real program should use a JSON library. */
     static String member(String name, String json) {
         Matcher found = Pattern.compile("\"" + name + "\": ?(?:\"([^\"]*)\"|([0-9]+))").matcher(json);
         return !found.find() ? "" : found.group(1) != null ? found.group(1) : found.group(2);
     }
 
-    /** The body of the door's answer, an error's too: it says in Vietnamese what to mend. */
+    /** Send a request and return the response body, even for an error: it explains the fix in Vietnamese. */
     static String ask(String path, String body) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(env("URL").replaceAll("/$", "") + path));
         if (body != null)
@@ -75,7 +75,7 @@ public class Publish {
         System.exit(1);
     }
 
-    /** r and s with 32 bytes each, as JOSE wants them ("inP1363Format"); of s and n - s only the smaller one is taken. */
+    /** Sign with ES256: r and s as 32 bytes each ("inP1363Format"). Only the smaller of s and n - s is accepted. */
     static byte[] es256(String input) throws Exception {
         Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
         signature.initSign(KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(pem("KEY"))));
@@ -89,7 +89,7 @@ public class Publish {
         return raw;
     }
 
-    /** The receipt signed by the door says the same as the answer. */
+    /** Check that the server's signed receipt matches the response. */
     static boolean receiptHolds(String told, String hash) throws Exception {
         String[] parts = ask("/v1/receipts/" + hash + "?signed=true", null).split("\\.");
         if (parts.length != 3) return false;
@@ -109,7 +109,7 @@ public class Publish {
         return same;
     }
 
-    /** A file that cannot be read, or is not what it should be: one line. */
+    /** Publish the event, and report an unreadable or invalid file in one line. */
     public static void main(String[] args) {
         try {
             publish(args);

@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng Node 20, không cần gói nào. / Publish one signed event with Node 20 alone.
+// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng Node 20, không cần gói nào. / Publish one signed event using only Node 20.
 //
 //     node publish.mjs TYPE SUBJECT DATA.json
 //
@@ -8,7 +8,7 @@ import { createHash, createPublicKey, randomUUID, sign, verify } from "node:cryp
 import { readFileSync } from "node:fs";
 
 const { THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY, THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY } = process.env;
-// A file that cannot be read, or is not what it should be: one line.
+// Report an unreadable or invalid file in one line.
 process.on("uncaughtException", (fault) => {
   console.error(`LỖI / error: ${fault.message}`);
   process.exit(1);
@@ -24,7 +24,7 @@ const b64u = (raw) => Buffer.from(raw).toString("base64url");
 const sha256u = (raw) => createHash("sha256").update(raw).digest("base64url");
 const unjson = (part) => JSON.parse(Buffer.from(part, "base64url"));
 
-// An error's body, too: it says in Vietnamese what to mend.
+// Send a request and return the response body, even for an error: it explains the fix in Vietnamese.
 async function ask(path, options) {
   try {
     return await (await fetch(THIDUA_URL.replace(/\/$/, "") + path, options)).text();
@@ -40,7 +40,7 @@ function notInTheLog(told) {
   process.exit(1);
 }
 
-// Node gives r and s with 32 bytes each ("ieee-p1363"); of s and n - s only the smaller one is taken.
+// Sign with ES256: r and s as 32 bytes each ("ieee-p1363"). Only the smaller of s and n - s is accepted.
 function es256(input) {
   const n = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
   const raw = sign("sha256", input, { key: readFileSync(THIDUA_KEY), dsaEncoding: "ieee-p1363" });
@@ -49,7 +49,7 @@ function es256(input) {
   return Buffer.concat([raw.subarray(0, 32), Buffer.from(low, "hex")]);
 }
 
-// The receipt signed by the door says the same as the answer.
+// Check that the server's signed receipt matches the response.
 async function receiptHolds(told, hash) {
   const [header, payload, signature] = (await ask(`/v1/receipts/${hash}?signed=true`)).split(".");
   const key = createPublicKey(readFileSync(THIDUA_DOOR_KEY));

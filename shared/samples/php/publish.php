@@ -14,7 +14,7 @@ function unb64u(string $text): string { return base64_decode(strtr($text, '-_', 
 function sha256u(string $raw): string { return b64u(hash('sha256', $raw, true)); }
 function json(mixed $value): string { return json_encode($value, JSON_UNESCAPED_SLASHES | JSON_UNESCAPED_UNICODE | JSON_THROW_ON_ERROR); }
 
-/** The body of the door's answer, an error's too: it says in Vietnamese what to mend. */
+/** Send a request and return the response body, even for an error: it explains the fix in Vietnamese. */
 function ask(string $path, ?string $body = null, array $headers = []): string {
     $http = ['method' => $body === null ? 'GET' : 'POST', 'header' => $headers, 'content' => $body ?? '',
         'ignore_errors' => true, 'timeout' => 30];
@@ -33,7 +33,7 @@ function not_in_the_log(array $told): never {
     exit(1);
 }
 
-/** OpenSSL writes DER; JOSE wants r and s with 32 bytes each, and of s and n - s the smaller one. */
+/** Convert OpenSSL's DER signature to JOSE: r and s as 32 bytes each, using the smaller of s and n - s. */
 function jose(string $der): string {
     $at = 2; // a P-256 signature always fits the short form of DER
     $numbers = [];
@@ -55,7 +55,7 @@ function jose(string $der): string {
     return $r . $s;
 }
 
-/** The receipt signed by the door says the same as the answer. */
+/** Check that the server's signed receipt matches the response. */
 function receipt_holds(array $told, string $hash): bool {
     [$header, $payload, $signature] = explode('.', ask("/v1/receipts/$hash?signed=true")) + ['', '', ''];
     // The last 32 bytes of an Ed25519 public key's DER are the key itself.
@@ -71,7 +71,7 @@ function receipt_holds(array $told, string $hash): bool {
             === [$told['position'], $told['entry_hash'], $told['outcome']];
 }
 
-// A file that cannot be read, or is not what it should be: one line.
+// Report an unreadable or invalid file in one line.
 set_error_handler(fn(int $level, string $what) => error_reporting() & $level ? throw new ErrorException($what) : true);
 set_exception_handler(function (Throwable $fault): void {
     fwrite(STDERR, "LỖI / error: {$fault->getMessage()}\n");

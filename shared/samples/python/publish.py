@@ -1,5 +1,5 @@
 """
-Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần gói `cryptography`. / Publish one signed event, with `cryptography` alone.
+Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần gói `cryptography`. / Publish one signed event using only `cryptography`.
 
     python3 publish.py TYPE SUBJECT DATA.json
 
@@ -21,7 +21,8 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-# The order of P-256: of the two signatures (r, s) and (r, n - s) only the one with the smaller s is taken.
+# The order of P-256. Of the two signatures (r, s) and (r, n - s), only the one with the smaller s is
+# accepted.
 N = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 
 
@@ -34,7 +35,7 @@ def unb64u(text):
 
 
 def ask(path, body=None, **headers):
-    """The body of the door's answer, an error's too: it says in Vietnamese what to mend."""
+    """Send a request and return the response body, even for an error: it explains the fix in Vietnamese."""
     url = os.environ["THIDUA_URL"].rstrip("/") + path
     try:
         return urllib.request.urlopen(urllib.request.Request(url, body, headers)).read()
@@ -51,7 +52,7 @@ def not_in_the_log(told):
 
 
 def sign(payload):
-    """The event as compact JWS, and its hash: the SHA-256 of `header.payload`."""
+    """Sign the event; return the compact JWS and the event hash (the SHA-256 of `header.payload`)."""
     header = {"alg": "ES256", "kid": os.environ["THIDUA_KID"], "typ": "thidua-event+jws"}
     signing_input = b64u(json.dumps(header).encode()) + "." + b64u(payload)
     with open(os.environ["THIDUA_KEY"], "rb") as file:
@@ -64,7 +65,7 @@ def sign(payload):
 
 
 def check(told, event_hash):
-    """The receipt signed by the door says the same as the answer."""
+    """Return whether the server's signed receipt matches the response."""
     token = ask(f"/v1/receipts/{event_hash}?signed=true").decode()
     signed, _, signature = token.rpartition(".")
     with open(os.environ["THIDUA_DOOR_KEY"], "rb") as file:
@@ -79,7 +80,7 @@ def check(told, event_hash):
     return header["typ"] == "thidua-receipt+jws" and wanted.items() <= receipt.items()
 
 
-# A file that cannot be read, or is not what it should be: one line.
+# Report an unreadable or invalid file in one line.
 sys.excepthook = lambda _kind, fault, _where: print("LỖI / error:", fault, file=sys.stderr)
 if len(sys.argv) != 4:
     sys.exit("Cách dùng / usage: publish.py TYPE SUBJECT DATA.json")

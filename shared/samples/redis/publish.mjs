@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký thẳng vào Redis bằng Node 20, không cần gói nào. / Publish one signed event straight into Redis, Node 20 alone.
+// Gửi một sự kiện đã ký thẳng vào Redis bằng Node 20, không cần gói nào. / Publish one signed event directly to Redis using only Node 20.
 //
 //     node publish.mjs TYPE SUBJECT DATA.json
 //
@@ -10,7 +10,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 
 const { THIDUA_REDIS, THIDUA_REDIS_PASSWORD, THIDUA_HEADS, THIDUA_ORIGIN, THIDUA_KEY, THIDUA_KID, THIDUA_SOURCE } = process.env;
-// A file that cannot be read, or is not what it should be: one line.
+// Report an unreadable or invalid file in one line.
 process.on("uncaughtException", (fault) => {
   console.error(`LỖI / error: ${fault.message}`);
   process.exit(1);
@@ -27,7 +27,7 @@ const [IN, RECEIPTS] = [`{p0}:in:${unit}`, `{p0}:receipts:${unit}`];
 const b64u = (raw) => Buffer.from(raw).toString("base64url");
 const sha256u = (raw) => createHash("sha256").update(raw).digest("base64url");
 
-// Redis' protocol (RESP2) over one connection; a program uses its Redis library.
+// A minimal Redis client (RESP2) on one connection. A real program should use a Redis library.
 const [host, port] = THIDUA_REDIS.split(":");
 const socket = connect(Number(port), host);
 const chunks = socket[Symbol.asyncIterator]();
@@ -73,7 +73,7 @@ async function redis(...words) {
   return answer();
 }
 
-// r and s with 32 bytes each ("ieee-p1363"); of s and n - s only the smaller one is taken.
+// Sign with ES256: r and s as 32 bytes each ("ieee-p1363"). Only the smaller of s and n - s is accepted.
 function es256(input) {
   const n = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
   const raw = sign("sha256", Buffer.from(input), { key: readFileSync(THIDUA_KEY), dsaEncoding: "ieee-p1363" });
@@ -82,7 +82,7 @@ function es256(input) {
   return Buffer.concat([raw.subarray(0, 32), Buffer.from(low, "hex")]);
 }
 
-// Whoever publishes past the door keeps its own heads: one key has one writer.
+// A publisher that bypasses HTTP must track its own chain heads. Each key must have a single writer.
 const heads = existsSync(THIDUA_HEADS) ? JSON.parse(readFileSync(THIDUA_HEADS, "utf8")) : {};
 
 function keep(head) {
@@ -108,7 +108,7 @@ const input = `${b64u(JSON.stringify({ alg: "ES256", kid: THIDUA_KID, typ: "thid
 const hash = sha256u(input);
 
 await redis("AUTH", `publisher-${unit}`, readFileSync(THIDUA_REDIS_PASSWORD, "utf8").trim());
-// Receipts that stand there already are of earlier events.
+// Receipts that are already in the stream belong to earlier events.
 const earlier = await redis("XREVRANGE", RECEIPTS, "+", "-", "COUNT", "1");
 let after = earlier[0]?.[0] ?? "0-0";
 await redis("XADD", IN, "*", "e", `${input}.${b64u(es256(input))}`);

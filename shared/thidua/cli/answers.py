@@ -1,4 +1,4 @@
-"""What every command says in the same way: exit codes, ``--json``, results on stdout and messages on stderr."""
+"""Conventions shared by all commands: exit codes, common options, ``--json``, results on stdout and messages on stderr."""
 
 from __future__ import annotations
 
@@ -43,18 +43,18 @@ SCHEMA_VERSION: Final = 1
 
 
 class Exit(IntEnum):
-    """What a script reads off a command."""
+    """The exit codes of all commands."""
 
     GOOD = 0
     FAILED = 1
     USAGE = 2
     REFUSED = 3
-    """Refused by the rules, or its form is wrong."""
+    """Refused by the rules, or failed schema validation."""
     UNPROVEN = 4
-    """A proof says no."""
+    """A signature or cryptographic proof failed verification."""
     NOT_FOUND = 5
     UNAVAILABLE = 7
-    """Not delivered yet; trying again makes sense and is safe."""
+    """Not delivered yet; retrying is safe and may succeed."""
     PARTLY = 8
 
 
@@ -64,15 +64,17 @@ KeyFile = Annotated[
 Kid = Annotated[str | None, typer.Option(help="The key's registered name.", envvar="THIDUA_KID")]
 Source = Annotated[
     str | None,
-    typer.Option(help="Who says it: /units/LCA or /authorities/BVHTTDL.", envvar="THIDUA_SOURCE"),
+    typer.Option(help="The publisher: /units/LCA or /authorities/BVHTTDL.", envvar="THIDUA_SOURCE"),
 ]
 Origin = Annotated[str | None, typer.Option(help="The log's name.", envvar="THIDUA_ORIGIN")]
-Url = Annotated[str | None, typer.Option(help="The door's address.", envvar="THIDUA_URL")]
+Url = Annotated[
+    str | None, typer.Option(help="URL of the door (ingestion gateway).", envvar="THIDUA_URL")
+]
 OutboxFolder = Annotated[
     Path | None, typer.Option("--outbox", help="The outbox's folder.", envvar="THIDUA_OUTBOX")
 ]
-AsJson = Annotated[bool, typer.Option("--json", help="One JSON object on stdout.")]
-Wait = Annotated[int, typer.Option(min=0, max=30, help="Seconds to wait for the judgement.")]
+AsJson = Annotated[bool, typer.Option("--json", help="Print the result as one JSON object.")]
+Wait = Annotated[int, typer.Option(min=0, max=30, help="Seconds to wait for the decision.")]
 
 
 def identity(
@@ -89,7 +91,7 @@ def identity(
     custody: Path | None = None,
     key_store: str | None = None,
 ) -> Identity:
-    """The settings a command runs with: flags, environment, project file, user file."""
+    """Resolve a command's settings from flags, the environment, the project file and the user's file."""
     given: dict[str, str | None] = {
         "origin": origin,
         "source": source,
@@ -103,50 +105,52 @@ def identity(
         "custody": None if custody is None else str(custody),
         "key_store": key_store,
     }
-    found = find_identity(given, os.environ, Path.cwd())  # noqa: TID251 - a command is a composition root
-    return replace(found, ask=typed_passphrase)
+    settings = find_identity(given, os.environ, Path.cwd())  # noqa: TID251 - a command is a composition root
+    return replace(settings, ask=typed_passphrase)
 
 
 def typed_passphrase(path: Path) -> str:
-    """The passphrase of a key file, as somebody types it now; it is never part of a command line."""
-    told: str = typer.prompt(f"{path.name}: câu mật khẩu / passphrase", hide_input=True, err=True)
-    return told
+    """Prompt for a key file's passphrase, which is never accepted on the command line."""
+    passphrase: str = typer.prompt(
+        f"{path.name}: câu mật khẩu / passphrase", hide_input=True, err=True
+    )
+    return passphrase
 
 
 def show(document: Mapping[str, Any], lines: Iterable[str], *, as_json: bool) -> None:
-    """A command's result: the document for machines, or lines for people."""
+    """Print a command's result: *document* as JSON if *as_json* is true, otherwise *lines* as text."""
     if as_json:
-        told = {"schema_version": SCHEMA_VERSION, **document}
-        typer.echo(json.dumps(told, ensure_ascii=False, indent=1))
+        output = {"schema_version": SCHEMA_VERSION, **document}
+        typer.echo(json.dumps(output, ensure_ascii=False, indent=1))
         return
     for line in lines:
         typer.echo(line)
 
 
 def note(text: str) -> None:
-    """A message beside the result."""
+    """Print a message to stderr."""
     typer.echo(text, err=True)
 
 
 class MachineFaultError(ThiduaError):
-    """This machine did not let a file be read or written."""
+    """A local file could not be read or written."""
 
     remedy = (
         "Kiểm tra đường dẫn, quyền và chỗ trống trên đĩa. / "
-        "Check the path, the rights and the room on the disk."
+        "Check the path, the permissions and the free disk space."
     )
 
     def __init__(self, error: OSError) -> None:
-        place, trusted = error.filename, os.environ.get("SSL_CERT_FILE", "")  # noqa: TID251 - a command is a composition root
-        # OpenSSL does not say which file it missed.
-        if not place and isinstance(error, FileNotFoundError) and not Path(trusted).exists():
-            place = f"SSL_CERT_FILE={trusted}"
-        told = [str(one) for one in (place, error.strerror or error) if one]
-        super().__init__(": ".join(told))
+        filename, ca_file = error.filename, os.environ.get("SSL_CERT_FILE", "")  # noqa: TID251 - a command is a composition root
+        # OpenSSL does not report which file is missing.
+        if not filename and isinstance(error, FileNotFoundError) and not Path(ca_file).exists():
+            filename = f"SSL_CERT_FILE={ca_file}"
+        parts = [str(part) for part in (filename, error.strerror or error) if part]
+        super().__init__(": ".join(parts))
 
 
 class LostLettersError(RejectError):
-    """Text came through a pipe that cannot carry Vietnamese letters."""
+    """Text on standard input lost its Vietnamese letters because of the pipe's encoding."""
 
     remedy = (
         "Ghi vào tệp UTF-8 rồi đưa tệp, hoặc trong PowerShell gõ trước: $OutputEncoding = [Text.UTF8Encoding]::new(). / "
@@ -160,7 +164,7 @@ class LostLettersError(RejectError):
 
 
 def exit_of(error: ThiduaError) -> Exit:
-    """The exit code of an error."""
+    """Return the exit code for an error."""
     match error:
         case UnsetError() | SettingsFileError() | SettingValueError() | KeyFileError():
             return Exit.USAGE
@@ -181,7 +185,7 @@ def exit_of(error: ThiduaError) -> Exit:
 
 
 def fail(error: ThiduaError) -> Exit:
-    """Say what is wrong and what to do about it, on stderr; the exit code."""
+    """Print an error and its suggested fix to stderr, and return the exit code."""
     if isinstance(error, FormFaultsError):
         for fault in error.faults:
             note(str(fault))
@@ -194,28 +198,28 @@ def fail(error: ThiduaError) -> Exit:
 
 
 def held_line(service: str, reason: str) -> str:
-    """Why a service's events wait: the words of the door's code, or what kept the door from answering."""
-    words = next((told for code, told in CATALOGUE.items() if code == reason), None)
-    if words is None:
+    """Format the reason why a service's events are waiting: the title of an error code, or a connection error."""
+    refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
+    if refusal is None:
         return f"{service}: {reason}"
-    return f"{service}: {words.title_vi} / {words.title_en} ({reason})"
+    return f"{service}: {refusal.title_vi} / {refusal.title_en} ({reason})"
 
 
 def outcome_of(items: Iterable[Item]) -> Exit:
-    """The exit code for events by what became of them."""
+    """Return the exit code that summarises the states of outbox events."""
     states = [item.state for item in items]
-    wrong = [state for state in states if state in (State.REFUSED, State.STUCK, State.DROPPED)]
-    if wrong:
-        return Exit.REFUSED if len(wrong) == len(states) else Exit.PARTLY
+    failed = [state for state in states if state in (State.REFUSED, State.STUCK, State.DROPPED)]
+    if failed:
+        return Exit.REFUSED if len(failed) == len(states) else Exit.PARTLY
     if any(state in (State.QUEUED, State.SIGNED) for state in states):
         return Exit.UNAVAILABLE
     return Exit.GOOD
 
 
-_STATES: Final = {
+_STATE_LABELS: Final = {
     State.QUEUED: "chờ gửi / queued",
-    State.SIGNED: "đã ký, chờ kết quả / signed, not known yet",
-    State.STUCK: "bị trả lại, cần sửa / answered for good, mend it",
+    State.SIGNED: "đã ký, chờ kết quả / signed, awaiting the result",
+    State.STUCK: "bị trả lại, cần sửa / rejected, needs correction",
     State.RECORDED: "đã ghi / recorded",
     State.REFUSED: "bị từ chối / refused",
     State.DROPPED: "đã bỏ / dropped",
@@ -223,7 +227,7 @@ _STATES: Final = {
 
 
 def document_of(item: Item) -> dict[str, Any]:
-    """An event of the outbox for machines."""
+    """Return an outbox event as a dict for JSON output."""
     return {
         "n": item.n,
         "id": item.id,
@@ -236,13 +240,13 @@ def document_of(item: Item) -> dict[str, Any]:
 
 
 def line_of(item: Item) -> str:
-    """An event of the outbox for people; what to mend stands below it."""
+    """Format an outbox event as a tab-separated line, followed by the reason and fix if it was rejected."""
     answer = item.answer or {}
-    words = [f"{item.n}", item.id, item.type, item.subject, _STATES[item.state]]
+    columns = [f"{item.n}", item.id, item.type, item.subject, _STATE_LABELS[item.state]]
     if answer.get("position") is not None:
-        words.append(f"vị trí / position {answer['position']}")
-    told = "\t".join(words)
+        columns.append(f"vị trí / position {answer['position']}")
+    line = "\t".join(columns)
     if item.state in (State.REFUSED, State.STUCK):
-        told += f"\n\t{answer.get('code')}: {answer.get('detail_vi', '')} / {answer.get('detail_en', '')}"
-        told += f"\n\t{answer.get('fix_vi', '')} / {answer.get('fix_en', '')}"
-    return told
+        line += f"\n\t{answer.get('code')}: {answer.get('detail_vi', '')} / {answer.get('detail_en', '')}"
+        line += f"\n\t{answer.get('fix_vi', '')} / {answer.get('fix_en', '')}"
+    return line

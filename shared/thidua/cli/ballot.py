@@ -1,4 +1,4 @@
-"""``thidua ballot credential|cast|challenge|check|export``: a voter of a secret ballot, with a client of its own."""
+"""``thidua ballot credential|cast|challenge|check|export``: the voter's commands for a secret ballot."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ app.command("export")(ballot_export.export)
 
 
 class NotOpenError(RejectError):
-    """The ballot takes no such thing at this point."""
+    """The ballot is not in a phase that allows this action."""
 
     remedy = "Nếu sổ vừa thay đổi, lấy bản kho lưu mới hơn. / If the log has just changed, read a newer copy."
 
@@ -92,36 +92,38 @@ def credential(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tạo mã bỏ phiếu và đăng ký phần công khai. / Make the voting credential and register its public half.
+    Tạo mã bỏ phiếu và đăng ký phần công khai. / Create a voting credential and register its public part.
 
-    Before the ballot opens. The secret half stays here under a passphrase and nobody else has it; ``--paper`` writes
-    it out once more, for a sealed envelope.
+    Run this before the ballot opens. The secret part stays on this machine, encrypted with a passphrase, and
+    nobody else has it. ``--paper`` writes a copy to print and keep in a sealed envelope.
     """
     settings = Where(
         key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store
     ).settings()
     unit = settings.need("source").removeprefix("/units/")
-    read = read_log(settings, cycle)
-    told = read.ballots.named(ballot)
-    if told.opened is not None:
+    log = read_log(settings, cycle)
+    secret_ballot = log.ballots.named(ballot)
+    if secret_ballot.opened is not None:
         raise NotOpenError(
             "đã mở bỏ phiếu, danh sách không thay đổi được",
-            "the ballot is open and its roll stands",
+            "the ballot is open and its voter roll is frozen",
         )
-    with at_desk(settings, told) as desk:
-        new = desk.record.registration is None
-        passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=new)
-        made = desk.make(GROUP, told.draft.uuid, unit, passphrase, secrets.randbelow)
+    with at_desk(settings, secret_ballot) as desk:
+        is_new = desk.record.registration is None
+        passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=is_new)
+        registration = desk.make(
+            GROUP, secret_ballot.draft.uuid, unit, passphrase, secrets.randbelow
+        )
         if paper is not None:
             write_new(paper, f"{desk.credential_text(passphrase)}\n".encode())
-    said = s.CredentialRegistered(
+    event = s.CredentialRegistered(
         ballot=ballot,
-        credential=made["credential"],
-        proof=s.Proof(challenge=made["challenge"], response=made["response"]),
+        credential=registration["credential"],
+        proof=s.Proof(challenge=registration["challenge"], response=registration["response"]),
     )
-    name = f"credential:{told.draft.uuid}:{hex_hash(made['credential'])[:16]}"
-    item = publish(settings.client(wait=wait), cycle, said, name)
-    finish(item, as_json=as_json, uuid=told.draft.uuid)
+    name = f"credential:{secret_ballot.draft.uuid}:{hex_hash(registration['credential'])[:16]}"
+    item = publish(settings.client(wait=wait), cycle, event, name)
+    finish(item, as_json=as_json, uuid=secret_ballot.draft.uuid)
 
 
 @app.command("cast")
@@ -130,12 +132,12 @@ def cast(
     ballot: BallotName,
     tracker: Annotated[
         str | None,
-        typer.Argument(help="Of a ballot prepared before, to cast that; a new one otherwise."),
+        typer.Argument(help="Tracker of a prepared vote to cast. Omit it to prepare a new vote."),
     ] = None,
     *,
     choices: Annotated[
         Path | None,
-        typer.Option(help='File such as {"LCA": "yes", "HGI": "none"}; asked for otherwise.'),
+        typer.Option(help='File such as {"LCA": "yes", "HGI": "none"}. Omit it to be prompted.'),
     ] = None,
     prepare: Annotated[
         bool, typer.Option("--prepare", help="Only prepare it and show the tracker.")
@@ -158,33 +160,35 @@ def cast(
     as_json: AsJson = False,
 ) -> None:
     """
-    Lập phiếu, cho xem mã tra cứu, rồi gửi hoặc mở ra kiểm tra. / Prepare a ballot, show its tracker, cast it or test it.
+    Lập phiếu, cho xem mã tra cứu, rồi gửi hoặc mở ra kiểm tra. / Prepare a vote, show its tracker, then cast or test it.
 
-    With a TRACKER the prepared ballot of that tracker is cast. Note the tracker down before you decide: whether the
-    client is honest shows only when it could not know which ballots are tested.
+    With a TRACKER, cast the vote that was prepared with that tracker. Write the tracker down before you
+    decide: a test shows that the client is honest only if the client cannot know which votes will be tested.
     """
     settings = Where(
         key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store
     ).settings()
-    read = read_log(settings, cycle)
-    told = read.ballots.named(ballot)
-    keys = read.ballots.keys_for(told)
-    election, _ = check_fixed(told, keys)
-    roll = check_roll(told, election)
-    if told.closed or told.void is not None:
+    log = read_log(settings, cycle)
+    secret_ballot = log.ballots.named(ballot)
+    keys = log.ballots.keys_for(secret_ballot)
+    election, _ = check_fixed(secret_ballot, keys)
+    roll = check_roll(secret_ballot, election)
+    if secret_ballot.closed or secret_ballot.void is not None:
         raise NotOpenError("đã đóng bỏ phiếu", "the ballot is closed")
     unit = settings.need("source").removeprefix("/units/")
-    with at_desk(settings, told) as desk:
+    with at_desk(settings, secret_ballot) as desk:
         desk.of_roll(roll.get(unit))
         if tracker is None:
-            for line in (*election_words(told, election), secrecy_of(election)):
+            for line in (*election_words(secret_ballot, election), secrecy_of(election)):
                 note(line)
-            marks = _asked(told, election) if choices is None else _marks(choices)
-            chosen = choices_of(told.draft, election, marks)
+            marks = (
+                _prompt_marks(secret_ballot, election) if choices is None else _read_marks(choices)
+            )
+            chosen = choices_of(secret_ballot.draft, election, marks)
             passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=False)
             tracker = desk.prepare(election, chosen, passphrase, secrets.randbelow)
             note(f"Mã tra cứu / tracker\t{tracker}")
-            if prepare or not (yes or _decided()):
+            if prepare or not (yes or _confirm_cast()):
                 show(
                     {"tracker": tracker, "cast": False},
                     [
@@ -195,10 +199,10 @@ def cast(
                 )
                 return
         text = desk.cast(tracker)
-        sequence = _sequence(settings.client(), told, unit, tracker)
-        said = s.SecretVoteCast(ballot=ballot, vote=text, tracker=tracker, sequence=sequence)
-        name = f"vote:{told.draft.uuid}:{hex_hash(text)[:16]}"
-        item = publish(settings.client(wait=wait), cycle, said, name)
+        sequence = _next_sequence(settings.client(), secret_ballot, unit, tracker)
+        event = s.SecretVoteCast(ballot=ballot, vote=text, tracker=tracker, sequence=sequence)
+        name = f"vote:{secret_ballot.draft.uuid}:{hex_hash(text)[:16]}"
+        item = publish(settings.client(wait=wait), cycle, event, name)
     finish(
         item,
         [f"Mã tra cứu / tracker\t{tracker}"],
@@ -208,44 +212,44 @@ def cast(
     )
 
 
-def _marks(path: Path) -> dict[str, str]:
+def _read_marks(path: Path) -> dict[str, str]:
     return {name: str(mark) for name, mark in read_document(path).items()}
 
 
-def _asked(told: Told, election: Election) -> dict[str, str]:
-    """What whoever sits there chooses, nominee by nominee; nothing of it stays on the screen's history of commands."""
-    draft = told.draft
+def _prompt_marks(secret_ballot: Told, election: Election) -> dict[str, str]:
+    """Prompt for the voter's choice on each nominee, so that no choice ends up in the shell history."""
+    draft = secret_ballot.draft
     if draft.form == "each":
         names = [question.text for question in election.questions]
-        words = "đồng ý (d), không (k), không ý kiến (Enter) / yes (d), no (k), none"
+        prompt = "đồng ý (d), không (k), không ý kiến (Enter) / yes (d), no (k), none"
     else:
         names = list(election.questions[0].answers)
-        words = "chọn (d), không chọn (Enter) / mark (d), or not"
-    said = {"d": "yes", "đ": "yes", "k": "no", "": "none"}
+        prompt = "chọn (d), không chọn (Enter) / mark (d), or not"
+    mark_by_key = {"d": "yes", "đ": "yes", "k": "no", "": "none"}
     marks = {}
     for nominee, name in zip(draft.nominees, names, strict=True):
-        answer = typer.prompt(f"{name}: {words}", default="", show_default=False, err=True)
-        if answer.strip().lower() not in said:
+        answer = typer.prompt(f"{name}: {prompt}", default="", show_default=False, err=True)
+        if answer.strip().lower() not in mark_by_key:
             raise MarksError("d | k | Enter")
-        marks[nominee] = said[answer.strip().lower()]
+        marks[nominee] = mark_by_key[answer.strip().lower()]
     return marks
 
 
-def _decided() -> bool:
-    """Whether the voter casts the ballot whose tracker was shown."""
-    words = "Gửi phiếu này? (không: có thể mở ra kiểm tra) / cast it? (no: it can be challenged)"
-    return typer.confirm(words, default=False, err=True)
+def _confirm_cast() -> bool:
+    """Ask the voter whether to cast the vote whose tracker was just shown."""
+    prompt = "Gửi phiếu này? (không: có thể mở ra kiểm tra) / cast it? (no: it can be challenged)"
+    return typer.confirm(prompt, default=False, err=True)
 
 
-def _sequence(client: PublisherClient, told: Told, unit: str, tracker: str) -> int:
-    """Which vote of this unit it is: after those in the log, and those that the outbox knows were recorded since."""
-    in_log = {vote.tracker for vote in told.votes if vote.unit == unit}
+def _next_sequence(client: PublisherClient, secret_ballot: Told, unit: str, tracker: str) -> int:
+    """Return the sequence number of the unit's vote, counting votes in the log and newer recorded ones in the outbox."""
+    in_log = {vote.tracker for vote in secret_ballot.votes if vote.unit == unit}
     sent = {
         item.data["tracker"]
         for item in client.outbox.items
         if event_of(item.type) is s.SecretVoteCast
         and item.state is State.RECORDED
-        and item.subject == told.subject
-        and item.data["ballot"] == told.draft.ballot
+        and item.subject == secret_ballot.subject
+        and item.data["ballot"] == secret_ballot.draft.ballot
     }
     return len((in_log | sent) - {tracker}) + 1

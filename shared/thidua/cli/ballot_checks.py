@@ -1,4 +1,4 @@
-"""``thidua ballot challenge|check``: whether the client encrypted what was chosen, and whether the box has the ballot."""
+"""``thidua ballot challenge|check``: checks that a vote was encrypted as chosen and is in the ballot box."""
 
 from __future__ import annotations
 
@@ -60,20 +60,20 @@ if TYPE_CHECKING:
     from thidua.voting.election import Election
     from thidua.voting.questions import Choice
 
-MOST_FILE = 500_000
+MAX_CHALLENGE_BYTES = 500_000
 
 
 class OthersVoteError(RejectError):
-    """Only the unit whose vote it is says that it has found it."""
+    """A unit tried to confirm another unit's vote."""
 
     def __init__(self, unit: str) -> None:
         super().__init__(
-            f"phiếu của {unit}: chỉ đơn vị đó xác nhận / it is the vote of {unit}, which alone confirms it"
+            f"phiếu của {unit}: chỉ đơn vị đó xác nhận / this is the vote of {unit}; only that unit can confirm it"
         )
 
 
 class ReceiptAheadError(RetryError):
-    """The receipt is for a later position than the copy of the archive goes."""
+    """The receipt refers to a position past the end of the local copy of the archive."""
 
     remedy = (
         "Lấy bản kho lưu mới hơn rồi kiểm lại. / Get a newer copy of the archive, and check again."
@@ -101,9 +101,10 @@ def challenge(
     as_json: AsJson = False,
 ) -> None:
     """
-    Mở phiếu đã lập để kiểm tra máy; phiếu này không bao giờ được gửi. / Open a prepared ballot to test the client.
+    Mở phiếu đã lập để kiểm tra máy; phiếu này không bao giờ được gửi. / Open a prepared vote to test the client.
 
-    It is never cast. On another device: ``thidua ballot check CYCLE BALLOT --challenge FILE``.
+    The opened vote is never cast. On another device, run ``thidua ballot check CYCLE BALLOT --challenge
+    FILE``.
     """
     settings = Where(
         source=source,
@@ -115,25 +116,25 @@ def challenge(
     ).settings()
     if to.exists():
         raise SecretFileError(to, "đã có, không ghi đè / exists and is not overwritten")
-    told = read_log(settings, cycle).ballots.named(ballot)
-    with at_desk(settings, told) as desk:
-        named = tracker or desk.record.tracker
-        if named is None:
+    secret_ballot = read_log(settings, cycle).ballots.named(ballot)
+    with at_desk(settings, secret_ballot) as desk:
+        target_tracker = tracker or desk.record.tracker
+        if target_tracker is None:
             raise NothingPreparedError
-        if desk.record.tracker == named and desk.record.fate == "cast":
-            raise BallotCastError(named)
+        if desk.record.tracker == target_tracker and desk.record.fate == "cast":
+            raise BallotCastError(target_tracker)
         passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=False)
-        shown = desk.open(named, passphrase)
+        opened = desk.open(target_tracker, passphrase)
     document = {
-        "election": "" if told.fixed is None else told.fixed.election,
-        "ballot": shown.ballot,
-        "choices": [list(choice) for choice in shown.choices],
-        "seed": shown.seed.hex(),
+        "election": "" if secret_ballot.fixed is None else secret_ballot.fixed.election,
+        "ballot": opened.ballot,
+        "choices": [list(choice) for choice in opened.choices],
+        "seed": opened.seed.hex(),
     }
     write_new(to, f"{json.dumps(document, ensure_ascii=False)}\n".encode())
     show(
-        {"tracker": named, "file": str(to)},
-        [f"Đã mở, không gửi nữa / opened, never to be cast\t{named}\t{to}"],
+        {"tracker": target_tracker, "file": str(to)},
+        [f"Đã mở, không gửi nữa / opened, never to be cast\t{target_tracker}\t{to}"],
         as_json=as_json,
     )
 
@@ -149,7 +150,7 @@ def check(
     receipt: Annotated[
         Path | None,
         typer.Option(
-            help="The vote's signed receipt: is the very entry there that the door promised?"
+            help="The vote's signed receipt, to check that the log has the entry it names."
         ),
     ] = None,
     confirm: Annotated[
@@ -171,96 +172,101 @@ def check(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tìm phiếu của mình trong hòm, hoặc kiểm phiếu thử của máy khác. / Find a ballot in the box, or check a challenge.
+    Tìm phiếu của mình trong hòm, hoặc kiểm phiếu thử của máy khác. / Find a vote in the ballot box, or check a challenge.
 
-    Exit 0: it is there and holds (``counts`` says whether a later one replaced it); 5: it is not there; 4: a proof says
-    no. With ``--receipt`` it is the vote that the door signed for, and 4 when the log does not hold it where it must. With ``--challenge``: the ballot holds exactly the choices that are printed; compare them with yours.
+    Exit 0: the vote is present and valid (``counts`` shows whether a later vote replaced it); 5: it is not
+    present; 4: verification failed. With ``--receipt``, check the vote that the receipt names, and exit 4 if
+    the log does not have it at the stated position. With ``--challenge``, print the choices that the vote
+    contains; compare them with yours.
     """
     settings = Where(
         key_file, kid, source, origin, url, outbox, archive, policy, custody
     ).settings()
-    read = read_log(settings, cycle)
-    told = read.ballots.named(ballot)
-    election, _ = check_fixed(told, read.ballots.keys_for(told))
+    log = read_log(settings, cycle)
+    secret_ballot = log.ballots.named(ballot)
+    election, _ = check_fixed(secret_ballot, log.ballots.keys_for(secret_ballot))
     if challenge is not None:
-        _check_challenge(told, election, challenge, as_json=as_json)
+        _check_challenge(secret_ballot, election, challenge, as_json=as_json)
         return
     if receipt is not None:
-        tracker = _promised(read.held, settings.values.get("origin"), receipt, tracker)
+        tracker = _tracker_from_receipt(log.held, settings.values.get("origin"), receipt, tracker)
     if tracker is None:
-        with at_desk(settings, told) as desk:
+        with at_desk(settings, secret_ballot) as desk:
             if not desk.record.cast:
                 raise NothingPreparedError
             tracker = desk.record.cast[-1]
-    found = next((vote for vote in told.votes if vote.tracker == tracker), None)
-    if found is None:
+    stored_vote = next((vote for vote in secret_ballot.votes if vote.tracker == tracker), None)
+    if stored_vote is None:
         show(
             {"tracker": tracker, "in_box": False},
             [f"KHÔNG có trong hòm phiếu / not in the box\t{tracker}"],
             as_json=as_json,
         )
         raise typer.Exit(Exit.NOT_FOUND)
-    roll = check_roll(told, election)
-    read_one = read_ballot(election, found.text)
-    check_ballot(election, read_one)
-    if read_one.tracker != tracker or roll.get(found.unit) != read_one.credential:
-        raise BallotFaultError("ballot", Shape.BALLOT_OF(found.unit), Shape.ANOTHER_VALUE)
-    last = [vote for vote in told.votes if vote.unit == found.unit][-1]
-    counts = last.tracker == tracker and told.void is None
+    roll = check_roll(secret_ballot, election)
+    parsed_vote = read_ballot(election, stored_vote.text)
+    check_ballot(election, parsed_vote)
+    if parsed_vote.tracker != tracker or roll.get(stored_vote.unit) != parsed_vote.credential:
+        raise BallotFaultError("ballot", Shape.BALLOT_OF(stored_vote.unit), Shape.ANOTHER_VALUE)
+    last = [vote for vote in secret_ballot.votes if vote.unit == stored_vote.unit][-1]
+    counts = last.tracker == tracker and secret_ballot.void is None
     state = "được tính / counts" if counts else "đã thay bằng phiếu sau / replaced by a later one"
     document = {
         "tracker": tracker,
         "in_box": True,
-        "unit": found.unit,
-        "sequence": found.sequence,
+        "unit": stored_vote.unit,
+        "sequence": stored_vote.sequence,
         "counts": counts,
-        "size": read.held.size,
+        "size": log.held.size,
     }
     lines = [
         f"Có trong hòm phiếu / in the box\t{tracker}",
-        f"{found.unit}\tlần / vote {found.sequence}\t{state}\t{found.hash}",
+        f"{stored_vote.unit}\tlần / vote {stored_vote.sequence}\t{state}\t{stored_vote.hash}",
     ]
     if not confirm:
-        show({**document, "event": found.hash}, lines, as_json=as_json)
+        show({**document, "event": stored_vote.hash}, lines, as_json=as_json)
         return
-    if found.unit != settings.need("source").removeprefix("/units/"):
-        raise OthersVoteError(found.unit)
-    said = s.TrackerChecked(ballot=ballot, tracker=tracker)
-    name = f"checked:{told.draft.uuid}:{hex_hash(tracker)[:16]}"
-    item = publish(settings.client(wait=wait), cycle, said, name)
-    finish(item, lines, as_json=as_json, **document, vote=found.hash)
+    if stored_vote.unit != settings.need("source").removeprefix("/units/"):
+        raise OthersVoteError(stored_vote.unit)
+    event = s.TrackerChecked(ballot=ballot, tracker=tracker)
+    name = f"checked:{secret_ballot.draft.uuid}:{hex_hash(tracker)[:16]}"
+    item = publish(settings.client(wait=wait), cycle, event, name)
+    finish(item, lines, as_json=as_json, **document, vote=stored_vote.hash)
 
 
-def _promised(held: HeldFolder, origin: str | None, path: Path, tracker: str | None) -> str:
+def _tracker_from_receipt(
+    archive: HeldFolder, origin: str | None, path: Path, tracker: str | None
+) -> str:
     """
-    The tracker that the signed receipt in a file names, when the log stands as that receipt promised.
+    Verify a receipt file against the log and return the vote tracker that it names.
 
-    Raises SignatureError for a receipt that no key of the door in the log signed, BallotFaultError for one of
-    another vote and where the log holds something else: then the receipt is evidence.
+    Raises SignatureError if no door key in the log signed the receipt. Raises BallotFaultError if the receipt
+    is for another vote, or if the log has a different entry at its position; in that case the receipt is
+    evidence.
     """
     token = token_in(path)
-    entries = (read_entry(position, raw) for position, raw in held.entries())
+    entries = (read_entry(position, raw) for position, raw in archive.entries())
     key = door_key(entries, parse_receipt(token).jws.kid)
-    found = check_receipt(token, key, origin=origin or held.policy.log.name)
-    if found.tracker is None or found.tracker != (tracker or found.tracker):
-        told = found.tracker or Shape.NO_VOTE
-        raise BallotFaultError("receipt/tracker", tracker or Shape.VOTES_TRACKER, told)
-    if found.position > held.size:
-        raise ReceiptAheadError(found, held.size)
-    [(position, raw)] = held.entries(found.position - 1, found.position)
-    if not found.names(read_entry(position, raw)):
+    claims = check_receipt(token, key, origin=origin or archive.policy.log.name)
+    if claims.tracker is None or claims.tracker != (tracker or claims.tracker):
+        actual = claims.tracker or Shape.NO_VOTE
+        raise BallotFaultError("receipt/tracker", tracker or Shape.VOTES_TRACKER, actual)
+    if claims.position > archive.size:
+        raise ReceiptAheadError(claims, archive.size)
+    [(position, raw)] = archive.entries(claims.position - 1, claims.position)
+    if not claims.names(read_entry(position, raw)):
         raise BallotFaultError(
             f"position {position}", Shape.VOTE_THAT_THE_DOOR_SIGNED_FOR, Shape.ANOTHER_VALUE
         )
-    return found.tracker
+    return claims.tracker
 
 
-def _check_challenge(told: Told, election: Election, path: Path, *, as_json: bool) -> None:
-    text, choices, seed = _challenged(path, election)
-    marks = marks_in(told.draft, choices)
+def _check_challenge(secret_ballot: Told, election: Election, path: Path, *, as_json: bool) -> None:
+    text, choices, seed = _read_challenge(path, election)
+    marks = marks_in(secret_ballot.draft, choices)
     check_challenge(election, text, choices, seed)
     tracker = read_ballot(election, text).tracker
-    cast = any(vote.tracker == tracker for vote in told.votes)
+    cast = any(vote.tracker == tracker for vote in secret_ballot.votes)
     if cast:
         raise BallotCastError(tracker)
     show(
@@ -273,26 +279,28 @@ def _check_challenge(told: Told, election: Election, path: Path, *, as_json: boo
     )
 
 
-def _challenged(path: Path, election: Election) -> tuple[str, tuple[Choice, ...], bytes]:
-    """Ballot, choices and seed of a challenge's file: this client's or the voting page's."""
+def _read_challenge(path: Path, election: Election) -> tuple[str, tuple[Choice, ...], bytes]:
+    """Read the encrypted vote, choices and seed from a challenge file written by this client or the voting page."""
     try:
         with path.open("rb") as file:
-            raw = as_utf8(file.read(MOST_FILE)).decode()
+            raw = as_utf8(file.read(MAX_CHALLENGE_BYTES)).decode()
     except OSError as error:
         raise SecretFileError(path, error.strerror or str(error)) from None
     except UnicodeDecodeError:
         raise SecretFileError(path, "UTF-8") from None
-    read = members(parse(raw, "challenge"), "challenge", "election", "ballot", "choices", "seed")
-    if read["election"] != election.text:
+    fields = members(parse(raw, "challenge"), "challenge", "election", "ballot", "choices", "seed")
+    if fields["election"] != election.text:
         raise BallotFaultError("challenge/election", election.fingerprint, Shape.OTHER_ELECTION)
     choices = tuple(
-        tuple(integer(one, f"challenge/choices/{at}", 0, 1) for one in items(choice, "choices"))
-        for at, choice in enumerate(items(read["choices"], "challenge/choices"))
+        tuple(
+            integer(value, f"challenge/choices/{index}", 0, 1) for value in items(choice, "choices")
+        )
+        for index, choice in enumerate(items(fields["choices"], "challenge/choices"))
     )
     try:
-        seed = bytes.fromhex(string(read["seed"], "challenge/seed"))
+        seed = bytes.fromhex(string(fields["seed"], "challenge/seed"))
     except ValueError:
         raise BallotFaultError(
             "challenge/seed", Shape.HEXADECIMAL_DIGITS, Shape.OTHER_TEXT
         ) from None
-    return string(read["ballot"], "challenge/ballot"), choices, seed
+    return string(fields["ballot"], "challenge/ballot"), choices, seed

@@ -1,4 +1,4 @@
-"""``thidua ballot export``: the ``.bel`` archive of a secret ballot, for every verifier, ours or another's."""
+"""``thidua ballot export``: export of a secret ballot as a Belenios ``.bel`` archive, for any verifier."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from thidua.tlog.writing import write_whole
 
 
 class NoElectionError(RejectError):
-    """The archive tells of no secret ballot of that name that was opened."""
+    """The archive contains no opened secret ballot with this name."""
 
     remedy = "Ghi đủ năm thi đua và mã phiếu / give cycle and ballot: BVHTTDL/BGPB/2020/phieu-1"
 
     def __init__(self, election: str, known: list[str]) -> None:
-        told = ", ".join(known) or "–"
+        available = ", ".join(known) or "–"
         super().__init__(
-            f"{election}: không có phiếu kín đã mở / no secret ballot that was opened; có / there are: {told}"
+            f"{election}: không có phiếu kín đã mở / no secret ballot that was opened; có / there are: {available}"
         )
 
 
@@ -36,24 +36,27 @@ def export(
         Path,
         typer.Argument(help="The archive's folder, as copied or exported.", show_default=False),
     ],
-    policy: Annotated[Path, typer.Option(help="Policy file got on another way.")],
+    policy: Annotated[Path, typer.Option(help="Policy file, obtained through a separate channel.")],
     out: Annotated[
-        Path | None, typer.Option(help="File to write; by default <ballot>.bel here.")
+        Path | None,
+        typer.Option(help="File to write. Default: <ballot>.bel in the current folder."),
     ] = None,
 ) -> None:
     """
     Xuất hòm phiếu kín để ai cũng kiểm lại được. / Export a secret ballot for `belenios-tool election verify`.
 
-    The same bytes from every copy of the log; an earlier export is the beginning of a later one.
+    Every copy of the log produces the same bytes, and an earlier export is a prefix of a later one.
     """
-    held = hold(folder, policy_in(policy, folder))
-    archives = archives_in(read_entry(position, raw) for position, raw in held.entries())
+    archive = hold(folder, policy_in(policy, folder))
+    archives = archives_in(read_entry(position, raw) for position, raw in archive.entries())
     subject, _, name = election.rpartition("/")
-    found = archives.get(subject, name)
-    if found is None or not found.bel:
-        opened = [f"{one.subject}/{one.ballot}" for one in archives if one.bel]
+    exported = archives.get(subject, name)
+    if exported is None or not exported.bel:
+        opened = [
+            f"{candidate.subject}/{candidate.ballot}" for candidate in archives if candidate.bel
+        ]
         raise NoElectionError(election, opened)
     path = out or Path(f"{name}.bel")
-    write_whole(path, found.bel)
-    digest = sha256(found.bel).hexdigest()
-    typer.echo(f"{path}: {len(found.bel)} byte / bytes, sha256 {digest}")
+    write_whole(path, exported.bel)
+    digest = sha256(exported.bel).hexdigest()
+    typer.echo(f"{path}: {len(exported.bel)} byte / bytes, sha256 {digest}")

@@ -1,4 +1,4 @@
-"""What the commands of voters and trustees share: the log they read, the passphrase, the event they publish."""
+"""Code shared by the voter and trustee commands: reading the log, obtaining passphrases and publishing events."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ if TYPE_CHECKING:
     from thidua.custody.election_state import SecretBallots
     from thidua.voting.election import Election
 
-MOST_PASSPHRASE: Final = 1024
+MAX_PASSPHRASE_BYTES: Final = 1024
 COST: Cost = STRONG
-"""What one guess of a passphrase takes."""
+"""The key derivation cost, which sets how expensive each passphrase guess is."""
 
 Cycle = Annotated[str, typer.Argument(help="The cycle: BVHTTDL/BGPB/2021.", show_default=False)]
 BallotName = Annotated[
@@ -43,23 +43,21 @@ BallotName = Annotated[
 ]
 Archive = Annotated[
     str | None,
-    typer.Option(help="The log's archive: a folder or an address.", envvar="THIDUA_ARCHIVE"),
+    typer.Option(help="The log's archive: a folder or a URL.", envvar="THIDUA_ARCHIVE"),
 ]
 PolicyFile = Annotated[
     Path | None,
-    typer.Option(help="Policy file got on another way.", envvar="THIDUA_POLICY"),
+    typer.Option(help="Policy file, obtained through a separate channel.", envvar="THIDUA_POLICY"),
 ]
 Custody = Annotated[
     Path | None,
-    typer.Option(
-        "--custody", help="Folder that keeps secrets and journals.", envvar="THIDUA_CUSTODY"
-    ),
+    typer.Option("--custody", help="Folder for secrets and journals.", envvar="THIDUA_CUSTODY"),
 ]
-Tracker = Annotated[str | None, typer.Argument(help="The ballot's tracker; the newest otherwise.")]
+Tracker = Annotated[str | None, typer.Argument(help="The vote's tracker. Default: the latest one.")]
 PassphraseFile = Annotated[
     Path | None,
     typer.Option(
-        help="File whose first line is the passphrase; asked for otherwise.",
+        help="File whose first line is the passphrase. Omit it to be prompted.",
         envvar="THIDUA_PASSPHRASE_FILE",
     ),
 ]
@@ -67,7 +65,7 @@ PassphraseFile = Annotated[
 KeyStore = Annotated[
     str | None,
     typer.Option(
-        help="os: the machine's key store holds the passphrase, which nobody types; none: not.",
+        help="os: keep a generated passphrase in the system's key store; none: do not use it.",
         envvar="THIDUA_KEY_STORE",
     ),
 ]
@@ -76,19 +74,21 @@ KeyStore = Annotated[
 class PassphraseFileError(RejectError):
     """The file with the passphrase cannot be read."""
 
-    def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được câu mật khẩu / no passphrase there: {fault}")
+    def __init__(self, path: Path, reason: str) -> None:
+        super().__init__(
+            f"{path}: không đọc được câu mật khẩu / cannot read the passphrase: {reason}"
+        )
 
 
 class SecretFileError(RejectError):
-    """The file with the choices, or the one of a challenge, cannot be read; its content is not repeated."""
+    """A file of choices or a challenge file cannot be read. The message never quotes its content."""
 
-    def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
+    def __init__(self, path: Path, reason: str) -> None:
+        super().__init__(f"{path}: không đọc được / cannot be read: {reason}")
 
 
-_COMPARED: Final = {"at-least": "≥", "more-than": ">"}
-_BASES: Final = {
+_COMPARISON_SIGNS: Final = {"at-least": "≥", "more-than": ">"}
+_BASE_LABELS: Final = {
     "members": "tổng số thành viên, vắng mặt tính như không đồng ý / of all members: not voting counts like a no",
     "present": "số có mặt / of those present",
     "ballots": "số phiếu / of the votes",
@@ -98,7 +98,7 @@ _BASES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Where:
-    """The flags of a command that say who asks, and which log it reads."""
+    """The command-line options that identify the publisher and the log to read."""
 
     key_file: Path | None = None
     kid: str | None = None
@@ -112,7 +112,7 @@ class Where:
     key_store: str | None = None
 
     def settings(self) -> Identity:
-        """The settings found: flags, environment, project file, user file."""
+        """Resolve the settings from these options, the environment, the project file and the user's file."""
         return identity(
             key_file=self.key_file,
             kid=self.kid,
@@ -129,15 +129,15 @@ class Where:
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """The log as it was read, held to its policy, and the cycle's secret ballots in it."""
+    """A copy of the log that was verified against its policy, with one cycle's secret ballots."""
 
     held: HeldFolder
     ballots: SecretBallots
     judged: bool
-    """Whether every judgement was made again, by the rules of the installed application."""
+    """Whether every decision was replayed with the rules of the installed application."""
 
-    def warn(self) -> None:
-        """Say on which ground the log is believed, where that is less than it could be."""
+    def print_warning(self) -> None:
+        """Print a warning if only the signatures were verified and the decisions were not replayed."""
         if not self.judged:
             note(
                 "Chữ ký đã kiểm; quy tắc chưa xét lại (cần cài thidua-services). / "
@@ -147,42 +147,43 @@ class Read:
 
 def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
     """
-    The archive that the settings name, held to their policy, as far as *cycle* is concerned.
+    Verify the configured archive against its policy and read the secret ballots of *cycle*.
 
-    With *judged* every judgement is made again where the application is installed.
+    With *judged*, every decision is also replayed if the application is installed.
     """
     archive, policy = settings.need("archive"), Path(settings.need("policy"))
-    held = held_log(archive, policy, settings.custody_folder)
+    verified = held_log(archive, policy, settings.custody_folder)
     points = entry_points(group="thidua.judges") if judged else ()
     judges: tuple[Any, ...] = tuple(point.load() for point in points)
-    return Read(held, told_of(cycle, events_in(held, judges)), bool(judges))
+    return Read(verified, told_of(cycle, events_in(verified, judges)), bool(judges))
 
 
 def store_name(settings: Identity, desk: Path) -> str:
-    """What the passphrase of a *desk* is called in the machine's key store."""
+    """Return the name under which the OS key store keeps the passphrase of the workspace folder *desk*."""
     return f"{settings.need('origin')}{settings.need('source')}/{desk.parent.name}/{desk.name}"
 
 
 def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bool) -> str:
     """
-    The passphrase of a *desk*, drawn or asked for twice when it is *new*; never from the command line.
+    Return the passphrase of the workspace folder *desk*, which is never accepted on the command line.
 
-    From *file*, else from the machine's key store where the settings say so, else from whoever sits there.
+    It is read from *file*, else from the OS key store if configured, else from a prompt. A *new* passphrase
+    is generated (key store) or asked for twice (prompt).
     """
     if file is None and settings.uses_key_store:
         return passphrase_in_store(store_name(settings, desk), secrets.token_bytes, new=new)
     if file is None:
-        words = "Câu mật khẩu / passphrase"
-        told: str = typer.prompt(
-            words,
+        prompt = "Câu mật khẩu / passphrase"
+        passphrase: str = typer.prompt(
+            prompt,
             hide_input=True,
             confirmation_prompt="Gõ lại / repeat" if new else False,
             err=True,
         )
-        return told
+        return passphrase
     try:
         with file.open("rb") as opened:
-            raw = opened.read(MOST_PASSPHRASE)
+            raw = opened.read(MAX_PASSPHRASE_BYTES)
         return as_utf8(raw).decode().splitlines()[0]
     except OSError as error:
         raise PassphraseFileError(file, error.strerror or str(error)) from None
@@ -191,15 +192,17 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
 
 
 @contextmanager
-def at_desk(settings: Identity, told: Told) -> Iterator[VoterDesk]:
-    """The voter's desk for one ballot, held while the command runs."""
-    desk = VoterDesk(settings.custody_folder / told.draft.uuid / "voter", secrets.token_bytes, COST)
+def at_desk(settings: Identity, secret_ballot: Told) -> Iterator[VoterDesk]:
+    """Open and lock the voter's local workspace for one ballot."""
+    desk = VoterDesk(
+        settings.custody_folder / secret_ballot.draft.uuid / "voter", secrets.token_bytes, COST
+    )
     with desk.alone():
         yield desk
 
 
 def read_document(path: Path) -> dict[str, Any]:
-    """The JSON object in a file that holds what is secret. Raises :class:`SecretFileError`."""
+    """Read a JSON object from a file with secret content; raise :class:`SecretFileError` on failure."""
     try:
         with path.open("rb") as file:
             return parse_payload(as_utf8(file.read(MAX_BYTES + 1)).strip())
@@ -211,19 +214,20 @@ def read_document(path: Path) -> dict[str, Any]:
 
 def publish(client: PublisherClient, subject: str, data: EventData, name: str) -> Item:
     """
-    Publish *data* under an id made of *name*: said again it is the same event, and a new one after a refusal.
+    Publish *data* under an id derived from *name*, and return the outbox item.
 
-    The item with its receipt, or still in the outbox.
+    Repeating the call reuses the same event, unless it was refused or dropped; then a new id is used. The
+    item has its receipt, or is still queued.
     """
-    tries = [item for item in client.outbox.items if item.id.startswith(f"{name}:")]
-    settled = tries and tries[-1].state in (State.REFUSED, State.DROPPED)
-    number = len(tries) + 1 if settled or not tries else len(tries)
+    attempts = [item for item in client.outbox.items if item.id.startswith(f"{name}:")]
+    last_failed = attempts and attempts[-1].state in (State.REFUSED, State.DROPPED)
+    number = len(attempts) + 1 if last_failed or not attempts else len(attempts)
     document = data.model_dump(mode="json")
     return client.publish(data.TYPE, subject, document, event_id=f"{name}:{number}")
 
 
 def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any) -> None:
-    """Show what became of the event, and end the command with its exit code."""
+    """Print the event's outcome and exit with the corresponding code."""
     show({**more, "event": document_of(item)}, [*lines, line_of(item)], as_json=as_json)
     code = outcome_of([item])
     if code is Exit.UNAVAILABLE:
@@ -233,21 +237,21 @@ def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any)
     raise typer.Exit(code)
 
 
-def election_words(told: Told, election: Election) -> list[str]:
-    """What a person reads of an election before confirming it, or before voting in it."""
-    draft, rule = told.draft, election.rule
-    needed = f"{_COMPARED[rule.threshold.op]} {rule.threshold.num}/{rule.threshold.den}"
+def election_words(secret_ballot: Told, election: Election) -> list[str]:
+    """Return the summary lines that a user reads before confirming an election or voting in it."""
+    draft, rule = secret_ballot.draft, election.rule
+    needed = f"{_COMPARISON_SIGNS[rule.threshold.op]} {rule.threshold.num}/{rule.threshold.den}"
     lines = [
-        f"Cuộc bỏ phiếu / ballot\t{told.subject} · {draft.ballot} · {draft.about}",
+        f"Cuộc bỏ phiếu / ballot\t{secret_ballot.subject} · {draft.ballot} · {draft.about}",
         *(
             f"Hỏi / asks\t{question.text}: {' | '.join(question.answers)} ({question.least}–{question.most})"
             for question in election.questions
         ),
-        f"Quy tắc / rule\t{needed} {_BASES[rule.base]}",
+        f"Quy tắc / rule\t{needed} {_BASE_LABELS[rule.base]}",
         f"Cần ít nhất / at least\t{rule.quorum.num}/{rule.quorum.den}; {draft.min_ballots} phiếu / votes",
     ]
     for number, group in enumerate(draft.trustees, 1):
-        holders = ", ".join(f"{each.source} ({each.office})" for each in group.holders)
+        holders = ", ".join(f"{holder.source} ({holder.office})" for holder in group.holders)
         lines.append(
             f"Giữ khóa, nhóm / trustees, group {number}\t{group.threshold}/{len(group.holders)}: {holders}"
         )

@@ -1,4 +1,4 @@
-"""``thidua event sign|validate|send``."""
+"""``thidua event sign|validate|send``: commands that validate, sign and send events from a JSON file."""
 
 from __future__ import annotations
 
@@ -42,21 +42,21 @@ from thidua.text_files import as_utf8, has_lost_letters
 if TYPE_CHECKING:
     from thidua.client.outbox import Item
 
-MOST_EVENTS = 1000
-"""In one file."""
+MAX_EVENTS = 1000
+"""The maximum number of events in one file."""
 
 app = typer.Typer(help="Ký và gửi sự kiện. / Sign and send events.", no_args_is_help=True)
 
 File = Annotated[
     Path,
     typer.Argument(
-        help='JSON file with "type", "subject", "data" and perhaps "id", or an "events" list of such; - for standard input.'
+        help='JSON file with "type", "subject", "data" and optionally "id", or an "events" list of these; - for standard input.'
     ),
 ]
 
 
 class NoEventFileError(RejectError):
-    """The file is not there, or may not be read."""
+    """The event file does not exist or cannot be read."""
 
     remedy = "Kiểm tra đường dẫn và quyền đọc tệp. / Check the file's path and that it may be read."
 
@@ -65,7 +65,7 @@ class NoEventFileError(RejectError):
 
 
 class EventFileError(RejectError):
-    """The file holds no event to sign."""
+    """The file does not contain a valid event or list of events."""
 
     remedy = 'Ví dụ / example: {"type": "thidua.pledges.pledge-signed.v1", "subject": "BVHTTDL/BGPB/2021", "data": {…}}'
 
@@ -73,8 +73,8 @@ class EventFileError(RejectError):
         super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
 
 
-def _events(path: Path) -> list[dict[str, Any]]:
-    """The events of a file; raises :class:`NoEventFileError` and :class:`EventFileError`."""
+def _read_events(path: Path) -> list[dict[str, Any]]:
+    """Read the events in a file; raise :class:`NoEventFileError` or :class:`EventFileError` on failure."""
     try:
         raw = sys.stdin.buffer.read() if str(path) == "-" else path.read_bytes()
     except OSError as error:
@@ -82,34 +82,34 @@ def _events(path: Path) -> list[dict[str, Any]]:
     try:
         document = parse_payload(as_utf8(raw).strip())
     except MalformedError as error:
-        told = expectation(error.expected, error.given)
+        detail = expectation(error.expected, error.given)
         title = CATALOGUE[error.code].title_vi
-        raise EventFileError(path, f"{title} ({error.path or '/'}: {told})") from None
+        raise EventFileError(path, f"{title} ({error.path or '/'}: {detail})") from None
     if str(path) == "-" and has_lost_letters(json.dumps(document, ensure_ascii=False)):
         raise LostLettersError
     events = document.get("events") if document.keys() == {"events"} else [document]
     if (
         not isinstance(events, list)
-        or not 1 <= len(events) <= MOST_EVENTS
+        or not 1 <= len(events) <= MAX_EVENTS
         or not all(isinstance(event, dict) for event in events)
     ):
-        raise EventFileError(path, f"events: 1 … {MOST_EVENTS}")
+        raise EventFileError(path, f"events: 1 … {MAX_EVENTS}")
     return events
 
 
-def _checked(path: Path) -> list[dict[str, Any]]:
-    events = _events(path)
-    faults = _faults(events)
+def _read_valid_events(path: Path) -> list[dict[str, Any]]:
+    events = _read_events(path)
+    faults = _schema_errors(events)
     if faults:
         raise FormFaultsError(faults)
     return events
 
 
-def _faults(events: list[dict[str, Any]]) -> list[FormFault]:
-    alone = len(events) == 1
+def _schema_errors(events: list[dict[str, Any]]) -> list[FormFault]:
+    is_single = len(events) == 1
     return [
-        fault if alone else fault.under(f"/events/{at}")
-        for at, event in enumerate(events)
+        fault if is_single else fault.under(f"/events/{index}")
+        for index, event in enumerate(events)
         for fault in form_faults(event)
     ]
 
@@ -117,18 +117,22 @@ def _faults(events: list[dict[str, Any]]) -> list[FormFault]:
 @app.command("validate")
 def validate_event(file: File, as_json: AsJson = False) -> None:
     """
-    Kiểm tra mẫu, không cần mạng. / Check the form offline; every fault is named.
+    Kiểm tra mẫu, không cần mạng. / Validate events against their schemas offline and list every error.
 
-    Exit 0: the form is right; 3: faults. Whether the year's rules allow it only the service says.
+    Exit 0: valid; 3: there are errors. Only the service can decide whether the cycle's rules allow an event.
     """
     try:
-        events = _events(file)
+        events = _read_events(file)
     except (NoEventFileError, EventFileError) as error:
         raise typer.Exit(fail(error)) from None
-    faults = _faults(events)
-    lines = [str(fault) for fault in faults] or [f"Đúng mẫu / the form is right: {len(events)}"]
+    faults = _schema_errors(events)
+    lines = [str(fault) for fault in faults] or [f"Đúng mẫu / valid events: {len(events)}"]
     show(
-        {"valid": not faults, "events": len(events), "faults": [one.document() for one in faults]},
+        {
+            "valid": not faults,
+            "events": len(events),
+            "faults": [problem.document() for problem in faults],
+        },
         lines,
         as_json=as_json,
     )
@@ -146,17 +150,17 @@ def sign_event(
         int, typer.Option(min=1, help="The next number of the key's chain with this service.")
     ] = 1,
     prev: Annotated[
-        str | None, typer.Option(help="Hash of the event before; needed from seq 2 on.")
+        str | None, typer.Option(help="Hash of the previous event; required if --seq is 2 or more.")
     ] = None,
 ) -> None:
     """
-    Ký một sự kiện, in JWS. / Sign one event and print the JWS; nothing is sent or kept.
+    Ký một sự kiện, in JWS. / Sign one event and print the JWS, without sending or storing it.
 
-    For systems that keep their chain themselves; with an outbox use ``event send``.
+    This is for systems that track their own chain. To use the outbox, run ``event send``.
     """
     if seq > 1 and prev is None:
         raise typer.BadParameter("--prev is needed from --seq 2 on")
-    [event, *more] = _checked(file)
+    [event, *more] = _read_valid_events(file)
     if more:
         raise EventFileError(file, "1 event")
     publisher = identity(key_file=key_file, kid=kid, source=source, origin=origin).publisher()
@@ -181,11 +185,11 @@ def send_event(
     as_json: AsJson = False,
 ) -> None:
     """
-    Xếp vào hộp gửi, ký, gửi và in kết quả. / Queue, sign, send and print what became of it.
+    Xếp vào hộp gửi, ký, gửi và in kết quả. / Queue, sign and send events, and print the results.
 
-    Exit 0: recorded; 3: refused or its form is wrong; 7: kept in the outbox, not delivered yet.
+    Exit 0: recorded; 3: refused or invalid; 7: stored in the outbox but not delivered yet.
     """
-    events = _checked(file)
+    events = _read_valid_events(file)
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
@@ -193,24 +197,24 @@ def send_event(
     with closing(client.door):
         queued = [
             client.queue(
-                one["type"], one["subject"], one["data"], event_id=one.get("id"), again=True
+                event["type"], event["subject"], event["data"], event_id=event.get("id"), again=True
             )
-            for one in events
+            for event in events
         ]
         try:
-            held = client.flush().held
+            blocked = client.flush().held
         except RetryError as error:
             note(str(error))
         else:
-            for service, reason in held.items():
+            for service, reason in blocked.items():
                 note(held_line(service, reason))
-    told: list[Item] = [client.outbox.item(item.n) for item in queued]
+    items: list[Item] = [client.outbox.item(item.n) for item in queued]
     show(
-        {"events": [document_of(item) for item in told]},
-        [line_of(item) for item in told],
+        {"events": [document_of(item) for item in items]},
+        [line_of(item) for item in items],
         as_json=as_json,
     )
-    code = outcome_of(told)
+    code = outcome_of(items)
     if code is Exit.UNAVAILABLE:
         note(
             "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush / kept; send later with outbox flush"

@@ -1,4 +1,4 @@
-"""``thidua evidence put|status|get``: files beside the log."""
+"""``thidua evidence put|status|get``: commands that upload, look up and download evidence files."""
 
 from __future__ import annotations
 
@@ -13,87 +13,92 @@ from thidua.client.evidence import EvidenceFileError
 from thidua.client.uploads import EvidenceClient, NotTakenError
 
 app = typer.Typer(
-    help="Gửi và xem tệp kiểm chứng. / Upload files of evidence and see what became of them.",
+    help="Gửi và xem tệp kiểm chứng. / Upload evidence files and check their status.",
     no_args_is_help=True,
 )
 
-Files = Annotated[list[Path], typer.Argument(help="Files; what was sent before is gone on with.")]
+Files = Annotated[
+    list[Path], typer.Argument(help="Files to upload. Interrupted uploads are resumed.")
+]
 Hash = Annotated[str, typer.Argument(help="The file's SHA-256, 64 hex digits.")]
 
 
 @app.command("put")
 def put(
     files: Files,
-    unit: Annotated[str, typer.Option(help="The unit whose files they are: LCA.")],
+    unit: Annotated[str, typer.Option(help="The unit that owns the files: LCA.")],
     subject: Annotated[str, typer.Option(help="The cycle: BVHTTDL/BGPB/2021.")],
     key_file: KeyFile = None,
     kid: Kid = None,
     origin: Origin = None,
     url: Url = None,
     wait: Annotated[
-        int, typer.Option(min=0, max=600, help="Seconds to wait for scanner and log.")
+        int, typer.Option(min=0, max=600, help="Seconds to wait for the virus scan and the log.")
     ] = 30,
 ) -> None:
     """
     Gửi tệp, đứt thì chạy lại để gửi tiếp; in mã băm của từng tệp. / Upload files and print their hashes.
 
-    Run it again after a break: it goes on where the line broke. Exit 3: a file was refused; 7: not in the log yet.
+    If the connection drops, run the command again to resume. Exit 3: a file was refused; 7: not in the log
+    yet.
     """
-    client = _client(key_file=key_file, kid=kid, origin=origin, url=url)
-    worst = Exit.GOOD
+    client = _create_client(key_file=key_file, kid=kid, origin=origin, url=url)
+    exit_code = Exit.GOOD
     for path in files:
 
-        def progress(have: int, size: int, name: str = path.name) -> None:
-            typer.echo(f"{name}: {have}/{size} byte", err=True)
+        def progress(uploaded: int, size: int, name: str = path.name) -> None:
+            typer.echo(f"{name}: {uploaded}/{size} byte", err=True)
 
         try:
-            told = client.put(path, unit=unit, subject=subject, wait=wait, on_progress=progress)
+            result = client.put(path, unit=unit, subject=subject, wait=wait, on_progress=progress)
         except NotTakenError as error:
-            told = {"state": "refused", "problem": error.document}
-        typer.echo(json.dumps({"file": str(path), **told}, ensure_ascii=False))
-        if told["state"] in ("refused", "unrecorded"):
-            worst = Exit.REFUSED
-        elif told["state"] != "recorded":
-            worst = worst or Exit.UNAVAILABLE
-    if worst:
-        raise typer.Exit(worst)
+            result = {"state": "refused", "problem": error.document}
+        typer.echo(json.dumps({"file": str(path), **result}, ensure_ascii=False))
+        if result["state"] in ("refused", "unrecorded"):
+            exit_code = Exit.REFUSED
+        elif result["state"] != "recorded":
+            exit_code = exit_code or Exit.UNAVAILABLE
+    if exit_code:
+        raise typer.Exit(exit_code)
 
 
 @app.command("status")
 def status(sha256: Hash, url: Url = None) -> None:
-    """Kho đã có tệp này chưa. / Whether the store holds this file, whole and clean."""
-    found = identity(url=url)
-    held = EvidenceClient.has_at(found.url, sha256, found.proof())
-    typer.echo(json.dumps({"hash": sha256, "stored": held}))
-    if not held:
+    """Kho đã có tệp này chưa. / Check whether the store has this file, complete and scanned as clean."""
+    settings = identity(url=url)
+    is_stored = EvidenceClient.has_at(settings.url, sha256, settings.proof())
+    typer.echo(json.dumps({"hash": sha256, "stored": is_stored}))
+    if not is_stored:
         raise typer.Exit(Exit.NOT_FOUND)
 
 
 @app.command("get")
 def get(
     sha256: Hash,
-    to: Annotated[Path, typer.Option(help="New file to write; an existing one is kept.")],
+    to: Annotated[
+        Path, typer.Option(help="New file to write; an existing one is never overwritten.")
+    ],
     key_file: KeyFile = None,
     kid: Kid = None,
     origin: Origin = None,
     url: Url = None,
 ) -> None:
-    """Tải một tệp của cụm mình. / Fetch a file of the own cluster."""
+    """Tải một tệp của cụm mình. / Download a file that belongs to your cluster."""
     if to.exists():
         raise EvidenceFileError(to, "đã có, không ghi đè / exists and is not overwritten")
-    _client(key_file=key_file, kid=kid, origin=origin, url=url).fetch(sha256, to)
+    _create_client(key_file=key_file, kid=kid, origin=origin, url=url).fetch(sha256, to)
     typer.echo(json.dumps({"hash": sha256, "file": str(to)}, ensure_ascii=False))
 
 
-def _client(
+def _create_client(
     *, key_file: Path | None, kid: str | None, origin: str | None, url: str | None
 ) -> EvidenceClient:
-    found = identity(key_file=key_file, kid=kid, origin=origin, url=url)
-    key = found.key()
+    settings = identity(key_file=key_file, kid=kid, origin=origin, url=url)
+    key = settings.key()
     client = EvidenceClient(
-        found.url, found.need("origin"), found.need("kid"), key, proof=found.proof()
+        settings.url, settings.need("origin"), settings.need("kid"), key, proof=settings.proof()
     )
     client.on_wait = lambda reason: note(
-        f"{found.url}: {reason}; thử lại trong {client.patience:.0f} giây / trying again for so many seconds"
+        f"{settings.url}: {reason}; thử lại trong {client.patience:.0f} giây / retrying for {client.patience:.0f} seconds"
     )
     return client

@@ -1,4 +1,4 @@
-"""``thidua excel template|check|import|export``: departments that live in Excel."""
+"""``thidua excel template|check|import|export``: commands for departments that work with Excel workbooks."""
 
 from __future__ import annotations
 
@@ -22,33 +22,33 @@ if TYPE_CHECKING:
     from thidua.excel.checking import Report
     from thidua.excel.workbook_rules import RulesOf
 
-MOST_BYTES = 64_000_000
+MAX_FILE_BYTES = 64_000_000
 
 app = typer.Typer(
     help="Biểu mẫu Excel: lấy mẫu, kiểm tra, nộp, xuất. / Excel forms: template, check, import, export.",
     no_args_is_help=True,
 )
 
-KindOf = Annotated[
+KindArgument = Annotated[
     Kind,
     typer.Argument(
         help="dang-ky: đăng ký / registration; bao-cao: số liệu báo cáo / report figures; "
         "tu-cham: tự chấm / self-score; chi-tieu: chỉ tiêu giao ước / targets; ket-qua: kết quả / results."
     ),
 ]
-Out = Annotated[Path, typer.Argument(help="Tệp .xlsx mới. / New .xlsx file.")]
-From = Annotated[
+OutputFile = Annotated[Path, typer.Argument(help="Tệp .xlsx mới. / New .xlsx file.")]
+EventFiles = Annotated[
     list[Path],
     typer.Option("--from", help="Tệp sự kiện (JSON, JWS, JSONL). / Files with events of the year."),
 ]
 Cycle = Annotated[str | None, typer.Option(help="Năm thi đua: BVHTTDL/BGPB/2021.")]
 Units = Annotated[
-    list[str] | None, typer.Option("--unit", help="Chỉ các đơn vị này. / Only these.")
+    list[str] | None, typer.Option("--unit", help="Chỉ các đơn vị này. / Only these units.")
 ]
 Workbook = Annotated[
     Path, typer.Argument(help="Tệp đã điền: .xlsx, .xls, .ods, .csv. / The filled workbook.")
 ]
-RulesFrom = Annotated[
+RuleFiles = Annotated[
     list[Path] | None,
     typer.Option(
         "--from", help="Tệp sự kiện của năm, cần cho tệp .csv. / Events of the year, for a .csv."
@@ -67,22 +67,22 @@ class FileError(RejectError):
 
 
 @contextmanager
-def _libraries() -> Iterator[None]:
+def _requiring_excel_extra() -> Iterator[None]:
     try:
         yield
     except ModuleNotFoundError as error:
         raise ExcelMissingError(str(error.name)) from None
 
 
-def _read(path: Path) -> bytes:
+def _read_file(path: Path) -> bytes:
     try:
         with path.open("rb") as file:
-            return file.read(MOST_BYTES)
+            return file.read(MAX_FILE_BYTES)
     except OSError as error:
         raise FileError(path, error) from None
 
 
-def _write(path: Path, content: bytes) -> None:
+def _write_file(path: Path, content: bytes) -> None:
     try:
         path.write_bytes(content)
     except OSError as error:
@@ -90,70 +90,77 @@ def _write(path: Path, content: bytes) -> None:
     typer.echo(f"→ {path}", err=True)
 
 
-def _rules(kind: Kind, events: list[Told], cycle: str | None, units: list[str] | None) -> Rules:
+def _gather_rules(
+    kind: Kind, events: list[Told], cycle: str | None, units: list[str] | None
+) -> Rules:
     rules = gather(kind, events, cycle)
     if not units:
         return rules
-    names = {one.code: one for one in rules.units}
+    names = {unit.code: unit for unit in rules.units}
     chosen = tuple(names.get(code, Named(code=code, name=code)) for code in units)
     return rules.model_copy(update={"units": chosen})
 
 
 @app.command("template")
 def make_template(
-    kind: KindOf, out: Out, sources: From, cycle: Cycle = None, unit: Units = None
+    kind: KindArgument,
+    out: OutputFile,
+    sources: EventFiles,
+    cycle: Cycle = None,
+    unit: Units = None,
 ) -> None:
     """
-    Tạo tệp mẫu từ quy chế của năm. / Make the workbook to fill in from the year's rules.
+    Tạo tệp mẫu từ quy chế của năm. / Create a blank workbook from the cycle's rules.
 
-    Ví dụ: thidua excel template tu-cham tu-cham-LCA.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020 --unit LCA
+    Ví dụ: thidua excel template tu-cham tu-cham-LCA.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020
+    --unit LCA
     """
-    with _libraries():
+    with _requiring_excel_extra():
         from thidua.excel.template import template  # noqa: PLC0415 - part of thidua[excel]
     events = [event for path in sources for event in read_events(path)]
-    _write(out, template(_rules(kind, events, cycle, unit)))
+    _write_file(out, template(_gather_rules(kind, events, cycle, unit)))
 
 
 @app.command("check")
 def check_workbook(
     file: Workbook,
     marked: Annotated[
-        Path | None, typer.Option(help="Tệp trả lại, thêm cột “Lỗi”. / Your workbook, marked.")
+        Path | None, typer.Option(help="Tệp trả lại, thêm cột “Lỗi”. / Copy with an error column.")
     ] = None,
     events: Annotated[
         Path | None, typer.Option(help="Tệp sự kiện chưa ký (JSON). / Unsigned events.")
     ] = None,
-    sources: RulesFrom = None,
+    sources: RuleFiles = None,
     cycle: Cycle = None,
     as_json: AsJson = False,
 ) -> None:
     """
-    Kiểm tra, nêu mọi lỗi theo trang, dòng, cột. / Name every fault; nothing is sent.
+    Kiểm tra, nêu mọi lỗi theo trang, dòng, cột. / Check a workbook and list every error, without sending anything.
 
     Ví dụ: thidua excel check tu-cham-LCA.xlsx --marked tu-cham-LCA-loi.xlsx
     """
-    report = _checked(file, _known(sources, cycle))
+    report = _check_file(file, _rules_finder(sources, cycle))
     if marked is not None:
-        with _libraries():
+        with _requiring_excel_extra():
             from thidua.excel.marking import marked as mark  # noqa: PLC0415 - part of thidua[excel]
         book = mark(report)
         if book is not None:
-            _write(marked, book)
+            _write_file(marked, book)
         else:
             typer.echo(
                 f"Không ghi {marked}: chỉ tệp .xlsx đọc được mới thêm được cột “Lỗi”. "
-                "/ Not written: only an .xlsx that can be read takes the column “Lỗi”.",
+                "/ Not written: the column “Lỗi” can only be added to a readable .xlsx.",
                 err=True,
             )
     if events is not None and not report.faults:
-        _write(events, unsigned(report.events()))
-    _tell(report, as_json=as_json)
+        _write_file(events, unsigned(report.events()))
+    _print_report(report, as_json=as_json)
     if report.faults:
         raise typer.Exit(Exit.REFUSED)
 
 
 def unsigned(events: list[dict[str, Any]]) -> bytes:
-    """The file of unsigned events: one as ``thidua event send`` takes it, several as an array."""
+    """Serialise unsigned events as JSON: a single event as ``thidua event send`` accepts it, several as an array."""
     document = events[0] if len(events) == 1 else events
     return json.dumps(document, ensure_ascii=False, indent=1).encode()
 
@@ -163,7 +170,7 @@ def import_workbook(
     file: Annotated[
         Path,
         typer.Argument(
-            help="Tệp .xlsx, .xls, .ods, .csv, hoặc tệp sự kiện .json đã kiểm tra. / Or events."
+            help="Tệp .xlsx, .xls, .ods, .csv, hoặc tệp sự kiện .json đã kiểm tra. / Workbook or event file."
         ),
     ],
     *,
@@ -174,95 +181,110 @@ def import_workbook(
     url: Url = None,
     outbox: OutboxFolder = None,
     first: Annotated[
-        int, typer.Option("--from-event", min=1, help="Nộp tiếp từ sự kiện thứ n. / Go on from.")
+        int,
+        typer.Option("--from-event", min=1, help="Nộp tiếp từ sự kiện thứ n. / Resume at event n."),
     ] = 1,
-    sources: RulesFrom = None,
+    sources: RuleFiles = None,
     cycle: Cycle = None,
     dry_run: Annotated[bool, typer.Option(help="Chỉ kiểm tra. / Check only.")] = False,
     as_json: AsJson = False,
 ) -> None:
     """
-    Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì. / Check, sign, send; with one fault nothing is sent.
+    Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì. / Check, sign and send; nothing is sent if there is any error.
 
-    Sent through the outbox, so that a cut line loses nothing: run it again, the same rows are the same events.
-
+    Events go through the outbox, so a dropped connection loses nothing: run the command again, and the same
+    rows produce the same events.
     Ví dụ: thidua excel import ket-qua.xlsx
     """
-    who = identity(key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox)
-    events, report = _events_of(file, who.values.get("source", ""), _known(sources, cycle))
+    settings = identity(
+        key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
+    )
+    events, report = _load_events(
+        file, settings.values.get("source", ""), _rules_finder(sources, cycle)
+    )
     if report is not None and (report.faults or dry_run):
-        _tell(report, as_json=as_json)
+        _print_report(report, as_json=as_json)
         raise typer.Exit(Exit.REFUSED if report.faults else 0)
     if dry_run:
         typer.echo(f"{len(events)} sự kiện / events", err=True)
         return
 
-    def told(number: int, sent: Sent) -> None:
+    def print_result(number: int, sent: Sent) -> None:
         if not as_json:
-            rows = _rows(report, first - 1 + number)
+            rows = _format_rows(report, first - 1 + number)
             typer.echo(f"{first + number}\t{rows}\t{sent.outcome}\t{sent.position}\t{sent.hash}")
 
     if report is not None and not as_json:
-        _say_understood(report)
+        _print_parsed_rows(report)
         if sys.stdin.isatty() and sys.stdout.isatty() and sys.stderr.isatty():
-            # Signed is public for ever; whoever sits there reads first.
+            # A signed event is public permanently, so the user reviews it first.
             typer.confirm("Ký và nộp? / Sign and send?", abort=True, err=True)
-    client = who.client()
+    client = settings.client()
     with closing(client.door):
-        results = send_all(events[first - 1 :], OutboxSending(client), told)
-    _end(results, len(events) - first + 1, first, as_json=as_json)
+        results = send_all(events[first - 1 :], OutboxSending(client), print_result)
+    _print_summary_and_exit(results, len(events) - first + 1, first, as_json=as_json)
 
 
 @app.command("export")
 def export_workbook(
-    kind: KindOf, out: Out, sources: From, cycle: Cycle = None, unit: Units = None
+    kind: KindArgument,
+    out: OutputFile,
+    sources: EventFiles,
+    cycle: Cycle = None,
+    unit: Units = None,
 ) -> None:
     """
-    Ghi các sự kiện đã có vào đúng biểu mẫu để xem, sửa, nộp lại. / Recorded events in the same form.
+    Ghi các sự kiện đã có vào đúng biểu mẫu để xem, sửa, nộp lại. / Export recorded events to a workbook for editing.
 
     Ví dụ: thidua excel export tu-cham da-nop.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020
     """
     events = [event for path in sources for event in read_events(path)]
-    rules = _rules(kind, events, cycle, unit)
+    rules = _gather_rules(kind, events, cycle, unit)
     wanted = set(unit or ())
-    said = [one for one in events if not wanted or one.data.get("unit") in {None, *wanted}]
-    with _libraries():
+    selected = [
+        candidate
+        for candidate in events
+        if not wanted or candidate.data.get("unit") in {None, *wanted}
+    ]
+    with _requiring_excel_extra():
         from thidua.excel.exporting import exported  # noqa: PLC0415 - part of thidua[excel]
 
-        book = exported(rules, said)
-    _write(out, book)
+        book = exported(rules, selected)
+    _write_file(out, book)
 
 
-def _known(sources: list[Path] | None, cycle: str | None) -> RulesOf | None:
-    """Finds the rules of a file that carries none among the events that were given."""
+def _rules_finder(sources: list[Path] | None, cycle: str | None) -> RulesOf | None:
+    """Return a function that finds the rules in the given event files, for a workbook that embeds none."""
     if not sources:
         return None
     events = [event for path in sources for event in read_events(path)]
-    return lambda kind, named: gather(kind, events, cycle or named)
+    return lambda kind, named_cycle: gather(kind, events, cycle or named_cycle)
 
 
-def _checked(file: Path, known: RulesOf | None, unit: str | None = None) -> Report:
-    with _libraries():
+def _check_file(file: Path, find_rules: RulesOf | None, unit: str | None = None) -> Report:
+    with _requiring_excel_extra():
         from thidua.excel.checking import check  # noqa: PLC0415 - part of thidua[excel]
 
-        return check(_read(file), unit=unit, files=beside(file), known=known)
+        return check(_read_file(file), unit=unit, files=beside(file), known=find_rules)
 
 
-def _events_of(file: Path, source: str, known: RulesOf | None) -> tuple[list[Told], Report | None]:
+def _load_events(
+    file: Path, source: str, find_rules: RulesOf | None
+) -> tuple[list[Told], Report | None]:
     if file.suffix.lower() in {".json", ".jsonl"}:
         return read_events(file), None
     unit = source.removeprefix("/units/") if source.startswith("/units/") else None
-    report = _checked(file, known, unit)
+    report = _check_file(file, find_rules, unit)
     return [draft.told for draft in report.drafts], report
 
 
-def _rows(report: Report | None, number: int) -> str:
+def _format_rows(report: Report | None, number: int) -> str:
     if report is None:
         return "-"
     return ",".join(map(str, report.drafts[number].rows))
 
 
-def _tell(report: Report, *, as_json: bool) -> None:
+def _print_report(report: Report, *, as_json: bool) -> None:
     if as_json:
         typer.echo(json.dumps(report.document(), ensure_ascii=False, indent=1))
         return
@@ -270,11 +292,11 @@ def _tell(report: Report, *, as_json: bool) -> None:
         typer.echo(fault.text())
     if report.faults:
         typer.echo(
-            f"{len(report.faults)} lỗi; chưa có gì được nộp. / {len(report.faults)} faults; nothing was sent.",
+            f"{len(report.faults)} lỗi; chưa có gì được nộp. / {len(report.faults)} errors; nothing was sent.",
             err=True,
         )
     else:
-        _say_understood(report)
+        _print_parsed_rows(report)
         typer.echo(
             f"Đạt: {len(report.drafts)} sự kiện, {report.skipped} dòng chưa điền được bỏ qua. "
             f"/ Good: {len(report.drafts)} events, {report.skipped} rows not filled in.",
@@ -282,31 +304,37 @@ def _tell(report: Report, *, as_json: bool) -> None:
         )
 
 
-def _say_understood(report: Report) -> None:
-    """What was read from each row, in words, for whoever signs it."""
+def _print_parsed_rows(report: Report) -> None:
+    """Print the values read from each row, for the user to review before signing."""
     for draft in report.drafts:
         for row, cells in zip(draft.rows, draft.said, strict=True):
-            said = "; ".join(f"{heading}: {words}" for heading, words in cells)
-            typer.echo(f"{draft.sheet}, dòng {row}: {said}", err=True)
-    for what in report.unread:
-        typer.echo(f"Không đọc {what}: không có trong mẫu. / Not read: not of the form.", err=True)
+            summary = "; ".join(f"{heading}: {value}" for heading, value in cells)
+            typer.echo(f"{draft.sheet}, dòng {row}: {summary}", err=True)
+    for ignored in report.unread:
+        typer.echo(
+            f"Không đọc {ignored}: không có trong mẫu. / Not read: not part of the template.",
+            err=True,
+        )
 
 
-def _end(results: list[Sent], wanted: int, first: int, *, as_json: bool) -> None:
+def _print_summary_and_exit(results: list[Sent], total: int, first: int, *, as_json: bool) -> None:
     recorded = sum(sent.outcome == "recorded" for sent in results)
     last = results[-1] if results else None
     if as_json:
-        told = [{"outcome": one.outcome, "hash": one.hash, **one.document} for one in results]
-        summary = {"schema_version": 1, "recorded": recorded, "asked": wanted, "results": told}
+        documents = [
+            {"outcome": result.outcome, "hash": result.hash, **result.document}
+            for result in results
+        ]
+        summary = {"schema_version": 1, "recorded": recorded, "asked": total, "results": documents}
         typer.echo(json.dumps(summary, ensure_ascii=False, indent=1))
-    typer.echo(f"Đã ghi nhận {recorded}/{wanted}. / Recorded {recorded} of {wanted}.", err=True)
+    typer.echo(f"Đã ghi nhận {recorded}/{total}. / Recorded {recorded} of {total}.", err=True)
     if last is None or last.outcome == "recorded":
         return
     fix = last.document.get("fix_vi", "Hãy chạy lại khi nối được máy chủ.")
-    words = last.document.get("detail_vi", "Máy chủ không trả lời.")
+    detail = last.document.get("detail_vi", "Máy chủ không trả lời.")
     typer.echo(
-        f"Dừng ở sự kiện {first + recorded}: {words} {fix} "
-        f"Sửa rồi nộp tiếp với --from-event {first + recorded}. / Stopped; mend it and go on from there.",
+        f"Dừng ở sự kiện {first + recorded}: {detail} {fix} "
+        f"Sửa rồi nộp tiếp với --from-event {first + recorded}. / Stopped; correct it and resume with --from-event.",
         err=True,
     )
     if last.outcome in {"queued", "signed"}:

@@ -1,4 +1,4 @@
-"""``thidua key register``: a new key enters the log, by its line, once two people have compared its check code."""
+"""``thidua key register``: registration of a new key from its request line, after two people compare its check code."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from thidua.text_files import as_utf8
 Line = Annotated[
     str,
     typer.Argument(
-        help="The line from the key's slip, in quotes, or the file with what thidua keygen printed.",
+        help="The line from the key's slip, in quotes, or a file with the output of thidua keygen.",
         show_default=False,
     ),
 ]
@@ -39,7 +39,7 @@ def register(
     line: Line,
     *,
     authority: Annotated[
-        str, typer.Option(help="Code of the authority whose registry holds the owner.")
+        str, typer.Option(help="Code of the authority whose registry lists the key's owner.")
     ],
     compared: Annotated[
         bool, typer.Option("--compared", help="The check code was compared: sign and send.")
@@ -54,38 +54,38 @@ def register(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đăng ký khóa mới theo dòng trên phiếu khóa. / Register a new key by the line on its slip.
+    Đăng ký khóa mới theo dòng trên phiếu khóa. / Register a new key from the request line on its key slip.
 
-    The authority registers a unit's first key; with a key of its own a unit registers further ones. Call the person and
-    compare the check code that is shown: a line exchanged on the way has another one.
+    The authority registers a unit's first key; the unit can then register further keys itself. Call the key's
+    owner and compare the check code that is shown: a line that was replaced in transit has a different code.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
-    request = KeyRequest.read(_line(line), settings.need("origin"))
+    request = KeyRequest.read(_read_request_line(line), settings.need("origin"))
     confirm(request, compared=compared)
     data = request.data_by(settings.need("source"))
     client = settings.client(wait=wait)
     with closing(client.door):
-        done = publish(client, authority, data, f"register:{request.check_code}")
-    finish(done, as_json=as_json)
+        item = publish(client, authority, data, f"register:{request.check_code}")
+    finish(item, as_json=as_json)
 
 
-def _line(given: str) -> str:
-    """The line as it was given, or as it stands in a file of ``keygen``."""
+def _read_request_line(argument: str) -> str:
+    """Return the request line from a ``keygen`` output file, or the argument itself if it is not such a file."""
     try:
-        return str(json.loads(as_utf8(Path(given).read_bytes()))["line"])
+        return str(json.loads(as_utf8(Path(argument).read_bytes()))["line"])
     except (OSError, ValueError, LookupError, TypeError):
-        return given
+        return argument
 
 
 def confirm(*requests: KeyRequest, compared: bool) -> None:
-    """Show whose keys these are with their check codes; goes on only when somebody has compared them."""
+    """Print each key's owner and check code, and exit unless the user confirms that the codes were compared."""
     for request in requests:
         key = request.key
         use = "ký / signs" if key.use == "sign" else "soạn / prepares"
         note(f"{key.owner}\t{key.kid}\t{use}\tmã kiểm tra / check code {request.check_code}")
-    asked = "Đã gọi điện và so mã: trùng khớp? / Compared by telephone, and the same?"
-    if not compared and not typer.confirm(asked, err=True):
+    question = "Đã gọi điện và so mã: trùng khớp? / Did you compare the codes by telephone, and do they match?"
+    if not compared and not typer.confirm(question, err=True):
         note("Chưa gửi gì. / Nothing was sent.")
         raise typer.Exit(Exit.GOOD)

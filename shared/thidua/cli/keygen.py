@@ -1,4 +1,4 @@
-"""``thidua keygen``: a key pair for a publisher."""
+"""``thidua keygen``: generation of a publisher's key pair."""
 
 from __future__ import annotations
 
@@ -19,7 +19,9 @@ def keygen(
         Path,
         typer.Argument(help="New file for the private key; an existing one is never overwritten."),
     ],
-    kid: Annotated[str, typer.Option(help="The key's name, such as LCA/2021-1; used once, ever.")],
+    kid: Annotated[
+        str, typer.Option(help="The key's name, such as LCA/2021-1; it can never be reused.")
+    ],
     origin: Annotated[str, typer.Option(help="The log the key is for.")],
     alg: Annotated[
         Algorithm, typer.Option(help="ES256 works on every platform.")
@@ -27,29 +29,29 @@ def keygen(
     owner: Annotated[
         str | None,
         typer.Option(
-            help="Whose key it is, /units/LCA: also print the line for thidua key register."
+            help="The key's owner, such as /units/LCA. Also prints the line for thidua key register."
         ),
     ] = None,
 ) -> None:
     """
-    Tạo khóa ký. / Make a signing key.
+    Tạo khóa ký. / Generate a signing key.
 
     Prints what the authority needs to register it: the public key and the proof of possession.
     """
     of_form("kid", kid)
     of_form("origin", origin)
     key = SigningKey.generate(alg)
-    more = {}
+    request_fields = {}
     if owner is not None:
         of_form("source", owner)
         request = KeyRequest.of(key, origin=origin, owner=owner, kid=kid)
-        more = {"line": request.line, "check_code": request.check_code}
+        request_fields = {"line": request.line, "check_code": request.check_code}
     write_key(path, key)
-    told = {
+    output = {
         "kid": kid,
         "alg": key.verifying_key.alg.value,
         "spki": key.verifying_key.spki,
         "proof": possession_proof(key, origin, kid),
-        **more,
+        **request_fields,
     }
-    typer.echo(json.dumps(told, indent=1))
+    typer.echo(json.dumps(output, indent=1))

@@ -1,4 +1,4 @@
-"""``thidua key rotate``: a new key takes over from the old one, which is kept until the log says so."""
+"""``thidua key rotate``: replacement of a signing key. The old key stays in use until the log records the change."""
 
 from __future__ import annotations
 
@@ -43,12 +43,12 @@ app = typer.Typer(help="Khóa ký. / Signing keys.", no_args_is_help=True)
 
 
 def write_key(path: Path, key: SigningKey) -> None:
-    """Write a new private key, readable by its owner alone; exits 2 when the file exists or cannot be written."""
+    """Write a private key to a new owner-only file; exit with code 2 if the file exists or cannot be written."""
     write_new(path, key.to_pem())
 
 
 def write_new(path: Path, content: bytes) -> None:
-    """Write a new file that its owner alone reads; exits 2 when it exists or cannot be written."""
+    """Create a file that only its owner can read; exit with code 2 if it exists or cannot be written."""
     try:
         descriptor = open_private(path, new=True)
     except FileExistsError:
@@ -69,14 +69,16 @@ app.command("register")(register)
 @app.command("rotate")
 def rotate(
     new_key_file: Annotated[
-        Path, typer.Argument(help="The new private key: made when the file is not there.")
+        Path, typer.Argument(help="The new private key; generated if the file does not exist.")
     ],
     *,
-    new_kid: Annotated[str, typer.Option(help="The new key's name; used once, ever.")],
+    new_kid: Annotated[str, typer.Option(help="The new key's name; it can never be reused.")],
     authority: Annotated[
         str, typer.Option(help="Code of the authority whose registry holds the key.")
     ],
-    alg: Annotated[Algorithm, typer.Option(help="Of a key that is made.")] = Algorithm.ES256,
+    alg: Annotated[
+        Algorithm, typer.Option(help="Algorithm for a generated key.")
+    ] = Algorithm.ES256,
     key_file: KeyFile = None,
     kid: Kid = None,
     source: Source = None,
@@ -87,10 +89,10 @@ def rotate(
     as_json: AsJson = False,
 ) -> None:
     """
-    Thay khóa: khóa cũ ký bàn giao cho khóa mới. / Hand over to a new key, signed by the old one.
+    Thay khóa: khóa cũ ký bàn giao cho khóa mới. / Replace the signing key; the old key signs the change.
 
-    The old key stays in use until the log has recorded the change; both files are kept. Repeat the
-    command after a cut line: it goes on where it was.
+    The old key stays in use until the log has recorded the change, and both files are kept. If the connection
+    drops, run the command again to resume.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -98,41 +100,41 @@ def rotate(
     of_form("kid", new_kid)
     client = settings.client(wait=wait)
     event_id = f"rotate:{new_kid}"[:64]
-    done = next((item for item in client.outbox.items if item.id == event_id), None)
+    rotation = next((item for item in client.outbox.items if item.id == event_id), None)
     with closing(client.door):
-        if done is not None:
-            done = client.confirmed(done)
-        if done is None:
+        if rotation is not None:
+            rotation = client.confirmed(rotation)
+        if rotation is None:
             if not new_key_file.exists():
                 write_key(new_key_file, SigningKey.generate(alg))
-            told = client.flush()
-            if told.unsent:
+            flushed = client.flush()
+            if flushed.unsent:
                 note(
-                    "Hãy gửi hết hộp gửi bằng khóa cũ trước / send what is unsent with the old key first"
+                    "Hãy gửi hết hộp gửi bằng khóa cũ trước / send the unsent events with the old key first"
                 )
                 raise typer.Exit(Exit.UNAVAILABLE)
-            new = read_key(new_key_file, typed_passphrase)
-            public = new.verifying_key
+            new_key = read_key(new_key_file, typed_passphrase)
+            public = new_key.verifying_key
             data = {
                 "kid": settings.need("kid"),
                 "new_kid": new_kid,
                 "alg": public.alg.value,
                 "spki": public.spki,
-                "proof": possession_proof(new, settings.need("origin"), new_kid),
-                "heads": _heads(client.door, settings.need("kid")),
+                "proof": possession_proof(new_key, settings.need("origin"), new_kid),
+                "heads": _fetch_chain_heads(client.door, settings.need("kid")),
             }
-            done = client.publish(KeyRotated.TYPE, authority, data, event_id=event_id)
-        elif done.is_unsent:
+            rotation = client.publish(KeyRotated.TYPE, authority, data, event_id=event_id)
+        elif rotation.is_unsent:
             client.flush()
-            done = client.outbox.item(done.n)
-    show({"event": document_of(done)}, [line_of(done)], as_json=as_json)
-    if done.state is State.RECORDED:
-        _use(settings, new_key_file, new_kid)
-    raise typer.Exit(outcome_of([done]))
+            rotation = client.outbox.item(rotation.n)
+    show({"event": document_of(rotation)}, [line_of(rotation)], as_json=as_json)
+    if rotation.state is State.RECORDED:
+        _switch_settings(settings, new_key_file, new_kid)
+    raise typer.Exit(outcome_of([rotation]))
 
 
-def _heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
-    """Where the old key's chains end, but for this hand-over itself."""
+def _fetch_chain_heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
+    """Fetch the heads of the old key's chains as they are before the rotation event."""
     heads = {service: door.head(kid, service) for service in SERVICES}
     return [
         {"service": service, "seq": head.seq, "hash": head.hash}
@@ -141,8 +143,8 @@ def _heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
     ]
 
 
-def _use(settings: Identity, new_key_file: Path, new_kid: str) -> None:
-    """Put the new key into the file the settings came from, or say what to set."""
+def _switch_settings(settings: Identity, new_key_file: Path, new_kid: str) -> None:
+    """Write the new key to the settings file that named the old one, or print which settings to change."""
     changed = {"key_file": str(new_key_file.resolve()), "kid": new_kid}
     files = {settings.files.get(name) for name in changed}
     [path, *more] = files

@@ -1,4 +1,4 @@
-"""``thidua outbox list|flush|drop``."""
+"""``thidua outbox list|flush|drop``: commands that manage the local queue of outgoing events."""
 
 from __future__ import annotations
 
@@ -27,7 +27,8 @@ from thidua.cli.answers import (
 )
 
 app = typer.Typer(
-    help="Hộp gửi trên máy này. / What this machine has still to say.", no_args_is_help=True
+    help="Hộp gửi trên máy này. / Manage the outgoing events queued on this machine.",
+    no_args_is_help=True,
 )
 
 
@@ -36,10 +37,12 @@ def list_outbox(
     source: Source = None,
     origin: Origin = None,
     outbox: OutboxFolder = None,
-    everything: Annotated[bool, typer.Option("--all", help="Also what is settled.")] = False,
+    everything: Annotated[
+        bool, typer.Option("--all", help="Include recorded, refused and dropped events.")
+    ] = False,
     as_json: AsJson = False,
 ) -> None:
-    """Liệt kê sự kiện chưa gửi xong. / Show what is unsent, one event a line, tab-separated."""
+    """Liệt kê sự kiện chưa gửi xong. / List unsent events, one per line, tab-separated."""
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
     items = box.items if everything else box.unsent
     show(
@@ -61,53 +64,54 @@ def flush_outbox(
     url: Url = None,
     outbox: OutboxFolder = None,
     patience: Annotated[
-        float, typer.Option(min=0, help="Seconds to go on trying, with growing pauses.")
+        float, typer.Option(min=0, help="Seconds to keep retrying, with increasing delays.")
     ] = 0.0,
     adopt: Annotated[
         bool,
         typer.Option(
-            "--adopt", help="This is the key's only outbox: go on from where the log has its chain."
+            "--adopt",
+            help="This is the key's only outbox: continue from the key's last event in the log.",
         ),
     ] = False,
     wait: Wait = 10,
     as_json: AsJson = False,
 ) -> None:
     """
-    Gửi những gì chưa gửi. / Send what is unsent, in order.
+    Gửi những gì chưa gửi. / Send all unsent events, in order.
 
-    Exit 0: nothing is left; 3 or 8: all or some were refused or need mending; 7: some are still to be sent.
+    Exit 0: all were sent; 3 or 8: all or some were refused or need correction; 7: some are still unsent.
     """
     client = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     ).client(wait=wait)
     with closing(client.door):
-        told = client.flush(patience=patience, adopt=adopt)
+        flushed = client.flush(patience=patience, adopt=adopt)
     items = sorted(
-        {item.n: item for item in (*told.settled, *told.unsent)}.values(), key=lambda i: i.n
+        {item.n: item for item in (*flushed.settled, *flushed.unsent)}.values(), key=lambda i: i.n
     )
     show(
         {
-            "recorded": len(told.recorded),
-            "refused": len(told.refused),
-            "unsent": len(told.unsent),
-            "held": told.held,
+            "recorded": len(flushed.recorded),
+            "refused": len(flushed.refused),
+            "unsent": len(flushed.unsent),
+            "held": flushed.held,
             "events": [document_of(item) for item in items],
         },
         [line_of(item) for item in items],
         as_json=as_json,
     )
-    for service, reason in told.held.items():
+    for service, reason in flushed.held.items():
         note(held_line(service, reason))
-    if told.stuck:
+    if flushed.stuck:
         note(
-            "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N / mend, then drop what was answered for good"
+            "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N / correct the rejected event, then drop the original"
         )
     raise typer.Exit(outcome_of(items))
 
 
 @app.command("drop")
 def drop_event(
-    number: Annotated[int, typer.Argument(help="Its number in ``outbox list``.")],
+    number: Annotated[int, typer.Argument(help="The event's number in ``outbox list``.")],
     confirm: Annotated[str, typer.Option(help="The event's id, typed again.")] = "",
     source: Source = None,
     origin: Origin = None,
@@ -115,9 +119,9 @@ def drop_event(
     as_json: AsJson = False,
 ) -> None:
     """
-    Bỏ một sự kiện chưa vào sổ. / Set aside an event that is not in the log.
+    Bỏ một sự kiện chưa vào sổ. / Drop an event that is not in the log.
 
-    Those after it are signed anew and go on without it.
+    Later events are signed again and sent without it.
     """
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
     item = box.item(number)

@@ -1,4 +1,4 @@
-"""``thidua package make|import``."""
+"""``thidua package make|import``: commands that deliver events in a signed file when there is no connection."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from thidua.clock import WallClock
 from thidua.signing.keys import VerifyingKey
 
 app = typer.Typer(
-    help="Gói sự kiện đã ký, khi mất đường truyền. / A signed file for the day the line is down.",
+    help="Gói sự kiện đã ký, khi mất đường truyền. / Signed event files for offline delivery.",
     no_args_is_help=True,
 )
 
@@ -45,9 +45,9 @@ def make(
     as_json: AsJson = False,
 ) -> None:
     """
-    Ký và gói những gì chưa gửi. / Sign what is unsent into one file, to be carried to the log.
+    Ký và gói những gì chưa gửi. / Sign the unsent events and write them to one file for offline delivery.
 
-    The outbox keeps the events; when the line is back, ``outbox flush`` learns their receipts.
+    The events stay in the outbox. When the connection returns, ``outbox flush`` fetches their receipts.
     """
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin, outbox=outbox)
     try:
@@ -71,7 +71,7 @@ def import_(
     publisher_key: Annotated[
         str | None,
         typer.Option(
-            help="The publisher's public key (SPKI) and algorithm, ES256:MFkw…, to check the seal."
+            help="The publisher's public key (SPKI) and algorithm, ES256:MFkw…, to verify the package."
         ),
     ] = None,
     wait: Wait = 10,
@@ -81,10 +81,10 @@ def import_(
     as_json: AsJson = False,
 ) -> None:
     """
-    Gửi các sự kiện của một gói qua cổng, theo thứ tự. / Post a package's events through the door, in order.
+    Gửi các sự kiện của một gói qua cổng, theo thứ tự. / Submit a package's events to the server, in order.
 
-    Each keeps the time it was drawn up at (``time``) beside the arrival the door gives it (``rx``). The
-    same package again changes nothing. Exit 8: some were refused; 7: some are still to be sent.
+    Each event keeps its creation time (``time``) and gets an arrival time (``rx``). Importing the same
+    package again changes nothing. Exit 8: some were refused; 7: some are still unsent.
     """
     alg, _, spki = (publisher_key or "").partition(":")
     key = VerifyingKey.from_spki(spki, alg) if publisher_key else None
@@ -99,29 +99,29 @@ def import_(
             "The seal was not checked; the door checks each event's signature."
         )
     manifest = package.manifest
-    head = {"origin": manifest.origin, "source": manifest.source, "kid": manifest.kid}
-    head |= {"sealed": "checked" if key is not None else "not checked"}
+    header = {"origin": manifest.origin, "source": manifest.source, "kid": manifest.kid}
+    header |= {"sealed": "checked" if key is not None else "not checked"}
     if dry_run:
         show(
-            {**head, "events": [event.model_dump() for event in manifest.events]},
+            {**header, "events": [event.model_dump() for event in manifest.events]},
             [f"{event.id}\t{event.type}\t{event.time}" for event in manifest.events],
             as_json=as_json,
         )
         return
     with closing(identity(url=url).door()) as door:
-        told = [told_of(one) for one in import_package(package, door, wait=wait)]
+        results = [told_of(result) for result in import_package(package, door, wait=wait)]
     show(
-        {**head, "events": told},
+        {**header, "events": results},
         [
             "\t".join(
-                str(one.get(name) or "-")
+                str(result.get(name) or "-")
                 for name in ("id", "type", "outcome", "position", "time", "rx", "code", "detail_vi")
             )
-            for one in told
+            for result in results
         ],
         as_json=as_json,
     )
-    outcomes = {one["outcome"] for one in told}
+    outcomes = {result["outcome"] for result in results}
     if outcomes <= {"recorded"}:
         return
     if outcomes & {"unsent", "pending"}:

@@ -1,4 +1,4 @@
-"""``thidua personal commit``: a person's name becomes a commitment for the log and a signed file for the vault."""
+"""``thidua personal commit``: conversion of a person's name into a commitment for the log and a signed file for the vault."""
 
 from __future__ import annotations
 
@@ -29,18 +29,18 @@ from thidua.signing.base64url import encode_base64url
 from thidua.text_files import as_utf8, has_lost_letters
 
 app = typer.Typer(
-    help="Dữ liệu cá nhân: sổ chỉ giữ cam kết. / Personal data: the log holds commitments alone.",
+    help="Dữ liệu cá nhân: sổ chỉ giữ cam kết. / Personal data: the log stores only commitments.",
     no_args_is_help=True,
 )
 
 
 @app.callback()
 def _group() -> None:
-    """Keep ``commit`` a command of its own while it is the only one."""
+    """Keep ``commit`` as a subcommand; Typer would otherwise collapse a group with one command."""
 
 
 class NoValueError(RejectError):
-    """Standard input holds no value to commit to."""
+    """Standard input does not contain a usable value."""
 
     remedy = "Đưa giá trị vào đầu vào chuẩn, một dòng UTF-8. / Give the value on standard input, one line in UTF-8."
 
@@ -48,9 +48,10 @@ class NoValueError(RejectError):
         super().__init__(f"đầu vào chuẩn / standard input: {fault}")
 
 
-def _value() -> str:
+def _read_value() -> str:
     try:
-        # What Python reads as text is in the code page of the machine, and hardly ever what the pipe carried.
+        # Read bytes: Python would decode text with the machine's code page, which rarely matches the pipe's
+        # encoding.
         raw = as_utf8(sys.stdin.buffer.readline())
         value = unicodedata.normalize("NFC", raw.decode().strip())
     except UnicodeDecodeError:
@@ -66,33 +67,38 @@ def _value() -> str:
 def commit_person(
     out: Annotated[Path, typer.Argument(help="New signed file for the vault's keeper.")],
     subject: Annotated[
-        str, typer.Option(help="Where the commitment will stand: BVHTTDL or BVHTTDL/BGPB/2021.")
+        str,
+        typer.Option(
+            help="Subject of the event that will contain the commitment: BVHTTDL or BVHTTDL/BGPB/2021."
+        ),
     ],
     keep_until: Annotated[
-        datetime, typer.Option(formats=["%Y-%m-%d"], help="Last day of keeping the value.")
+        datetime,
+        typer.Option(formats=["%Y-%m-%d"], help="Last day on which the value may be stored."),
     ],
-    basis: Annotated[str, typer.Option(help="The legal ground on which it is kept.")],
+    basis: Annotated[str, typer.Option(help="Legal basis for storing the value.")],
     *,
-    field: Annotated[str, typer.Option(help="What the value is.")] = "name",
-    to: Annotated[str, typer.Option(help="Who receives the file.")] = "kho dữ liệu cá nhân",
+    field: Annotated[str, typer.Option(help="The kind of value.")] = "name",
+    to: Annotated[str, typer.Option(help="Recipient of the file.")] = "kho dữ liệu cá nhân",
     key_file: KeyFile = None,
     kid: Kid = None,
     source: Source = None,
     origin: Origin = None,
 ) -> None:
     """
-    Đọc một giá trị từ đầu vào chuẩn, in cam kết để đưa vào sự kiện. / Read one value from standard input.
+    Đọc một giá trị từ đầu vào chuẩn, in cam kết để đưa vào sự kiện. / Read a value from stdin and print its commitment.
 
-    Prints ``ref`` and the commitment that goes into the event; the value and its salt are in the file alone.
+    Prints ``ref`` and the commitment to put in the event. The value and its salt are written only to the
+    file.
     """
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()
-    value = _value()
+    value = _read_value()
     if "\0" in value:
         raise DisclosureError("rows/0/value", "NUL")
     salt, ref = secrets.token_bytes(SALT_BYTES), encode_base64url(secrets.token_bytes(REF_BYTES))
     day: date = keep_until.date()
-    plain: dict[str, Any] = {
+    row: dict[str, Any] = {
         "ref": ref,
         "unit": settings.need("source").removeprefix("/units/"),
         "subject": subject,
@@ -104,15 +110,15 @@ def commit_person(
         "keep_until": day,
     }
     try:
-        made = Disclosure(
+        disclosure = Disclosure(
             v=1,
             aud=settings.need("origin"),
             by=settings.need("source"),
             to=to,
             basis=basis,
-            rows=(DisclosedRow.model_validate(plain),),
+            rows=(DisclosedRow.model_validate(row),),
         )
     except ValidationError as error:
         raise misformed(error) from None
-    write_new(out, f"{made.signed(key, settings.need('kid'))}\n".encode())
-    typer.echo(json.dumps({"ref": ref, "commitment": plain["commitment"]}, indent=1))
+    write_new(out, f"{disclosure.signed(key, settings.need('kid'))}\n".encode())
+    typer.echo(json.dumps({"ref": ref, "commitment": row["commitment"]}, indent=1))

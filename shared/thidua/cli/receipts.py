@@ -1,4 +1,4 @@
-"""``thidua receipt show|check``."""
+"""``thidua receipt show|check``: commands that fetch and verify event receipts."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from thidua.signing import MAX_TOKEN_BYTES, VerifyingKey
 from thidua.text_files import as_utf8
 
 _HASH = re.compile(r"[A-Za-z0-9_-]{43}")
-_HASH_FIRST = {"ignore_unknown_options": True}
-"""One hash in sixty-four begins with a hyphen, and is no option."""
+_ALLOW_LEADING_HYPHEN = {"ignore_unknown_options": True}
+"""Parser settings that accept a hash starting with a hyphen (one in 64 do) as an argument."""
 
 app = typer.Typer(help="Biên nhận. / Receipts.", no_args_is_help=True)
 
@@ -32,7 +32,7 @@ class ReceiptFileError(RejectError):
 
 
 def token_in(path: Path) -> bytes:
-    """The signed receipt in a file, not yet parsed. Raises :class:`ReceiptFileError`."""
+    """Read a signed receipt from a file without parsing it; raise :class:`ReceiptFileError` on failure."""
     try:
         with path.open("rb") as file:
             return as_utf8(file.read(2 * MAX_TOKEN_BYTES + 4)).strip()
@@ -40,34 +40,36 @@ def token_in(path: Path) -> bytes:
         raise ReceiptFileError(path, error.strerror or str(error)) from None
 
 
-@app.command("show", context_settings=_HASH_FIRST)
+@app.command("show", context_settings=_ALLOW_LEADING_HYPHEN)
 def show_receipt(
     event_hash: Annotated[str, typer.Argument(help="The event's hash.")],
     url: Url = None,
     signed: Annotated[
-        bool, typer.Option("--signed", help="Print it as the door signs it.")
+        bool, typer.Option("--signed", help="Print the signed receipt (JWS).")
     ] = False,
     as_json: AsJson = False,
 ) -> None:
-    """Xem biên nhận của một sự kiện. / Show what became of an event; exit 5 when nothing is known."""
+    """Xem biên nhận của một sự kiện. / Show an event's receipt; exit 5 if the event is unknown."""
     with closing(identity(url=url).door()) as door:
         if signed:
             token = door.signed_receipt(event_hash)
             show({"receipt": token}, [token], as_json=as_json)
             return
         reply = door.receipt(event_hash)
-    told = reply.document
-    lines = [f"{key}\t{value}" for key, value in told.items()]
-    if "detail_vi" in told:
-        lines = [f"{told[f'{part}_vi']} / {told[f'{part}_en']}" for part in ("detail", "fix")]
-    show(told, lines, as_json=as_json)
+    document = reply.document
+    lines = [f"{key}\t{value}" for key, value in document.items()]
+    if "detail_vi" in document:
+        lines = [
+            f"{document[f'{part}_vi']} / {document[f'{part}_en']}" for part in ("detail", "fix")
+        ]
+    show(document, lines, as_json=as_json)
     if reply.status == 404:  # noqa: PLR2004 - Not Found
         raise typer.Exit(Exit.NOT_FOUND)
     if reply.outcome not in ("recorded", "pending"):
         raise typer.Exit(Exit.REFUSED)
 
 
-@app.command("check", context_settings=_HASH_FIRST)
+@app.command("check", context_settings=_ALLOW_LEADING_HYPHEN)
 def check(
     receipt: Annotated[
         str, typer.Argument(metavar="FILE|HASH", help="A signed receipt, or an event's hash.")
@@ -75,7 +77,7 @@ def check(
     door_key: Annotated[
         str | None,
         typer.Option(
-            help="The door's public key (SPKI), as its authority gives it out.",
+            help="The door's public key (SPKI), as published by the authority.",
             envvar="THIDUA_DOOR_KEY",
         ),
     ] = None,
@@ -84,9 +86,10 @@ def check(
     as_json: AsJson = False,
 ) -> None:
     """
-    Kiểm tra chữ ký trên biên nhận. / Check the door's signature on a receipt.
+    Kiểm tra chữ ký trên biên nhận. / Verify the server's signature on a receipt.
 
-    Exit 0 only when the signature holds; 4 when it does not; a receipt that could not be checked is never 0.
+    Exit 0 only if the signature is valid, and 4 if it is invalid. A receipt that could not be checked never
+    exits 0.
     """
     settings = identity(origin=origin, url=url, door_key=door_key)
     key = VerifyingKey.from_spki(settings.need("door_key"), "EdDSA")
@@ -94,20 +97,20 @@ def check(
     if path.exists():
         token = token_in(path)
     elif not _HASH.fullmatch(receipt):
-        note(f"không có tệp {path} / no such file, and no event's hash")
+        note(f"không có tệp {path} / no such file, and not an event hash")
         raise typer.Exit(Exit.NOT_FOUND)
     else:
         with closing(settings.door()) as door:
             token = door.signed_receipt(receipt).encode()
-    found = check_receipt(token, key, origin=settings.values.get("origin"))
-    if not path.exists() and found.hash != receipt:
-        note(f"biên nhận của sự kiện khác / the receipt of another event: {found.hash}")
+    claims = check_receipt(token, key, origin=settings.values.get("origin"))
+    if not path.exists() and claims.hash != receipt:
+        note(f"biên nhận của sự kiện khác / the receipt of another event: {claims.hash}")
         raise typer.Exit(Exit.UNPROVEN)
-    document = found.document()
+    document = claims.document()
     show(
         {"valid": True, **document},
         [
-            "Chữ ký hợp lệ / the signature holds",
+            "Chữ ký hợp lệ / the signature is valid",
             *(f"{key}\t{value}" for key, value in document.items()),
         ],
         as_json=as_json,

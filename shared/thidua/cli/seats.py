@@ -1,4 +1,4 @@
-"""A trustee at work: the log it has read, its place in the draft, and its desk, held while a command runs."""
+"""The context of a trustee command: the verified log, the trustee's place in the election and a locked workspace."""
 
 from __future__ import annotations
 
@@ -23,73 +23,74 @@ if TYPE_CHECKING:
     from thidua.voting.rounds import Place
 
 Office = Annotated[
-    str | None, typer.Option(help="Which of its offices, where one source holds several shares.")
+    str | None,
+    typer.Option(help="The trustee's office, if one publisher holds several key shares."),
 ]
 
 
 class NotATrusteeError(RejectError):
-    """The draft names no such trustee, or several of this source."""
+    """The election draft names no trustee for this publisher, or more than one."""
 
-    remedy = "Nếu giữ nhiều phần khóa, nêu --office. / Where one source holds several shares, name --office."
+    remedy = "Nếu giữ nhiều phần khóa, nêu --office. / If one publisher holds several key shares, pass --office."
 
     def __init__(self, source: str, offices: list[str]) -> None:
-        told = ", ".join(offices) or "–"
+        matching = ", ".join(offices) or "–"
         super().__init__(
-            f"{source}: không phải một người giữ khóa của cuộc này / is not one trustee of this ballot: {told}"
+            f"{source}: không phải một người giữ khóa của cuộc này / is not one trustee of this ballot: {matching}"
         )
 
 
 @dataclass(slots=True)
 class Seat:
-    """A trustee at work: its settings, the log it has read, its place and its desk."""
+    """The state of a running trustee command: settings, verified log, place in the election and local workspace."""
 
     settings: Identity
-    read: Read
-    told: Told
+    log: Read
+    ballot: Told
     keys: Told
     place: Place
     desk: TrusteeDesk
 
-    def look(self) -> None:
-        """Hold the log to what was seen before: it must go on from there."""
-        held = self.read.held
-        self.desk.continues(held.size, lambda size: root_at(held, size))
+    def check_log_continues(self) -> None:
+        """Check that the log extends the one that this trustee saw last."""
+        archive = self.log.held
+        self.desk.continues(archive.size, lambda size: root_at(archive, size))
 
-    def note(self) -> None:
-        """Keep the log that was read as the one that was seen; what it says has held."""
-        held = self.read.held
-        self.desk.see(held.size, root_at(held, held.size))
+    def remember_log(self) -> None:
+        """Record the current log as the last one seen. Call this only after its content has been verified."""
+        archive = self.log.held
+        self.desk.see(archive.size, root_at(archive, archive.size))
 
-    def event_name(self, what: str) -> str:
-        """The beginning of an event's id."""
-        return f"{what}:{self.told.draft.uuid}:{self.place.owner}"
+    def event_name(self, action: str) -> str:
+        """Return the prefix for the id of an event that this trustee publishes."""
+        return f"{action}:{self.ballot.draft.uuid}:{self.place.owner}"
 
 
-def _place(keys: Told, source: str, office: str | None) -> Place:
+def _find_place(keys: Told, source: str, office: str | None) -> Place:
     holders = [holder for group in keys.draft.trustees for holder in group.holders]
-    found = [
+    matches = [
         (place, holder.office)
         for place, holder in zip(keys.places, holders, strict=True)
         if place.source == source and office in (None, holder.office)
     ]
-    if len(found) != 1:
-        raise NotATrusteeError(source, [name for _, name in found])
-    return found[0][0]
+    if len(matches) != 1:
+        raise NotATrusteeError(source, [name for _, name in matches])
+    return matches[0][0]
 
 
 @contextmanager
-def seated(where: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
-    """The seat that the settings and *office* name, for as long as the command runs."""
-    settings = where.settings()
+def seated(options: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
+    """Open the session of the trustee that the settings and *office* identify, and lock its workspace."""
+    settings = options.settings()
     source = settings.need("source")
-    read = read_log(settings, cycle, judged=True)
-    told = read.ballots.named(ballot)
-    keys = read.ballots.keys_for(told)
-    place = _place(keys, source, office)
+    log = read_log(settings, cycle, judged=True)
+    secret_ballot = log.ballots.named(ballot)
+    keys = log.ballots.keys_for(secret_ballot)
+    place = _find_place(keys, source, office)
     folder = settings.custody_folder / keys.draft.uuid / f"trustee-{place.owner}"
     desk = TrusteeDesk(folder, secrets.token_bytes, custody.COST)
     with desk.alone():
-        seat = Seat(settings, read, told, keys, place, desk)
-        seat.look()
-        read.warn()
+        seat = Seat(settings, log, secret_ballot, keys, place, desk)
+        seat.check_log_continues()
+        log.print_warning()
         yield seat

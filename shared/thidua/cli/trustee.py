@@ -1,4 +1,4 @@
-"""``thidua trustee init|confirm|drill|decrypt|destroy``: one holder of a share of the key, who trusts no server."""
+"""``thidua trustee init|confirm|drill|decrypt|destroy``: commands for the holder of a key share, who trusts no server."""
 
 from __future__ import annotations
 
@@ -48,9 +48,9 @@ from thidua.voting.canonical import hex_hash
 from thidua.voting.tally import read_partial_decryption
 
 PAUSE = 3.0
-"""Seconds between two looks at the log while the others are waited for."""
-SHORTEST_PRINT = 16
-"""Characters of a fingerprint that are compared by telephone: 96 bits."""
+"""Seconds between polls of the log while waiting for the other trustees."""
+MIN_FINGERPRINT_LENGTH = 16
+"""The minimum number of fingerprint characters to compare by telephone (96 bits)."""
 STATEMENT = (
     "Đã hủy phần khóa và mọi bản sao của nó. / The share and every copy of it are destroyed."
 )
@@ -61,7 +61,7 @@ app = typer.Typer(
 
 
 class StillNeededError(RejectError):
-    """A ballot that uses the key has neither a result nor been voided."""
+    """The key share cannot be destroyed: a ballot that uses the key has no result yet and is not void."""
 
     remedy = "Chỉ hủy sau khi có kết quả hoặc cuộc bỏ phiếu đã hủy. / Destroy it after the result, or once the ballot is void."
 
@@ -78,7 +78,7 @@ def init(
     *,
     office: Office = None,
     patience: Annotated[
-        float, typer.Option(min=0, help="Seconds to go on while the others have not spoken.")
+        float, typer.Option(min=0, help="Seconds to keep waiting for the other trustees.")
     ] = 0.0,
     passphrase_file: PassphraseFile = None,
     key_store: KeyStore = None,
@@ -95,37 +95,38 @@ def init(
     as_json: AsJson = False,
 ) -> None:
     """
-    Tạo phần khóa cùng các người giữ khóa khác, bốn lượt. / Make the share together with the others, in four rounds.
+    Tạo phần khóa cùng các người giữ khóa khác, bốn lượt. / Generate a key share with the other trustees, in four rounds.
 
-    Run it again until it says that all is done: each time it publishes what the others wait for. Exit 7: wait for
-    those named; 4: somebody's word does not hold, and who.
+    Run the command repeatedly until it reports completion; each run publishes the next message that the
+    others need. Exit 7: wait for the listed trustees; 4: a trustee's message is invalid, and the error names
+    that trustee.
     """
-    where = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
+    options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     passphrase: str | None = None
     deadline = time.monotonic() + patience
     while True:
-        with seated(where, cycle, ballot, office) as seat:
+        with seated(options, cycle, ballot, office) as seat:
             if passphrase is None:
-                new = not seat.desk.record.is_made
+                is_new = not seat.desk.record.is_made
                 passphrase = ask_passphrase(
-                    seat.settings, seat.desk.folder, passphrase_file, new=new
+                    seat.settings, seat.desk.folder, passphrase_file, new=is_new
                 )
             step = next_step(seat.keys, seat.place, seat.desk, passphrase, secrets.randbelow)
-            seat.note()
+            seat.remember_log()
             if step.says is None and not step.waits:
-                done = "Đã xong phần khóa. Tiếp theo: thidua trustee confirm / The share is made; next: confirm."
-                show({"owner": seat.place.owner, "done": True}, [done], as_json=as_json)
+                message = "Đã xong phần khóa. Tiếp theo: thidua trustee confirm / The key share is ready; next: confirm."
+                show({"owner": seat.place.owner, "done": True}, [message], as_json=as_json)
                 return
             if step.says is not None:
                 name = seat.event_name(step.says.TYPE.split(".")[2])
                 client = seat.settings.client(wait=wait)
-                item = publish(client, seat.told.subject, step.says, name)
+                item = publish(client, seat.ballot.subject, step.says, name)
                 if item.state is not State.RECORDED or time.monotonic() + PAUSE > deadline:
                     finish(item, as_json=as_json, owner=seat.place.owner, done=False)
             elif time.monotonic() + PAUSE > deadline:
                 show(
                     {"owner": seat.place.owner, "done": False, "waits_for": list(step.waits)},
-                    [f"Chờ người giữ khóa số / waiting for trustees: {_listed(step.waits)}"],
+                    [f"Chờ người giữ khóa số / waiting for trustees: {_format_owners(step.waits)}"],
                     as_json=as_json,
                 )
                 raise typer.Exit(Exit.UNAVAILABLE)
@@ -139,7 +140,9 @@ def confirm(
     *,
     fingerprint: Annotated[
         str | None,
-        typer.Option(help="What another trustee reads out: its first 16 characters or more."),
+        typer.Option(
+            help="The fingerprint that another trustee reads out: at least 16 characters."
+        ),
     ] = None,
     office: Office = None,
     archive: Archive = None,
@@ -150,30 +153,30 @@ def confirm(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đọc cuộc bầu, so mã băm qua điện thoại rồi xác nhận. / Read the election, compare its fingerprint, confirm it.
+    Đọc cuộc bầu, so mã băm qua điện thoại rồi xác nhận. / Review the election, compare its fingerprint and confirm it.
 
-    Everything is worked out again from the log; the fingerprint heard must be the one worked out here. Exit 4:
-    it is another, and nothing was confirmed.
+    The election is recomputed from the log, and the fingerprint that another trustee reads out must match.
+    Exit 4: the fingerprints differ, and nothing was confirmed.
     """
-    where = Where(source=source, origin=origin, archive=archive, policy=policy, custody=custody)
-    with seated(where, cycle, ballot, office) as seat:
-        election, _ = check_fixed(seat.told, seat.keys)
-        seat.note()
+    options = Where(source=source, origin=origin, archive=archive, policy=policy, custody=custody)
+    with seated(options, cycle, ballot, office) as seat:
+        election, _ = check_fixed(seat.ballot, seat.keys)
+        seat.remember_log()
         if not as_json:
-            for line in election_words(seat.told, election):
+            for line in election_words(seat.ballot, election):
                 typer.echo(line)
         heard = fingerprint or typer.prompt(
             "Mã băm nghe được từ người giữ khóa khác / the fingerprint another trustee reads out",
             err=True,
         )
         heard = "".join(heard.split())
-        if len(heard) < SHORTEST_PRINT or not election.fingerprint.startswith(heard):
+        if len(heard) < MIN_FINGERPRINT_LENGTH or not election.fingerprint.startswith(heard):
             raise OtherElectionError(heard, election.fingerprint)
         seat.desk.confirm(election)
-        done = f"Đã xác nhận / confirmed: {election.fingerprint}"
+        message = f"Đã xác nhận / confirmed: {election.fingerprint}"
         show(
             {"owner": seat.place.owner, "fingerprint": election.fingerprint},
-            [done],
+            [message],
             as_json=as_json,
         )
 
@@ -199,19 +202,19 @@ def drill(
     as_json: AsJson = False,
 ) -> None:
     """
-    Diễn tập: dùng thử phần khóa trước khi mở bỏ phiếu. / Use the share once, on what is no vote, before the opening.
+    Diễn tập: dùng thử phần khóa trước khi mở bỏ phiếu. / Test the key share on a dummy value before the ballot opens.
 
-    Publishes the fingerprint that was confirmed with it.
+    Also publishes the election fingerprint that you confirmed.
     """
-    where = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
-    with seated(where, cycle, ballot, office) as seat:
-        election, trustees = check_fixed(seat.told, seat.keys)
+    options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
+    with seated(options, cycle, ballot, office) as seat:
+        election, trustees = check_fixed(seat.ballot, seat.keys)
         seat.desk.confirmed(election)
-        seat.note()
+        seat.remember_log()
         passphrase = ask_passphrase(seat.settings, seat.desk.folder, passphrase_file, new=False)
-        said = drilled(seat.told, trustees, seat.place, seat.desk, passphrase, secrets.randbelow)
+        event = drilled(seat.ballot, trustees, seat.place, seat.desk, passphrase, secrets.randbelow)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.told.subject, said, seat.event_name("drill"))
+        item = publish(client, seat.ballot.subject, event, seat.event_name("drill"))
         finish(item, as_json=as_json, owner=seat.place.owner)
 
 
@@ -236,30 +239,28 @@ def decrypt(
     as_json: AsJson = False,
 ) -> None:
     """
-    Đếm lại từ sổ rồi góp phần mở kết quả. / Count again from the log, then take part in opening the result.
+    Đếm lại từ sổ rồi góp phần mở kết quả. / Recount from the log, then publish a partial decryption of the result.
 
-    One sum of an election, once: a second one is refused (exit 3), as is an election that was not confirmed here.
-    Exit 4: the fingerprint, a vote, or the published sum does not hold.
+    Only one tally per election is ever decrypted: a second is refused (exit 3), as is an election that was
+    not confirmed on this machine. Exit 4: the fingerprint, a vote or the published tally is invalid.
     """
-    where = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
-    with seated(where, cycle, ballot, office) as seat:
-        if seat.told.result is not None:
-            done = (
-                "Kết quả đã mở, không cần thêm phần nào. / The result is open; no part is needed."
-            )
-            show({"owner": seat.place.owner, "needed": False}, [done], as_json=as_json)
+    options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
+    with seated(options, cycle, ballot, office) as seat:
+        if seat.ballot.result is not None:
+            message = "Kết quả đã mở, không cần thêm phần nào. / The result is decrypted; no share is needed."
+            show({"owner": seat.place.owner, "needed": False}, [message], as_json=as_json)
             return
-        counted = recount(seat.told, seat.keys)
-        seat.note()
+        counted = recount(seat.ballot, seat.keys)
+        seat.remember_log()
         passphrase = ask_passphrase(seat.settings, seat.desk.folder, passphrase_file, new=False)
         text = seat.desk.decrypt(counted.election, counted.tally, passphrase, secrets.randbelow)
-        owner, known = seat.place.owner, seat.told.decryptions
+        owner, published = seat.place.owner, seat.ballot.decryptions
         read_partial_decryption(counted.election, counted.trustees, counted.tally, owner, text)
-        if known.get(owner, text) != text:
+        if published.get(owner, text) != text:
             raise OtherKeysError(owner, s.PartiallyDecrypted.TYPE)
-        said = s.PartiallyDecrypted(ballot=ballot, owner=owner, decryption=text)
+        event = s.PartiallyDecrypted(ballot=ballot, owner=owner, decryption=text)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.told.subject, said, seat.event_name("decrypt"))
+        item = publish(client, seat.ballot.subject, event, seat.event_name("decrypt"))
         digest = hex_hash(counted.tally.sized_text)
         lines = [
             f"Đã đếm lại {counted.tally.counted} phiếu / ballots counted again",
@@ -276,7 +277,7 @@ def destroy(
     ballot: BallotName,
     *,
     confirm: Annotated[str, typer.Option(help="The ballot's name, typed again.")] = "",
-    statement: Annotated[str, typer.Option(help="What is stated in the log.")] = STATEMENT,
+    statement: Annotated[str, typer.Option(help="The statement to record in the log.")] = STATEMENT,
     office: Office = None,
     key_store: KeyStore = None,
     archive: Archive = None,
@@ -292,21 +293,22 @@ def destroy(
     as_json: AsJson = False,
 ) -> None:
     """
-    Hủy phần khóa sau thời hạn khiếu nại. / Destroy the share once the time for complaints is over.
+    Hủy phần khóa sau thời hạn khiếu nại. / Destroy the key share after the complaint period has ended.
 
-    The log judges whether it is time; the files go when it has recorded the statement. Destroy paper copies too.
+    The service decides whether the period has ended, and the files are deleted once the statement is
+    recorded. Destroy any paper copies too.
     """
-    where = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
+    options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     if confirm != ballot:
         note(f"Xác nhận bằng / confirm with: --confirm {ballot}")
         raise typer.Exit(Exit.USAGE)
-    with seated(where, cycle, ballot, office) as seat:
-        needed = seat.read.ballots.open_with(seat.keys)
+    with seated(options, cycle, ballot, office) as seat:
+        needed = seat.log.ballots.open_with(seat.keys)
         if needed:
             raise StillNeededError(needed)
-        said = s.KeyShareDestroyed(ballot=ballot, owner=seat.place.owner, statement=statement)
+        event = s.KeyShareDestroyed(ballot=ballot, owner=seat.place.owner, statement=statement)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.told.subject, said, seat.event_name("destroy"))
+        item = publish(client, seat.ballot.subject, event, seat.event_name("destroy"))
         if item.state is State.RECORDED:
             seat.desk.destroy()
             if seat.settings.uses_key_store:
@@ -314,5 +316,5 @@ def destroy(
         finish(item, as_json=as_json, owner=seat.place.owner)
 
 
-def _listed(owners: tuple[int, ...]) -> str:
+def _format_owners(owners: tuple[int, ...]) -> str:
     return ", ".join(map(str, owners))

@@ -1,4 +1,4 @@
-"""``thidua verify``: an auditor's check of an archive folder, offline, against a policy got on paper."""
+"""``thidua verify``: offline verification of an archive folder against an independently obtained policy."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 EXIT_FAILS = 4
 EXIT_NOT_CHECKED = 9
 
-SIGNS = {
+VERDICT_LABELS = {
     Verdict.HOLDS: "✓ đúng / holds",
     Verdict.FAILS: "✗ SAI / FAILS",
     Verdict.NOTHING: "– không có gì / nothing to check",
@@ -42,102 +42,106 @@ def verify_folder(
     ],
     policy: Annotated[
         Path,
-        typer.Option(help="Policy file got on another way: log key, witnesses, quorum, root key."),
+        typer.Option(
+            help="Policy file, obtained through a separate channel: log key, witnesses, quorum, root key."
+        ),
     ],
-    as_json: Annotated[bool, typer.Option("--json", help="One JSON object.")] = False,
+    as_json: Annotated[bool, typer.Option("--json", help="Print the report as JSON.")] = False,
     signatures: Annotated[
-        bool, typer.Option(help="Check every event's signature; without it the exit is never 0.")
+        bool, typer.Option(help="Verify event signatures. If skipped, the exit code is never 0.")
     ] = True,
-    jobs: Annotated[int, typer.Option(min=0, help="Processes; 0 = one a core.")] = 0,
+    jobs: Annotated[int, typer.Option(min=0, help="Number of processes; 0 = one per core.")] = 0,
     resume: Annotated[
-        Path | None, typer.Option(help="File that keeps which signatures were checked.")
+        Path | None, typer.Option(help="File that records verified signatures, to resume a run.")
     ] = None,
     disclosure: Annotated[
         list[Path] | None,
-        typer.Option(help="Personal data disclosed to you, signed: held against its commitments."),
+        typer.Option(help="Signed disclosure of personal data to check against its commitments."),
     ] = None,
 ) -> None:
     """
     Kiểm tra kho lưu, ngoại tuyến. / Verify an archive, offline.
 
-    Exit 0 only if all was checked and holds; 4 when a proof says no; 9 when something could not be checked.
+    Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked.
     """
     try:
         if not folder.is_dir():
-            raise ArchiveUnreadableError(str(folder), "không phải thư mục / is no folder")
-        known = policy_in(policy, folder)
+            raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")
+        trust_policy = policy_in(policy, folder)
         task = Task(
             folder,
-            known,
+            trust_policy,
             judges=tuple(point.load() for point in entry_points(group="thidua.judges")),
-            rebuilding=_rebuilding(),
+            rebuilding=_find_rebuilder(),
             signatures=signatures,
             jobs=jobs,
             resume=resume,
             disclosures=tuple(map(bring, disclosure or ())),
         )
-        found = _with_progress(task, quiet=as_json)
+        verified = _verify_with_progress(task, quiet=as_json)
     except ThiduaError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(EXIT_NOT_CHECKED) from None
     if as_json:
-        typer.echo(json.dumps(found.document(), ensure_ascii=False, indent=1))
+        typer.echo(json.dumps(verified.document(), ensure_ascii=False, indent=1))
     else:
-        typer.echo(report(found))
-    if not found.holds:
-        raise typer.Exit(EXIT_FAILS if found.fails else EXIT_NOT_CHECKED)
+        typer.echo(report(verified))
+    if not verified.holds:
+        raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
 
 
-def report(found: Verified) -> str:
-    """The report in words, Vietnamese first."""
+def report(verified: Verified) -> str:
+    """Format a verification report as text, Vietnamese first."""
     lines = [
-        f"Sổ / log        {found.origin}",
-        f"Số mục / entries {found.size}",
-        f"Gốc / root      {found.root or '–'}",
+        f"Sổ / log        {verified.origin}",
+        f"Số mục / entries {verified.size}",
+        f"Gốc / root      {verified.root or '–'}",
         "",
     ]
-    for one in found.results:
-        check = CHECKS[one.check]
-        number = f" ({one.count})" if one.count is not None else ""
+    for result in verified.results:
+        check = CHECKS[result.check]
+        number = f" ({result.count})" if result.count is not None else ""
         lines.append(
-            f"{one.check} {SIGNS[one.verdict]}{number} · {check.title_vi} / {check.title_en}"
+            f"{result.check} {VERDICT_LABELS[result.verdict]}{number} · {check.title_vi} / {check.title_en}"
         )
-        if one.vi:
-            at = f"vị trí / position {one.position}: " if one.position is not None else ""
-            told = one.vi if one.vi == one.en else f"{one.vi} / {one.en}"
-            lines.append(f"      {at}{told}")
-    lines += [_row(one) for one in found.disclosed]
-    if versions := [name for name in found.counts if name.startswith("judge-")]:
-        told = ", ".join(
-            f"{name.removeprefix('judge-')}: {found.counts[name]}" for name in versions
+        if result.vi:
+            location = (
+                f"vị trí / position {result.position}: " if result.position is not None else ""
+            )
+            detail = result.vi if result.vi == result.en else f"{result.vi} / {result.en}"
+            lines.append(f"      {location}{detail}")
+    lines += [_format_disclosed_row(result) for result in verified.disclosed]
+    if versions := [name for name in verified.counts if name.startswith("judge-")]:
+        detail = ", ".join(
+            f"{name.removeprefix('judge-')}: {verified.counts[name]}" for name in versions
         )
-        lines.append(f"Số mục xét theo từng phiên bản / entries by judge version  {told}")
-    if said := found.counts.get("said"):
+        lines.append(f"Số mục xét theo từng phiên bản / entries by judge version  {detail}")
+    if schema_refusals := verified.counts.get("said"):
         lines.append(
-            f"Sai dạng, không xét lại được / refused for their form, not judged again: {said}"
+            f"Sai dạng, không xét lại được / refused for their form, not judged again: {schema_refusals}"
         )
-    return "\n".join([*lines, "", _sentence(found)])
+    return "\n".join([*lines, "", _format_conclusion(verified)])
 
 
-def _row(one: RowFound) -> str:
-    told = f"      {one.ref} {one.unit} {one.field}: mở cam kết ở mục / opens entry {one.position}"
-    erased = f"đã xóa theo mục / erased by entry {one.erased}"
-    return told if one.erased is None else f"{told}; {erased}"
+def _format_disclosed_row(row: RowFound) -> str:
+    line = f"      {row.ref} {row.unit} {row.field}: mở cam kết ở mục / opens entry {row.position}"
+    erased = f"đã xóa theo mục / erased by entry {row.erased}"
+    return line if row.erased is None else f"{line}; {erased}"
 
 
-def _sentence(found: Verified) -> str:
-    if found.fails:
-        bad = next(one for one in found.results if one.verdict is Verdict.FAILS)
-        at = f", vị trí / position {bad.position}" if bad.position is not None else ""
-        return f"KHÔNG ĐÚNG: {bad.check}{at}. / A proof says no: {bad.check}."
-    if found.holds:
-        return f"ĐÚNG: {found.size} mục, đã kiểm tất cả. / Everything was checked and holds."
+def _format_conclusion(verified: Verified) -> str:
+    if verified.fails:
+        failure = next(result for result in verified.results if result.verdict is Verdict.FAILS)
+        location = f", vị trí / position {failure.position}" if failure.position is not None else ""
+        return f"KHÔNG ĐÚNG: {failure.check}{location}. / A proof says no: {failure.check}."
+    if verified.holds:
+        return f"ĐÚNG: {verified.size} mục, đã kiểm tất cả. / Everything was checked and holds."
     return "CHƯA KIỂM HẾT, chưa thể kết luận. / Not everything could be checked: no conclusion."
 
 
 @dataclass(frozen=True, slots=True)
-class _Registered:
-    """The application's own way of rebuilding, imported only in the process that does so."""
+class _LazyRebuilder:
+    """A lazy loader for the application's read-model rebuilder, so that only the worker process imports it."""
 
     point: EntryPoint
 
@@ -146,18 +150,18 @@ class _Registered:
         return rebuilding
 
 
-def _rebuilding() -> _Registered | None:
-    found = [*entry_points(group="thidua.rebuild")]
-    return _Registered(found[0]) if found else None
+def _find_rebuilder() -> _LazyRebuilder | None:
+    points = [*entry_points(group="thidua.rebuild")]
+    return _LazyRebuilder(points[0]) if points else None
 
 
-def _with_progress(task: Task, *, quiet: bool) -> Verified:
+def _verify_with_progress(task: Task, *, quiet: bool) -> Verified:
     console = Console(stderr=True)
     if quiet or not console.is_terminal:
         return verify(task)
-    words = TextColumn("Kiểm tra / verifying {task.completed:.0f}/{task.total:.0f}")
-    columns = (words, BarColumn(), TimeRemainingColumn())
-    # It draws from this thread alone: verify() forks its workers only where no other thread runs.
+    label = TextColumn("Kiểm tra / verifying {task.completed:.0f}/{task.total:.0f}")
+    columns = (label, BarColumn(), TimeRemainingColumn())
+    # Draw from this thread only: verify() forks its workers only if no other thread is running.
     with Progress(*columns, console=console, auto_refresh=False) as bar:
         row = bar.add_task("verify", total=1)
 

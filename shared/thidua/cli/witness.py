@@ -1,4 +1,4 @@
-"""``thidua witness``: what a province runs to cosign the log's checkpoints, with nothing but a key and a folder."""
+"""``thidua witness``: a server that a province runs to cosign the log's checkpoints; it needs only a key and a folder."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ Name = Annotated[str, typer.Option(help="The witness's name: dbn.example.vn/cosi
 
 @app.command("vkey")
 def vkey(key_file: KeyFile, name: Name) -> None:
-    """In khóa công khai để ghi vào chính sách. / Print the public key for everybody's policy."""
-    typer.echo(_signer(key_file, name).public.vkey)
+    """In khóa công khai để ghi vào chính sách. / Print the public key to put in policy files."""
+    typer.echo(_load_signer(key_file, name).public.vkey)
 
 
 @app.command("run")
@@ -39,7 +39,7 @@ def run(
     key_file: KeyFile,
     name: Name,
     log: Annotated[list[str], typer.Option(help="The log's vkey, as on paper; may be repeated.")],
-    home: Annotated[Path, typer.Option(help="Folder that keeps what was seen.")] = Path(
+    home: Annotated[Path, typer.Option(help="Folder for the last cosigned checkpoints.")] = Path(
         "thidua-witness"
     ),
     host: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",
@@ -47,10 +47,10 @@ def run(
 ) -> None:
     """Chạy nhân chứng. / Run the witness until it is stopped."""
     home.mkdir(parents=True, exist_ok=True)
-    keys = [_log_key(line) for line in log]
+    keys = [_parse_log_key(line) for line in log]
     if any(key.kind != LOG for key in keys):
         raise typer.BadParameter("--log: cần khóa của sổ / a log's key is needed")
-    witness = Witness(_signer(key_file, name), {key.name: key for key in keys}, home)
+    witness = Witness(_load_signer(key_file, name), {key.name: key for key in keys}, home)
     for key in keys:
         witness.seen(key.name)
     server = witness_server(witness, host, port)
@@ -62,7 +62,7 @@ def run(
 
 
 def witness_server(witness: Witness, host: str, port: int) -> ThreadingHTTPServer:
-    """An HTTP server of *witness*, bound and not yet serving."""
+    """Return an HTTP server for *witness* that is bound but not yet serving."""
 
     class Handler(BaseHTTPRequestHandler):
         timeout = IDLE_SECONDS
@@ -70,21 +70,24 @@ def witness_server(witness: Witness, host: str, port: int) -> ThreadingHTTPServe
         def do_POST(self) -> None:
             length = self.headers.get("content-length", "")
             if self.path != "/add-checkpoint":
-                self._say(HTTPStatus.NOT_FOUND, "POST /add-checkpoint\n")
+                self._respond(HTTPStatus.NOT_FOUND, "POST /add-checkpoint\n")
             elif not length.isdecimal() or int(length[:12]) > MOST_REQUEST_BYTES:
-                self._say(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"<= {MOST_REQUEST_BYTES}\n")
+                self._respond(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"<= {MOST_REQUEST_BYTES}\n")
             else:
                 try:
                     answer = witness.add_checkpoint(
                         self.rfile.read(int(length)), now=int(time.time())
                     )
                 except (ThiduaError, OSError) as error:
-                    self._say(HTTPStatus.INTERNAL_SERVER_ERROR, "the witness's own state\n")
+                    self._respond(
+                        HTTPStatus.INTERNAL_SERVER_ERROR,
+                        "the witness cannot use its stored state\n",
+                    )
                     typer.echo(f"{error}", err=True)
                 else:
-                    self._say(*answer)
+                    self._respond(*answer)
 
-        def _say(self, status: HTTPStatus, body: str, media: str = "text/plain") -> None:
+        def _respond(self, status: HTTPStatus, body: str, media: str = "text/plain") -> None:
             raw = body.encode()
             self.send_response(status)
             self.send_header("content-type", media)
@@ -93,12 +96,12 @@ def witness_server(witness: Witness, host: str, port: int) -> ThreadingHTTPServe
             self.wfile.write(raw)
 
         def log_message(self, *_: object) -> None:
-            """Say nothing of single requests."""
+            """Suppress the log line for each request."""
 
     return ThreadingHTTPServer((host, port), Handler)
 
 
-def _log_key(line: str) -> NoteKey:
+def _parse_log_key(line: str) -> NoteKey:
     try:
         return NoteKey.parse(line)
     except ArchiveFaultError:
@@ -106,7 +109,7 @@ def _log_key(line: str) -> NoteKey:
         raise SettingValueError("log", expected, line) from None
 
 
-def _signer(key_file: Path, name: str) -> NoteSigner:
+def _load_signer(key_file: Path, name: str) -> NoteSigner:
     key = read_key(key_file)
     if key.verifying_key.alg is not Algorithm.EDDSA:
         raise KeyFileError(key_file, f"cần / needed Ed25519, --alg EdDSA; {key.verifying_key.alg}")
