@@ -169,7 +169,7 @@ function signedBy(note, key, check) {
       message = Buffer.from(`cosignature/v1\ntime ${payload.readBigUInt64BE(0)}\n${note.text}`);
       signature = payload.subarray(8);
     }
-    if (!verifySignature(null, message, key.key, signature)) throw new CheckFailure(check, `${key.name}: its signature does not hold`);
+    if (!verifySignature(null, message, key.key, signature)) throw new CheckFailure(check, `${key.name}: its signature is invalid`);
     found = true;
   }
   return found;
@@ -312,7 +312,7 @@ class Log {
     const [service] = String(entry.by).split("/");
     const judge = service === "genesis" ? "units" : service;
     if (entry.said) {
-      if (!maySign(this.keys.get(entry.said.kid), entry.said.type)) throw new CheckFailure("V07", `${entry.said.kid} signs nothing here`, position);
+      if (!maySign(this.keys.get(entry.said.kid), entry.said.type)) throw new CheckFailure("V07", `${entry.said.kid} is not an active signing key here`, position);
       this.advanceChain(position, judge, entry.said, entry.said.hash, entry.rx, entry.said.subject);
       return this.checkJudge(position, entry, entry.said);
     }
@@ -335,9 +335,9 @@ class Log {
       this.register(event.data.root_kid, event.source, event.data.root_alg, event.data.root_spki);
     }
     const key = this.keys.get(head.kid);
-    if (!maySign(key, event.type) || key.owner !== event.source) throw new CheckFailure("V07", `${head.kid} signs nothing here`, position);
+    if (!maySign(key, event.type) || key.owner !== event.source) throw new CheckFailure("V07", `${head.kid} is not an active signing key here`, position);
     if (head.alg !== key.alg || !checkJws(key, `${header}.${payload}`, bytes)) {
-      throw new CheckFailure("V06", `the signature of ${head.kid} does not hold`, position);
+      throw new CheckFailure("V06", `the signature of ${head.kid} is invalid`, position);
     }
     const hash = sha256(Buffer.from(`${header}.${payload}`)).toString("base64url");
     this.advanceChain(position, judge, { kid: head.kid, seq: event.seq, prev: event.prev }, hash, entry.rx, event.subject);
@@ -365,20 +365,20 @@ class Log {
       if (position === 1) this.root = { subject, source: `/authorities/${subject}`, kid, rx, speaker: "" };
       const { root } = this;
       const isRoots = subject === root.subject && source === root.source && kid === root.kid && rx === root.rx;
-      if (refused || by !== "genesis/1" || position !== ++this.founded || !isRoots) throw failure("no founding entry");
+      if (refused || by !== "genesis/1" || position !== ++this.founded || !isRoots) throw failure("not a valid genesis entry");
       const name = GENESIS_TYPES[position - 1] ?? "key-registered";
-      if (!new RegExp(`^thidua\\.units\\.${name}\\.v[0-9]+$`).test(type)) throw failure(`${type} founds nothing there`);
-      if (position === 1 && data.sandbox !== this.sandbox) throw failure("a sandbox is named so");
+      if (!new RegExp(`^thidua\\.units\\.${name}\\.v[0-9]+$`).test(type)) throw failure(`${type} is not the expected genesis event`);
+      if (position === 1 && data.sandbox !== this.sandbox) throw failure("the sandbox flag does not match the origin");
       if (name === "authority-established" && data.authority !== subject) throw failure("another authority");
       if (name === "judge-activated" && data.service !== JUDGES[position - 3]) throw failure("another judge is next");
       if (name === "key-registered") {
         const owner = String(data.owner).replace("/services/", "");
-        if (data.owner !== `/services/${owner}` || data.kid !== `services/${owner}` || owner <= root.speaker) throw failure("keys of services, by name");
+        if (data.owner !== `/services/${owner}` || data.kid !== `services/${owner}` || owner <= root.speaker) throw failure("expected service keys, sorted by name");
         root.speaker = owner;
         const { alg, spki, proof } = data;
         const key = { alg, key: createPublicKey({ key: base64url(spki), format: "der", type: "spki" }) };
         const message = `thidua-key-possession\n${this.origin}\n${data.kid}\n${spki}`;
-        if (!checkJws(key, message, base64url(proof))) throw failure(`${data.kid}: its proof does not hold`);
+        if (!checkJws(key, message, base64url(proof))) throw failure(`${data.kid}: its proof is invalid`);
       }
       return;
     }
@@ -415,7 +415,7 @@ class Log {
     if (disclosure.aud !== this.origin) throw failure(`for another log: ${disclosure.aud}`);
     const key = this.keys.get(head.kid);
     if (!key || key.owner !== disclosure.by || key.revoked || key.use === "prepare") throw failure(`${head.kid} is not a valid key of ${disclosure.by}`);
-    if (head.alg !== key.alg || !checkJws(key, input, signature)) throw failure(`the signature of ${head.kid} does not hold`);
+    if (head.alg !== key.alg || !checkJws(key, input, signature)) throw failure(`the signature of ${head.kid} is invalid`);
     return disclosure.rows.map(({ ref, unit, subject, field, salt, value, commitment }) => {
       const of = [subject, unit, commitment].join("\0");
       if (![`/units/${unit}`, `/authorities/${subject.split("/")[0]}`].includes(disclosure.by)) throw failure(`${ref}: ${disclosure.by} does not disclose for ${unit}`);
@@ -484,7 +484,7 @@ function main([folder, policyPath, ...options]) {
   };
   let policy, head;
   attempt(["V03"], () => {
-    if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new UnreadableError("the policy lies in the folder it is to judge");
+    if (resolve(policyPath).startsWith(resolve(folder) + sep)) throw new UnreadableError("the policy file is inside the archive folder");
     policy = readPolicy(policyPath);
     head = readCheckpoint(folder, "checkpoint", "V03");
     if (head.origin !== policy.log.name || !signedBy(head, policy.log, "V03")) throw new CheckFailure("V03", `not signed by ${policy.log.name}`);
@@ -531,7 +531,7 @@ function main([folder, policyPath, ...options]) {
         for (let index = 0; index * WIDTH < above.length; index++) {
           const part = above.slice(index * WIDTH, index * WIDTH + WIDTH);
           const [where, hashes] = readHashTile(folder, level, index, part.length);
-          if (!hashes.equals(Buffer.concat(part))) throw new CheckFailure("V02", `${where}: others than the tiles below give`);
+          if (!hashes.equals(Buffer.concat(part))) throw new CheckFailure("V02", `${where}: does not match the tiles below`);
         }
         below = above;
       }
@@ -590,7 +590,7 @@ function main([folder, policyPath, ...options]) {
     for (const { ref, unit, field, position, erased } of disclosed) {
       console.log(`V19 ${ref} ${unit} ${field}: opens entry ${position}${erased === null ? "" : `; erased by entry ${erased}`}`);
     }
-    console.log(fails ? "A proof says no." : holds ? `Holds: ${head.size} entries.` : "Not everything could be checked.");
+    console.log(fails ? "Verification failed." : holds ? `Verified: ${head.size} entries.` : "Not everything could be checked.");
   }
   return fails ? 4 : holds ? 0 : 9;
 }

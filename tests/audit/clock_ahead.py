@@ -1,4 +1,4 @@
-"""A real log whose server's clock was 400 days ahead for one event and then right again."""
+"""A log whose server clock ran 400 days ahead for one event and was then corrected."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ CORRECTED = "thidua.units.clock-corrected.v1"
 
 
 class ClockAhead:
-    """What the authority says, each at the arrival that the server stamps."""
+    """A log to which the authority publishes events, with the arrival times that the test chooses."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -39,30 +39,30 @@ class ClockAhead:
         self._amount = 0
 
     def salary(self, arrival: datetime) -> Reply:
-        """Any event that the authority says; recorded."""
+        """Publish a routine event (a base salary) that is always recorded."""
         self._amount += 1
         data = {"amount": self._amount, "valid_from": "2026-01-01", "basis": "NĐ 1"}
         return self.say(SALARY, data, arrival)
 
     def corrected(self, now: datetime, arrival: datetime) -> Reply:
-        """The authority says what time it is."""
+        """Publish a clock correction stating that the true time is *now*."""
         return self.say(CORRECTED, {"reason": "Pin máy chủ hỏng"}, arrival, now)
 
     def say(
         self, kind: str, data: dict[str, Any], arrival: datetime, time: datetime | None = None
     ) -> Reply:
-        """One event, judged."""
+        """Sign an event, have it judged and return the reply."""
         jws = self.authority.sign(kind, "BNV", data, time=time or arrival)
         reply: Reply = self.door.send(jws, arrival=arrival)
         self.authority.entered(kind, jws)
         return reply
 
     def entries(self) -> list[tuple[int, bytes]]:
-        """The log."""
+        """Return the log's entries with their positions."""
         return list(enumerate(self.door.raw, 1))
 
     def sealed(self) -> Copy:
-        """Its archive."""
+        """Seal the log and return its archive."""
         folder, policy, signer = sealed(
             self.founding, self.entries(), self.folder, self.folder / "sealed"
         )
@@ -70,7 +70,7 @@ class ClockAhead:
 
 
 def put_right(folder: Path) -> ClockAhead:
-    """One event came 400 days ahead; the authority has said the right time, and the next event came by it."""
+    """Return a log with an event that arrived 400 days ahead, a clock correction, and an event at the correct time."""
     log = ClockAhead(folder)
     log.salary(START + timedelta(hours=1))
     log.salary(WRONG)

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture(scope="session")
 def year_home(made_once: Callable[[str, Callable[[Path], object]], Path]) -> Path:
-    """The seed year as its judges alone give it: ``keys/`` of its founding, and its sealed ``archive/``."""
+    """Play the seed year through the pure judges; return a folder with its ``keys/`` and sealed ``archive/``."""
 
     def seal(home: Path) -> None:
         founding, raw = played(SEED, home)
@@ -37,19 +37,19 @@ def year_home(made_once: Callable[[str, Callable[[Path], object]], Path]) -> Pat
 
 @pytest.fixture(scope="session")
 def sealed_year(year_home: Path) -> Copy:
-    """That archive, to be read alone."""
+    """Return the seed year's archive, which tests must not modify."""
     return held_in(year_home, year_home / PUBLIC)
 
 
 @pytest.fixture
 def copy(sealed_year: Copy, tmp_path: Path) -> Copy:
-    """A copy of it to tamper with."""
+    """Return a copy of the seed year's archive that a test may tamper with."""
     return sealed_year.copied(tmp_path / "archive")
 
 
 @pytest.fixture(scope="session")
 def real_year(seed_year: Sandbox, tmp_path_factory: pytest.TempPathFactory) -> Copy:
-    """The seed year as its own archive sealed it while it was played, once its figures are published."""
+    """Return the archive that the running services sealed for the seed year, once its figures are published."""
     folder = seed_year.system.folder
     wanted = folder / "archive" / PUBLIC / FOLDER / f"{len(seed_year.entries()):012d}"
     wait_until(wanted.exists, f"figures published at {wanted.name}")
@@ -59,7 +59,7 @@ def real_year(seed_year: Sandbox, tmp_path_factory: pytest.TempPathFactory) -> C
 
 
 def held_in(home: Path, archive: Path) -> Copy:
-    """An archive of the seed year with the keys that are kept in *home*."""
+    """Return a ``Copy`` for an archive of the seed year, using the keys stored in *home*."""
     signer = NoteSigner(
         read_scenario(SEED).setup.origin, kept_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
     )

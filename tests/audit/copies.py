@@ -1,4 +1,4 @@
-"""Copies of a sealed archive, and what a cheat who holds this or that key can do to them."""
+"""Copies of a sealed archive, with methods that tamper with them as a holder of the log's key could."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Copy:
-    """An archive folder, the key that sealed it, and the policy to hold it to."""
+    """An archive folder, the key that sealed it, and the policy to verify it against."""
 
     folder: Path
     signer: NoteSigner
@@ -35,20 +35,20 @@ class Copy:
 
     @property
     def size(self) -> int:
-        """Entries under the newest checkpoint."""
+        """The number of entries that the latest checkpoint covers."""
         return read_checkpoint((self.folder / CHECKPOINT).read_bytes()).size
 
     def copied(self, folder: Path) -> Copy:
-        """The same in another folder, to tamper with."""
+        """Copy the archive to *folder* so that a test can tamper with it."""
         shutil.copytree(self.folder, folder)
         return Copy(folder, self.signer, self.policy)
 
     def entries(self) -> list[bytes]:
-        """All sealed entries."""
+        """Return all sealed entries."""
         return [raw for _, raw in TileFolder(self.folder, self.size).entries()]
 
     def verify(self, policy: Policy | None = None, *, signatures: bool = True) -> Verified:
-        """What the whole verification says."""
+        """Run the full verification and return its report."""
         task = Task(
             self.folder,
             policy or self.policy,
@@ -59,11 +59,11 @@ class Copy:
         return verify(task)
 
     def verify_without_application(self) -> Verified:
-        """What the library alone says: it judges nothing again and rebuilds nothing."""
+        """Verify with the library only, without replaying decisions or rebuilding read models."""
         return verify(Task(self.folder, self.policy))
 
     def sealed_again(self, entries: Sequence[bytes], signer: NoteSigner | None = None) -> None:
-        """Write a whole archive of other entries in its place: what whoever holds the log's key can do."""
+        """Replace the archive with a new one that contains *entries*, as a holder of the log's key could."""
         signer = signer or self.signer
         shutil.rmtree(self.folder)
         writer = TileWriter(self.folder)
@@ -76,23 +76,23 @@ class Copy:
     def publish(
         self, prints: dict[str, str], position: int, named: Mapping[str, str] | None = None
     ) -> None:
-        """Publish other figures under the log's own key, of today's versions unless others are *named*."""
-        of = versions() if named is None else named
-        published = PublishedPrints(self.signer.name, position, prints, of)
+        """Publish *prints* signed with the log's key, using the current read-model versions unless *named* is given."""
+        model_versions = versions() if named is None else named
+        published = PublishedPrints(self.signer.name, position, prints, model_versions)
         write_whole(self.folder / published.path, published.signed(self.signer).encode())
 
     def published(self) -> dict[str, str]:
-        """The figures that were published for all that is sealed."""
+        """Return the fingerprints published for the latest checkpoint."""
         note = (self.folder / FOLDER / f"{self.size:012d}").read_bytes()
         return dict(read_prints(note, self.policy.log).prints)
 
     def pack(self) -> None:
-        """Pack all notes but the newest, as an archive that shrinks does to old ones."""
+        """Pack all notes except the latest, as archive compaction does with old notes."""
         for folder in (KEPT, FOLDER):
             notes = KeptNotes(self.folder, folder)
             if older := notes.alone()[:-1]:
                 notes.pack(older)
 
     def without_figures(self) -> None:
-        """Take the published figures away."""
+        """Delete the published fingerprints."""
         shutil.rmtree(self.folder / FOLDER)

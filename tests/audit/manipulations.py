@@ -1,4 +1,4 @@
-"""Every manipulation of a sealed folder, the check that must name it, and the exit code that follows."""
+"""Ways to tamper with a sealed archive, each with the check that must detect it and the expected exit code."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ Entries = Callable[[list[bytes]], list[bytes]]
 
 
 class Manipulation(NamedTuple):
-    """What is done to a copy, which check names it, and the exit code of whoever verifies it."""
+    """One way to tamper with an archive, the check that detects it, and the verifier's expected exit code."""
 
     name: str
     change: Callable[[Copy], None]
@@ -70,22 +70,22 @@ def bit(raw: bytes) -> bytes:
     return raw[:at] + bytes([raw[at] ^ 1]) + raw[at + 1 :]
 
 
-def edit(where: Where, how: Bytes) -> Callable[[Copy], None]:
+def edit(where: Where, transform: Bytes) -> Callable[[Copy], None]:
     def change(copy: Copy) -> None:
         path = where(copy)
-        path.write_bytes(how(path.read_bytes()))
+        path.write_bytes(transform(path.read_bytes()))
 
     return change
 
 
-def in_bundle(how: Entries) -> Callable[[Copy], None]:
-    """The entries of the bundle changed, and nothing else."""
-    return lambda copy: bundle(copy).write_bytes(write_bundle(how(copy.entries()))) and None
+def in_bundle(transform: Entries) -> Callable[[Copy], None]:
+    """Return a manipulation that changes only the entries in the bundle file."""
+    return lambda copy: bundle(copy).write_bytes(write_bundle(transform(copy.entries()))) and None
 
 
-def by_the_log(how: Entries) -> Callable[[Copy], None]:
-    """A whole archive of other entries, sealed with the log's own key."""
-    return lambda copy: copy.sealed_again(how(copy.entries()))
+def by_the_log(transform: Entries) -> Callable[[Copy], None]:
+    """Return a manipulation that changes the entries and reseals the archive with the log's own key."""
+    return lambda copy: copy.sealed_again(transform(copy.entries()))
 
 
 def linked(where: Where) -> Callable[[Copy], None]:
@@ -127,8 +127,8 @@ def tail_cut(entries: list[bytes]) -> list[bytes]:
     return entries[:-9]
 
 
-def at_100(how: Bytes) -> Entries:
-    return lambda entries: [*entries[:100], how(entries[100]), *entries[101:]]
+def at_100(transform: Bytes) -> Entries:
+    return lambda entries: [*entries[:100], transform(entries[100]), *entries[101:]]
 
 
 def backdated(raw: bytes) -> bytes:
@@ -136,7 +136,7 @@ def backdated(raw: bytes) -> bytes:
 
 
 def judged_by(by: bytes) -> Entries:
-    """The last event that units recorded, said to be judged by somebody else."""
+    """Return a change that attributes the last event recorded by the units service to the judge *by*."""
 
     def change(entries: list[bytes]) -> list[bytes]:
         at = max(
@@ -167,10 +167,10 @@ def signed_by_another(raw: bytes) -> bytes:
     return with_jws(raw, header, payload, encode_base64url(signature))
 
 
-def with_payload(how: Bytes) -> Bytes:
+def with_payload(transform: Bytes) -> Bytes:
     def change(raw: bytes) -> bytes:
         header, payload, signature = jws_of(raw)
-        other = encode_base64url(how(decode_base64url(payload.encode())))
+        other = encode_base64url(transform(decode_base64url(payload.encode())))
         return with_jws(raw, header, other, signature)
 
     return change
@@ -185,14 +185,14 @@ def member_twice(raw: bytes) -> bytes:
 
 
 def said_twice(entries: list[bytes]) -> list[bytes]:
-    """A refusal with two codes: its reader would believe the second."""
+    """Give a refusal two ``code`` fields; a lenient JSON parser would use the second."""
     at = next(n for n, raw in enumerate(entries) if b'"refused":{"code":' in raw)
     twice = entries[at].replace(b'"refused":{', b'"refused":{"code":"CHAIN_EXPECTED",', 1)
     return [*entries[:at], twice, *entries[at + 1 :]]
 
 
 def fork(copy: Copy) -> None:
-    """Another history under the log's own key, beside a checkpoint that was published before."""
+    """Reseal a different history with the log's key, keeping a checkpoint that was published earlier."""
     shown = kept(copy)
     name, note = shown.name, shown.read_bytes()
     copy.sealed_again(doubled(copy.entries())[10:])
@@ -200,7 +200,7 @@ def fork(copy: Copy) -> None:
 
 
 def shortened(copy: Copy) -> None:
-    """The log signs a shorter history than it did before."""
+    """Reseal a shorter history, keeping the earlier checkpoint of the longer one."""
     before = newest(copy).read_bytes()
     size = copy.size
     copy.sealed_again(tail_cut(copy.entries()))
@@ -208,7 +208,7 @@ def shortened(copy: Copy) -> None:
 
 
 def in_pack(change: Callable[[bytes], bytes]) -> Callable[[Copy], None]:
-    """Every checkpoint but the newest is packed, and the pack changed."""
+    """Return a manipulation that packs all checkpoints except the latest and then changes the pack."""
 
     def manipulate(copy: Copy) -> None:
         copy.pack()
@@ -219,7 +219,7 @@ def in_pack(change: Callable[[bytes], bytes]) -> Callable[[Copy], None]:
 
 
 def another_root(pack: bytes) -> bytes:
-    """The root of a packed checkpoint is another."""
+    """Replace the root hash of one packed checkpoint."""
     return gzip.compress(
         re.sub(
             rb"\n[A-Za-z0-9+/]{43}=\n", b"\n" + b"A" * 43 + b"=\n", gzip.decompress(pack), count=1
@@ -228,7 +228,7 @@ def another_root(pack: bytes) -> bytes:
 
 
 def packed_fork(copy: Copy) -> None:
-    """Another history under the log's own key, beside a pack that was published before."""
+    """Reseal a different history with the log's key, keeping a pack that was published earlier."""
     copy.pack()
     path = KeptNotes(copy.folder, KEPT).pack_path(0)
     pack = (copy.folder / path).read_bytes()
@@ -237,7 +237,7 @@ def packed_fork(copy: Copy) -> None:
 
 
 def second_key(copy: Copy) -> None:
-    """A second line in the log's name and key id, whose signature another key made."""
+    """Add a signature line with the log's name and key id but signed by another key."""
     checkpoint = read_checkpoint(newest(copy).read_bytes())
     stranger = NoteSigner(copy.signer.name, SigningKey.generate(Algorithm.EDDSA))
     raw = base64.b64decode(stranger.line(checkpoint.text).rsplit(" ", 1)[1])

@@ -1,4 +1,4 @@
-"""A log in which persons stand as commitments, and the disclosures that open them."""
+"""A test log with personal-data commitments, and the disclosures that open them."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ KEYS = {code: SigningKey.generate(Algorithm.EDDSA) for code in ("LCA", "HGI", AU
 
 
 def commitment(code: str) -> str:
-    """The commitment that stands in the log."""
+    """Return the commitment that the log contains for a unit's person."""
     return commit(SALTS[code], REFS[code], NAMES[code])
 
 
 def row(code: str = "LCA", **changed: Any) -> DisclosedRow:
-    """What opens the commitment of a unit, unless it is changed."""
-    plain = {
+    """Return the disclosure row that opens a unit's commitment, with the fields in *changed* overridden."""
+    fields = {
         "ref": REFS[code],
         "unit": code,
         "subject": UNDER[code],
@@ -44,11 +44,11 @@ def row(code: str = "LCA", **changed: Any) -> DisclosedRow:
         "basis": "Điều 13 Luật 91/2025/QH15",
         "keep_until": date(2027, 12, 31),
     }
-    return DisclosedRow.model_validate({**plain, **changed})
+    return DisclosedRow.model_validate({**fields, **changed})
 
 
 def erased(code: str) -> u.PersonalDataErased:
-    """The erasure of a unit's commitment."""
+    """Return the event that erases a unit's commitment."""
     return u.PersonalDataErased(
         unit=code,
         commitment=commitment(code),
@@ -59,9 +59,9 @@ def erased(code: str) -> u.PersonalDataErased:
 
 
 def token(*rows: DisclosedRow, by: str = "LCA", key: str | None = None, aud: str = ORIGIN) -> str:
-    """A disclosure as *by* signs it with its own key, or with another's."""
+    """Return a disclosure from *by*, signed with its own key or with *key*."""
     kind = "authorities" if by == AUTHORITY else "units"
-    made = Disclosure(
+    disclosure = Disclosure(
         v=1,
         aud=aud,
         by=f"/{kind}/{by}",
@@ -69,22 +69,22 @@ def token(*rows: DisclosedRow, by: str = "LCA", key: str | None = None, aud: str
         basis="QĐ 12/QĐ-TTr",
         rows=rows or (row(),),
     )
-    return made.signed(KEYS[key or by], f"{key or by}/pd")
+    return disclosure.signed(KEYS[key or by], f"{key or by}/pd")
 
 
 @dataclass
 class Persons:
     """
-    The registry, a delegate of Lào Cai (``delegate``) and a counter of Hà Giang (``counter``).
+    A log with a registry, a delegate of Lào Cai (``delegate``) and a vote counter of Hà Giang (``counter``).
 
-    ``hold`` seals what was said so far into a folder and holds disclosures against it.
+    ``hold`` writes the entries so far to an archive folder and verifies disclosures against it.
     """
 
     folder: Path
     log: Entries = field(default_factory=Entries)
 
     def __post_init__(self) -> None:
-        """Tell the log."""
+        """Build the log's entries."""
         self.log = Entries(at="2020-01-02 08:00")
         founding(self.log)
         for code, key in KEYS.items():
@@ -114,18 +114,19 @@ class Persons:
         self.counter = len(self.log.raw)
 
     def erase(self, code: str) -> int:
-        """The position that says so."""
+        """Append the erasure of a unit's commitment and return its position."""
         self.log.says(unit(code), erased(code))
         return len(self.log.raw)
 
     def hold(self, *tokens: str) -> tuple[Findings, tuple[RowFound, ...]]:
-        """What an auditor finds."""
+        """Verify signed disclosures against the log; return the findings and the valid rows."""
         folder = self.folder / f"{len(self.log.raw)}"
         writer = TileWriter(folder)
         writer.add([raw for _, raw in self.log.raw])
         writer.write()
-        brought = [
-            DisclosedTo(f"{n}.jws", *read_disclosure(one.encode())) for n, one in enumerate(tokens)
+        disclosures = [
+            DisclosedTo(f"{n}.jws", *read_disclosure(signed.encode()))
+            for n, signed in enumerate(tokens)
         ]
-        found = Findings()
-        return found, hold(brought, folder, len(self.log.raw), ORIGIN, found)
+        findings = Findings()
+        return findings, hold(disclosures, folder, len(self.log.raw), ORIGIN, findings)

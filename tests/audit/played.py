@@ -1,4 +1,4 @@
-"""A scenario played by the pure judges alone, without a process: a whole signed log in a second or two."""
+"""In-process playback of a scenario through the pure judges, which builds a signed log in a second or two."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ if TYPE_CHECKING:
 
 
 AT_ONCE: Final = 50
-"""So many entries are sealed together, so that there are earlier checkpoints too."""
+"""The number of entries sealed per batch; small enough to produce earlier checkpoints too."""
 
 
 class PureDoor:
-    """What a player needs of a door, over the judges themselves."""
+    """An in-process substitute for the door (ingestion gateway) that calls the judges directly."""
 
     def __init__(self, founding: Founding, judges: tuple[Judge[Any], ...] = JUDGES) -> None:
         self.raw: list[bytes] = []
@@ -53,15 +53,15 @@ class PureDoor:
         self._append([entry.raw for entry in first_entries(founding)[0]])
 
     def status(self) -> dict[str, Any]:
-        """Nobody is ever behind."""
+        """Return a status with no backlog."""
         return {"inboxes": {}}
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Where a key's chain stands."""
+        """Return the head of a key's chain with a service."""
         return self._drafting[service].knowledge.chain(kid).head
 
     def send(self, jws: str, *, arrival: datetime) -> Reply:
-        """Judge one event, after all that falls due before it."""
+        """Process every deadline that is due, then judge one event."""
         rx_ms = to_ms(arrival)
         self._settle(rx_ms)
         parsed = parse_jws(jws)
@@ -69,15 +69,15 @@ class PureDoor:
         drafting = self._drafting[service_of(envelope.type) or ""]
         draft = drafting.draft([read_item(InboxItem("1-0", rx_ms, jws.encode()))])
         assert not draft.answers, draft.answers
-        told = next(entry.new for entry in draft.entries if entry.hash == parsed.hash).receipt
-        assert told is not None
+        receipt = next(entry.new for entry in draft.entries if entry.hash == parsed.hash).receipt
+        assert receipt is not None
         self._append([entry.new.raw for entry in draft.entries])
         self._wake_all(rx_ms)
-        document = {"outcome": told.outcome, "position": 1, "code": told.code}
+        document = {"outcome": receipt.outcome, "position": 1, "code": receipt.code}
         return Reply(202, {key: value for key, value in document.items() if value is not None})
 
     def _settle(self, until: int) -> None:
-        """Fire every deadline before *until* at its own moment."""
+        """Fire every deadline up to *until*, each at its own time."""
         while True:
             alarms = [
                 (to_ms(at), subject, service)
@@ -85,7 +85,7 @@ class PureDoor:
                 for subject in self._subjects()
                 if (at := drafting.judge.alarm(drafting.knowledge.fold.view(), subject))
             ]
-            due = min((one for one in alarms if one[0] <= until), default=None)
+            due = min((alarm for alarm in alarms if alarm[0] <= until), default=None)
             if due is None or not self._wake(due[2], due[1], due[0]):
                 return
             self._wake_all(due[0])
@@ -108,32 +108,32 @@ class PureDoor:
         return sorted(self._drafting["units"].knowledge.fold.subjects())
 
     def _append(self, raw: Sequence[bytes]) -> None:
-        for one in raw:
-            self.raw.append(one)
-            entry = read_entry(len(self.raw), one)
+        for data in raw:
+            self.raw.append(data)
+            entry = read_entry(len(self.raw), data)
             for drafting in self._drafting.values():
                 drafting.knowledge.take(entry)
 
 
 @cache
 def played(scenario: Path, folder: Path) -> tuple[Founding, list[tuple[int, bytes]]]:
-    """The founding and the log of a scenario; keys are made under *folder*."""
-    read = read_scenario(scenario)
-    founding = founded(read, folder)
+    """Play a scenario and return its genesis data and log entries. Keys are created under *folder*."""
+    parsed = read_scenario(scenario)
+    founding = founded(parsed, folder)
     door: Any = PureDoor(founding)
-    Player(read, door, founding.root, founding.root_kid).play()
+    Player(parsed, door, founding.root, founding.root_kid).play()
     return founding, list(enumerate(door.raw, 1))
 
 
 def sealed(
     founding: Founding, raw: list[tuple[int, bytes]], keys: Path, folder: Path
 ) -> tuple[Path, Policy, NoteSigner]:
-    """The archive of a played log under *folder*, its figures published; the policy for it, and the log's own key."""
+    """Seal a log into *folder* and publish its fingerprints; return the archive, its policy and the log's signer."""
     signer = NoteSigner(founding.origin, kept_key(keys / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA))
     archive = Archive(folder, signer, lambda: Authenticity(founding.origin))
     archive.start()
-    for begins in range(0, len(raw), AT_ONCE):
-        archive.seal(raw[begins : begins + AT_ONCE])
+    for start in range(0, len(raw), AT_ONCE):
+        archive.seal(raw[start : start + AT_ONCE])
     prints = fingerprints_at(lambda after, most: raw[after : after + most], len(raw))
     publish(archive, len(raw), prints)
     archive.stop()

@@ -1,4 +1,8 @@
-"""A process that seals and shrinks what it sealed at once, to be killed at any moment: ``python sealing_process.py REDIS FOLDER KEY ORIGIN``."""
+"""
+A process that seals entries and compacts the archive immediately, for tests to kill at any moment.
+
+Usage: ``python sealing_process.py REDIS FOLDER KEY ORIGIN``.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,7 @@ from thidua.tlog.notes import NoteSigner
 
 
 async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
-    """Seal for ever."""
+    """Seal entries until the process is killed."""
     signer = NoteSigner(origin, SigningKey.from_pem(key.read_bytes()))
     client, broker = new_client(url), new_broker(url, "sealing")
     log = RedisLog(client, Names())
@@ -29,7 +33,7 @@ async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
     await sealing.begin()
     sealing.follower.rewind()
     await broker.start()
-    # Of its clock an hour is over at every look.
+    # This clock advances by an hour on every call.
     shrinking = Shrinking(archive, (hour * AGE_SECONDS for hour in count()).__next__)
     await asyncio.gather(sealing.run(), shrinking.run(every=0.02))
 

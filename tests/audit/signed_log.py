@@ -1,4 +1,4 @@
-"""Logs of any length whose every entry is really signed and chained, without anybody having judged them."""
+"""Test logs of any length whose entries are validly signed and chained but were never judged."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ BEGINS: Final = 1_577_836_800_000
 
 @dataclass
 class SignedLog:
-    """A founded log that its authority goes on talking to; keys are under *home*."""
+    """An initialised log to which the authority keeps publishing; its keys are under *home*."""
 
     home: Path
     founding: Founding
@@ -35,14 +35,14 @@ class SignedLog:
     entries: list[bytes]
 
     def grow(self, count: int) -> Iterator[tuple[int, bytes]]:
-        """The next *count* entries."""
+        """Append *count* entries, yielding the position and bytes of each."""
         for number in range(count):
             rx_ms = BEGINS + len(self.entries)
             data = LogRestored(position=number + 1, reason="Diễn tập khôi phục sổ theo kế hoạch")
-            told = data.model_dump(mode="json")
+            payload = data.model_dump(mode="json")
             when = datetime.fromtimestamp(rx_ms / 1000, UTC)
             jws = self.publisher.sign(
-                data.TYPE, self.founding.authority, told, time=when, event_id=f"e-{rx_ms}"
+                data.TYPE, self.founding.authority, payload, time=when, event_id=f"e-{rx_ms}"
             )
             self.publisher.entered(data.TYPE, jws)
             self.entries.append(write_recorded(rx_ms, f"units/{NEWEST}", jws.encode()))
@@ -55,12 +55,12 @@ class SignedLog:
 
     @property
     def signer(self) -> NoteSigner:
-        """The log's voice under its checkpoints."""
+        """The signer of the log's checkpoints."""
         return NoteSigner(ORIGIN, SigningKey.from_pem(self.key.read_bytes()))
 
 
 def signed_log(home: Path, count: int = 0) -> SignedLog:
-    """A log with its first entries and *count* more."""
+    """Return a log with its genesis entries and *count* more."""
     founding = plan(
         home, origin=ORIGIN, authority="BVHTTDL", name_vi="Bộ", name_en=None, rx_ms=BEGINS
     )

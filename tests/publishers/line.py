@@ -1,4 +1,4 @@
-"""A bad line: a TCP proxy that delays, drops, resets and doubles what goes through it, by a seed."""
+"""An unreliable network: a TCP proxy that delays, drops, resets and duplicates traffic, driven by a random seed."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 CHUNK: Final = 65_536
 LONGEST_DELAY: Final = 0.2
 SILENCE: Final = 0.8
-"""Seconds after which a dropped connection, of which nothing more is heard, is closed."""
+"""Seconds for which a dropped connection stays silent before it is closed."""
 RESET: Final = struct.pack("ii", 1, 0)
 UP: Final = ("pass",) * 28 + ("delay", "delay", "drop", "reset", "half")
 DOWN: Final = ("pass",) * 28 + ("delay", "delay", "drop", "reset", "half")
@@ -28,10 +28,10 @@ DOWN: Final = ("pass",) * 28 + ("delay", "delay", "drop", "reset", "half")
 
 class Line:
     """
-    Everything a client sends goes to ``target`` and comes back, or does not.
+    A TCP proxy to the port ``target`` that injects network faults.
 
-    Per chunk: passed, passed late, dropped (silence, then closed), reset before or in the middle. One
-    connection in four is doubled: what went up is sent once more on a connection of its own.
+    Each chunk is forwarded, delayed, dropped (silence, then close), or reset before or halfway through. One
+    connection in four is duplicated: its request bytes are sent again on a new connection.
     """
 
     def __init__(self, target: int, seed: int) -> None:
@@ -39,12 +39,12 @@ class Line:
         self.port = free_port()
         self.bad = True
         self.did: Counter[str] = Counter()
-        self._chance = random.Random(seed)
+        self._random = random.Random(seed)
         self._tasks: set[asyncio.Task[None]] = set()
 
     @property
     def url(self) -> str:
-        """Where the client connects."""
+        """The URL that the client connects to."""
         return f"http://{LOOPBACK}:{self.port}"
 
     async def serve(self, started: threading.Event, stop: asyncio.Event) -> None:
@@ -65,52 +65,52 @@ class Line:
         try:
             with suppress(OSError, asyncio.IncompleteReadError):
                 down, upstream = await asyncio.open_connection(LOOPBACK, self.target)
-                ways = [
+                pumps = [
                     asyncio.create_task(self._copy(reader, upstream, UP, sent)),
                     asyncio.create_task(self._copy(down, writer, DOWN, None)),
                 ]
-                _, going = await asyncio.wait(ways, return_when=asyncio.FIRST_COMPLETED)
-                for way in going:
-                    way.cancel()
-                await asyncio.gather(*ways, return_exceptions=True)
-            if self.bad and sent and self._chance.random() < 0.25:
-                await self._again(bytes(sent))
+                _, pending = await asyncio.wait(pumps, return_when=asyncio.FIRST_COMPLETED)
+                for pump in pending:
+                    pump.cancel()
+                await asyncio.gather(*pumps, return_exceptions=True)
+            if self.bad and sent and self._random.random() < 0.25:
+                await self._resend(bytes(sent))
         except asyncio.CancelledError:
             pass
         finally:
-            for one in (writer, upstream):
-                if one is not None:
-                    await _close(one)
+            for stream in (writer, upstream):
+                if stream is not None:
+                    await _close(stream)
             self._tasks.discard(task)
 
     async def _copy(
         self,
         reader: asyncio.StreamReader,
         writer: asyncio.StreamWriter,
-        ways: tuple[str, ...],
+        faults: tuple[str, ...],
         sent: bytearray | None,
     ) -> None:
         while chunk := await reader.read(CHUNK):
-            way = self._chance.choice(ways) if self.bad else "pass"
-            self.did[way] += 1
-            if way == "delay":
-                await _silence(self._chance.random() * LONGEST_DELAY)
-            if way == "drop":
+            fault = self._random.choice(faults) if self.bad else "pass"
+            self.did[fault] += 1
+            if fault == "delay":
+                await _silence(self._random.random() * LONGEST_DELAY)
+            if fault == "drop":
                 await _silence(SILENCE)
                 return
-            if way == "half":
+            if fault == "half":
                 chunk = chunk[: len(chunk) // 2]
-            if way != "reset":
+            if fault != "reset":
                 writer.write(chunk)
                 await writer.drain()
                 if sent is not None:
                     sent += chunk
-            if way in ("reset", "half"):
+            if fault in ("reset", "half"):
                 raw = writer.get_extra_info("socket")
                 raw.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET)
                 return
 
-    async def _again(self, sent: bytes) -> None:
+    async def _resend(self, sent: bytes) -> None:
         with suppress(OSError, TimeoutError):
             reader, writer = await asyncio.open_connection(LOOPBACK, self.target)
             self.did["double"] += 1
@@ -130,7 +130,7 @@ async def _close(writer: asyncio.StreamWriter) -> None:
 
 
 async def _silence(seconds: float) -> None:
-    """Let time pass on the line: it is what the line does, nobody waits for anything here."""
+    """Wait to simulate network delay. This is not a test waiting for a condition."""
     with suppress(TimeoutError):
         async with asyncio.timeout(seconds):
             await asyncio.Event().wait()
@@ -138,7 +138,7 @@ async def _silence(seconds: float) -> None:
 
 @contextmanager
 def bad_line(target: int, seed: int) -> Iterator[Line]:
-    """A line to a port of this machine, in a thread of its own."""
+    """Run an unreliable proxy to a local port in its own thread."""
     line = Line(target, seed)
     started = threading.Event()
     loop = asyncio.new_event_loop()

@@ -1,4 +1,4 @@
-"""A log of this machine with everything a publisher needs of it: store, door, units service, archive."""
+"""A locally running log with everything a publisher needs: Redis, the door, the units service and the archive."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ if TYPE_CHECKING:
 
     from thidua.deciding.genesis import Founding
 
-# Reporting's archive opens the log for writing again after each restart of the store.
+# The archive in the reporting process reopens the log for writing after each Redis restart.
 PROCESSES: Final = ("reporting", "units", "door")
 PATIENCE: Final = 300.0
 
 
 @contextmanager
 def running_log(folder: Path, *, origin: str, authority: str) -> Iterator[tuple[System, Founding]]:
-    """A real log, founded and ready to be published to."""
+    """Start the services on a newly initialised log that is ready for publishing."""
     founding = plan(
         folder,
         origin=origin,

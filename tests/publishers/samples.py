@@ -1,4 +1,4 @@
-"""Samples in other languages, and a running log for them: a door, the units service, a unit with a key for each."""
+"""The sample publishers in other languages, and a running log with a unit that has a key for each sample."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ PAGE: Final = (ROOT / "docs" / "other-languages.md").read_text(encoding="utf-8")
 CSHARP: Final = ROOT / "shared" / "samples" / "csharp" / "Publish.cs"
 APPOINTED: Final = "thidua.units.delegate-appointed.v1"
 PROGRAMS: Final = {"curl": ["curl", "openssl"]}
-"""Programs that a sample starts beside the one its command begins with."""
+"""The programs that a sample needs besides the one that its command starts."""
 
 
 class Sample(NamedTuple):
-    """A row of the page's table: the command to run, and the Debian packages it needs."""
+    """A row of the table in ``docs/other-languages.md``: the command to run and the Debian packages that it needs."""
 
     command: list[str]
     packages: list[str]
@@ -41,11 +41,11 @@ SAMPLES: Final = [
         r"^\|[^|]+\|([^|]+)\| `((?:go run|[a-z0-9]+) shared/samples/\S+)` \|$", PAGE, re.MULTILINE
     )
 ]
-"""The samples that run here; test_csharp.py follows the one in C#."""
+"""The samples that the tests run directly; test_csharp.py covers the C# sample."""
 
 
 def appointed(delegate: str) -> str:
-    """What LCA says, as the file that a sample sends."""
+    """Return the JSON event data with which unit LCA appoints *delegate*."""
     data = {"unit": "LCA", "delegate": delegate, "role_vi": "Phó Giám đốc Sở"}
     data |= {"commitment": "ab" * 32, "valid_from": "2026-01-01"}
     return json.dumps(data, ensure_ascii=False)
@@ -53,14 +53,14 @@ def appointed(delegate: str) -> str:
 
 @dataclass
 class Running(OneUnit):
-    """A log with a key of LCA's for each sample."""
+    """A running log in which unit LCA has a key for each sample."""
 
     environment: dict[str, str] = field(default_factory=dict)
 
     def run(
         self, sample: Sample, delegate: str, data_at: str | None = None, **changed: str
     ) -> subprocess.CompletedProcess[str]:
-        """The sample's end: it says that LCA has appointed *delegate*, or what stands *data_at* another place."""
+        """Run a sample to publish LCA's appointment of *delegate*, or the data in the file *data_at*; return the process."""
         for program in (sample.command[0], *PROGRAMS.get(sample.name, ())):
             if shutil.which(program) is None:
                 pytest.fail(f"{program} is not here: apt-get install {' '.join(sample.packages)}")
@@ -68,7 +68,7 @@ class Running(OneUnit):
         data.write_text(appointed(delegate), encoding="utf-8")
         environment = {
             **os.environ,
-            # Where the Python that runs the tests is, with its `cryptography`.
+            # Use the Python that runs the tests, because it has `cryptography`.
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
             **self.environment,
             "THIDUA_KEY": str(self.folder / f"{sample.name}.pem"),
@@ -77,7 +77,7 @@ class Running(OneUnit):
             **changed,
         }
         return subprocess.run(
-            [*self._started_by(sample), APPOINTED, AUTHORITY, data_at or str(data)],
+            [*self._command_for(sample), APPOINTED, AUTHORITY, data_at or str(data)],
             cwd=ROOT,
             env=environment,
             capture_output=True,
@@ -86,8 +86,8 @@ class Running(OneUnit):
             timeout=300,
         )
 
-    def _started_by(self, sample: Sample) -> list[str]:
-        """The page's command; a program in Go is built, because ``go run`` gives every failure the exit status 1."""
+    def _command_for(self, sample: Sample) -> list[str]:
+        """Return the documented command. Go is built first, because ``go run`` turns every failure into exit status 1."""
         if sample.command[0] != "go":
             return sample.command
         program = self.folder / "publish-go"
@@ -96,12 +96,12 @@ class Running(OneUnit):
             subprocess.run(["go", "build", "-o", str(program), source], cwd=ROOT, check=True)
         return [str(program)]
 
-    def position(self, done: subprocess.CompletedProcess[str]) -> int:
-        """Where the sample's event stands, by its own words and by the door's receipt."""
-        said = re.search(r"vị trí (\d+)", done.stdout)
-        name = re.search(r"Biên nhận đúng.*: (\S{43})$", done.stdout, re.MULTILINE)
-        assert said is not None, done.stdout + done.stderr
-        assert name is not None, done.stdout + done.stderr
+    def position(self, process: subprocess.CompletedProcess[str]) -> int:
+        """Return the log position that the sample printed, after checking it against the server's receipt."""
+        printed = re.search(r"vị trí (\d+)", process.stdout)
+        name = re.search(r"Biên nhận đúng.*: (\S{43})$", process.stdout, re.MULTILINE)
+        assert printed is not None, process.stdout + process.stderr
+        assert name is not None, process.stdout + process.stderr
         receipt = self.door.receipt(name[1]).document
-        assert receipt["position"] == int(said[1])
-        return int(said[1])
+        assert receipt["position"] == int(printed[1])
+        return int(printed[1])

@@ -1,4 +1,4 @@
-"""A publisher's program as a process: it says all of its events again whenever it starts, and sends until none is left."""
+"""A publisher process that queues all of its events on every start and sends until none is left."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ PATIENCE = 300.0
 
 
 def code(number: int) -> str:
-    """The unit that event *number* registers."""
+    """Return the code of the unit that event *number* registers."""
     return f"M{number:04}"
 
 
 def main() -> None:
-    """``python -m tests.publishers.sender FOLDER KEY ORIGIN URL COUNT BATCH``."""
+    """Run as ``python -m tests.publishers.sender FOLDER KEY ORIGIN URL COUNT BATCH``."""
     folder, key, origin, url, count, batch = sys.argv[1:]
     publisher = Publisher(
         origin,

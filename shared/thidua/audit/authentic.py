@@ -129,7 +129,7 @@ class Authenticity:
         if entry.said is not None:
             summary = entry.said
             if not self._require_active_key(entry, summary["kid"]).may_say(summary["type"]):
-                self._fail(entry, "key", f"{summary['kid']}: khóa soạn / only prepares")
+                self._fail(entry, "key", f"{summary['kid']}: khóa soạn / is a prepare-only key")
             self._advance_chain(
                 entry, service, summary["kid"], summary["seq"], summary["prev"], summary["hash"]
             )
@@ -235,7 +235,7 @@ class Authenticity:
                 entry, "key", f"{event.kid} thuộc / belongs to {key.owner}, not {event.source}"
             )
         if not key.may_say(opened.envelope.type):
-            self._fail(entry, "key", f"{event.kid}: khóa soạn / only prepares")
+            self._fail(entry, "key", f"{event.kid}: khóa soạn / is a prepare-only key")
         if signatures:
             try:
                 parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
@@ -246,7 +246,7 @@ class Authenticity:
     def _require_active_key(self, entry: Entry, kid: str) -> Key:
         key = self.key(kid)
         if key is None or key.status != "active":
-            self._fail(entry, "key", f"khóa không hiệu lực ở đây / {kid} signs nothing here")
+            self._fail(entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here")
         return key
 
     def _check_judge(self, entry: Entry, opened: Opened | None) -> None:
@@ -271,7 +271,7 @@ class Authenticity:
         head = self.head(service, kid)
         if (seq, prev) != (head.seq + 1, head.hash):
             self._fail(
-                entry, "chain", f"{kid}: số {seq} sau số {head.seq} / says {seq} after {head.seq}"
+                entry, "chain", f"{kid}: số {seq} sau số {head.seq} / seq {seq} follows {head.seq}"
             )
         self._heads[service, kid] = ChainHead(seq, event_hash)
 

@@ -239,7 +239,7 @@ class Rejudging:
             )
         if not pending.events:
             raise NotFollowingError(
-                entry.position, f"{opened.event.data.TYPE} follows from nothing"
+                entry.position, f"{opened.event.data.TYPE} has no cause in the log"
             )
         derived = pending.events[0][1]
         # The entry has been authenticated, so its chain fields can be trusted.

@@ -108,7 +108,7 @@ def policy_in(path: Path, folder: Path) -> Policy:
     A policy inside the archive folder is rejected, because an archive cannot vouch for itself.
     """
     if path.resolve().is_relative_to(folder.resolve()):
-        raise PolicyFileError(path, "nằm trong chính kho lưu / it lies inside the archive")
+        raise PolicyFileError(path, "nằm trong chính kho lưu / it is inside the archive")
     try:
         raw = path.read_bytes()[: MOST_POLICY_BYTES + 1]
         return read_policy(as_utf8(raw).decode())

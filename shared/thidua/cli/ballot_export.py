@@ -24,7 +24,7 @@ class NoElectionError(RejectError):
     def __init__(self, election: str, known: list[str]) -> None:
         available = ", ".join(known) or "–"
         super().__init__(
-            f"{election}: không có phiếu kín đã mở / no secret ballot that was opened; có / there are: {available}"
+            f"{election}: không có phiếu kín đã mở / no opened secret ballot with this name; có / available: {available}"
         )
 
 

@@ -36,7 +36,7 @@ class NotATrusteeError(RejectError):
     def __init__(self, source: str, offices: list[str]) -> None:
         matching = ", ".join(offices) or "–"
         super().__init__(
-            f"{source}: không phải một người giữ khóa của cuộc này / is not one trustee of this ballot: {matching}"
+            f"{source}: không phải một người giữ khóa của cuộc này / does not identify exactly one trustee of this ballot: {matching}"
         )
 
 

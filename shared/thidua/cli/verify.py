@@ -28,8 +28,8 @@ EXIT_FAILS = 4
 EXIT_NOT_CHECKED = 9
 
 VERDICT_LABELS = {
-    Verdict.HOLDS: "✓ đúng / holds",
-    Verdict.FAILS: "✗ SAI / FAILS",
+    Verdict.HOLDS: "✓ đúng / passed",
+    Verdict.FAILS: "✗ SAI / FAILED",
     Verdict.NOTHING: "– không có gì / nothing to check",
     Verdict.NOT_CHECKED: "? CHƯA KIỂM / NOT CHECKED",
 }
@@ -118,7 +118,7 @@ def report(verified: Verified) -> str:
         lines.append(f"Số mục xét theo từng phiên bản / entries by judge version  {detail}")
     if schema_refusals := verified.counts.get("said"):
         lines.append(
-            f"Sai dạng, không xét lại được / refused for their form, not judged again: {schema_refusals}"
+            f"Sai dạng, không xét lại được / refused by schema validation, not replayed: {schema_refusals}"
         )
     return "\n".join([*lines, "", _format_conclusion(verified)])
 
@@ -133,9 +133,9 @@ def _format_conclusion(verified: Verified) -> str:
     if verified.fails:
         failure = next(result for result in verified.results if result.verdict is Verdict.FAILS)
         location = f", vị trí / position {failure.position}" if failure.position is not None else ""
-        return f"KHÔNG ĐÚNG: {failure.check}{location}. / A proof says no: {failure.check}."
+        return f"KHÔNG ĐÚNG: {failure.check}{location}. / Verification failed: {failure.check}."
     if verified.holds:
-        return f"ĐÚNG: {verified.size} mục, đã kiểm tất cả. / Everything was checked and holds."
+        return f"ĐÚNG: {verified.size} mục, đã kiểm tất cả. / All checks passed."
     return "CHƯA KIỂM HẾT, chưa thể kết luận. / Not everything could be checked: no conclusion."
 
 

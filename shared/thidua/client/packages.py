@@ -254,12 +254,12 @@ class _PackageReader:
                 or "\\" in name
             ):
                 self.faults.append(
-                    f"{_quote_name(name)}: đường dẫn ra ngoài gói / its path leads elsewhere"
+                    f"{_quote_name(name)}: đường dẫn ra ngoài gói / its path points outside the package"
                 )
             elif stat.S_ISLNK(info.external_attr >> 16):
                 self.faults.append(f"{_quote_name(name)}: liên kết / a link")
             elif name in infos:
-                self.faults.append(f"{_quote_name(name)}: có hai lần / is there twice")
+                self.faults.append(f"{_quote_name(name)}: có hai lần / appears twice")
             elif info.flag_bits & 1:
                 self.faults.append(f"{_quote_name(name)}: có mật khẩu / is encrypted")
             infos[name] = info
@@ -300,12 +300,12 @@ class _PackageReader:
                 jws.verify(key)
         except (MalformedError, SignatureError) as error:
             self.faults.append(
-                f"{_SIGNATURE_FILE}: chữ ký không hợp lệ / the seal does not hold: {error}"
+                f"{_SIGNATURE_FILE}: chữ ký không hợp lệ / the signature is invalid: {error}"
             )
             return
         if jws.kid != manifest.kid or jws.payload != _signature_payload(text):
             self.faults.append(
-                f"{_SIGNATURE_FILE}: niêm phong tệp kê khác / seals another manifest"
+                f"{_SIGNATURE_FILE}: niêm phong tệp kê khác / signs a different manifest"
             )
 
     def _read_event(
@@ -333,7 +333,7 @@ class _PackageReader:
             event.type,
         )
         if actual != expected:
-            self.faults.append(f"{event.file}: khác tệp kê / is not what the manifest says")
+            self.faults.append(f"{event.file}: khác tệp kê / does not match the manifest")
         if service_of(envelope.type) is None:
             self.faults.append(f"{event.file}: không có loại này / no such type: {event.type}")
         return token.decode("ascii")

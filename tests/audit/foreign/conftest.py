@@ -10,5 +10,5 @@ from tests.audit.foreign.debian import programs
 
 @pytest.fixture(scope="session")
 def debian() -> Path:
-    """Debian's packages, unpacked beside this environment; ``fsck`` stands next to them."""
+    """Return the folder of unpacked Debian packages in this environment; ``fsck`` is next to it."""
     return programs(Path(sys.prefix) / "foreign")

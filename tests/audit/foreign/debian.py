@@ -1,8 +1,9 @@
 """
-Programs of others, from Debian's packages: pinned by version and SHA-256, unpacked beside, nothing installed.
+Third-party programs from Debian packages, pinned by version and SHA-256 and unpacked without being installed.
 
-They come from the mirror that this machine's apt already uses. Debian's next release moves on; a copy of the files of
-``packages.txt`` in the folder that ``THIDUA_FOREIGN_DEBS`` names is used instead, offline.
+They are downloaded from the mirror that this machine's apt already uses. Debian's next release keeps
+changing, so ``THIDUA_FOREIGN_DEBS`` can name a folder with copies of the files in ``packages.txt``, which is
+then used offline.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ _INDEX: Final = re.compile(r"^'([^']+)/dists/[a-z]+/(?:In)?Release(?:\.gpg)?'")
 
 
 class Pin(NamedTuple):
-    """A package, and the one file of it that is taken."""
+    """A Debian package pinned to one version and file hash."""
 
     name: str
     version: str
@@ -33,33 +34,33 @@ class Pin(NamedTuple):
 
 
 class NotHereError(Exception):
-    """A program cannot be had here; the message says what to do."""
+    """A required program is unavailable on this machine; the message explains what to do."""
 
 
 def pins() -> list[Pin]:
-    """What ``packages.txt`` names."""
+    """Return the packages listed in ``packages.txt``."""
     lines = PINS.read_text(encoding="utf-8").splitlines()
     return [Pin(*line.split()) for line in lines if line and not line.startswith("#")]
 
 
 def programs(folder: Path) -> Path:
-    """The folder with everything unpacked, and Tessera's ``fsck`` built in ``folder/fsck``; done once."""
+    """Unpack the pinned packages and build Tessera's ``fsck`` in *folder*, once; return the unpacked folder."""
     unpacked, fsck = folder / "unpacked", folder / "fsck"
-    told = folder / "made-from"
+    stamp = folder / "made-from"
     wanted = PINS.read_text(encoding="utf-8")
-    if told.exists() and told.read_text(encoding="utf-8") == wanted:
+    if stamp.exists() and stamp.read_text(encoding="utf-8") == wanted:
         return unpacked
     shutil.rmtree(folder, ignore_errors=True)
     (folder / "debs").mkdir(parents=True)
-    for deb in _kept() if KEPT in os.environ else _fetched(folder / "debs"):
+    for deb in _offline_packages() if KEPT in os.environ else _download_packages(folder / "debs"):
         _run("dpkg", "-x", str(deb), str(unpacked))
-    _build(unpacked, fsck, folder / "cache")
-    told.write_text(wanted, encoding="utf-8")
+    _build_fsck(unpacked, fsck, folder / "cache")
+    stamp.write_text(wanted, encoding="utf-8")
     return unpacked
 
 
-def _kept() -> list[Path]:
-    """The pinned files in a folder that was kept."""
+def _offline_packages() -> list[Path]:
+    """Return the pinned package files from the offline folder."""
     by_hash = {_sha256(path): path for path in Path(os.environ[KEPT]).glob("*.deb")}
     missing = [pin.name for pin in pins() if pin.sha256 not in by_hash]
     if missing:
@@ -67,13 +68,13 @@ def _kept() -> list[Path]:
     return [by_hash[pin.sha256] for pin in pins()]
 
 
-def _fetched(debs: Path) -> list[Path]:
-    """The pinned files, fetched through apt with a list of sources of our own."""
-    apt = _apt(debs)
+def _download_packages(debs: Path) -> list[Path]:
+    """Download the pinned package files with apt, using a private sources list."""
+    apt = _apt_options(debs)
     _run("apt-get", *apt, "-qq", "update")
-    asked = [f"{pin.name}={pin.version}" for pin in pins()]
+    specs = [f"{pin.name}={pin.version}" for pin in pins()]
     try:
-        _run("apt-get", *apt, "-qq", "download", *asked, cwd=debs)
+        _run("apt-get", *apt, "-qq", "download", *specs, cwd=debs)
     except NotHereError as error:
         what = f"Debian {RELEASE} no longer has a pinned version: renew {PINS.name}, or keep the"
         raise NotHereError(f"{what} files and name their folder in {KEPT}.\n{error}") from None
@@ -84,13 +85,13 @@ def _fetched(debs: Path) -> list[Path]:
     return [by_hash[pin.sha256] for pin in pins()]
 
 
-def _apt(debs: Path) -> list[str]:
-    """Options under which apt reads the one release and leaves the machine's own state alone."""
+def _apt_options(debs: Path) -> list[str]:
+    """Return apt options that select the pinned release and leave the machine's apt state untouched."""
     if shutil.which("apt-get") is None or os.uname().machine != "x86_64":
         raise NotHereError(f"needs Debian's apt on amd64, or the files themselves in {KEPT}")
-    told = _run("apt-get", "update", "--print-uris").splitlines()
-    mirrors = [match[1] for line in told if (match := _INDEX.match(line))]
-    mirror = next((one for one in mirrors if one.endswith("/debian")), None)
+    uris = _run("apt-get", "update", "--print-uris").splitlines()
+    mirrors = [match[1] for line in uris if (match := _INDEX.match(line))]
+    mirror = next((candidate for candidate in mirrors if candidate.endswith("/debian")), None)
     if mirror is None:
         raise NotHereError(f"apt's sources name no Debian mirror; or name a folder in {KEPT}")
     for name in ("lists/partial", "cache/archives/partial"):
@@ -110,8 +111,8 @@ def _apt(debs: Path) -> list[str]:
     return [word for name, value in settings.items() for word in ("-o", f"{name}={value}")]
 
 
-def _build(unpacked: Path, fsck: Path, cache: Path) -> None:
-    """Build ``fsck`` from Debian's sources, as Debian does: by GOPATH, without a network."""
+def _build_fsck(unpacked: Path, fsck: Path, cache: Path) -> None:
+    """Build ``fsck`` from Debian's sources as Debian does: in GOPATH mode, offline."""
     go = next((unpacked / "usr/lib").glob("go-*/bin/go"))
     environment = {
         "GOROOT": str(go.parents[1]),
@@ -132,7 +133,7 @@ def _sha256(path: Path) -> str:
 
 
 def _run(*command: str, cwd: Path | None = None, env: dict[str, str] | None = None) -> str:
-    told = subprocess.run(
+    result = subprocess.run(
         command,
         cwd=cwd,
         env=None if env is None else os.environ | env,
@@ -140,9 +141,9 @@ def _run(*command: str, cwd: Path | None = None, env: dict[str, str] | None = No
         text=True,
         check=False,
     )
-    if told.returncode:
-        raise NotHereError(f"{' '.join(command[:3])} …: {told.stderr[-2000:]}")
-    return told.stdout
+    if result.returncode:
+        raise NotHereError(f"{' '.join(command[:3])} …: {result.stderr[-2000:]}")
+    return result.stdout
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The desk that the tests of the commands sit at."""
+"""The ``desk`` fixture, in which the command tests run."""
 
 from __future__ import annotations
 
@@ -29,21 +29,21 @@ def desk(
     (tmp_path / "soa.pem").write_bytes(KEY.to_pem())
 
     def run(*words: str) -> Told:
-        made: list[httpx.Client] = []
+        clients: list[httpx.Client] = []
 
         class Watched(httpx.Client):
             def __init__(self, **options: Any) -> None:
                 super().__init__(**options)
-                made.append(self)
+                clients.append(self)
 
         monkeypatch.setattr(sys, "argv", ["thidua", *words])
         monkeypatch.setattr(httpx, "Client", Watched)
         capsys.readouterr()
         with pytest.raises(SystemExit) as ended:
             app.main()
-        said = capsys.readouterr()
-        assert all(client.is_closed for client in made), "a command closes its connections"
-        return Told(int(ended.value.code or 0), said.out, said.err)
+        captured = capsys.readouterr()
+        assert all(client.is_closed for client in clients), "a command closes its connections"
+        return Told(int(ended.value.code or 0), captured.out, captured.err)
 
     desk = Desk(tmp_path, run, PretendDoor())
     with served(desk.door, desk.receipts) as url:

@@ -1,4 +1,4 @@
-"""A desk of a person on duty: a folder with settings and a key, the command, and a door that may be away."""
+"""The environment for command tests: a folder with settings and a key, a command runner and a fake server."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Told:
 
 @dataclass
 class Desk:
-    """A folder with settings, a key and a door that may be away."""
+    """A folder with settings and a key, and a fake door (ingestion gateway) that can be made unavailable."""
 
     folder: Path
     run: Callable[..., Told]

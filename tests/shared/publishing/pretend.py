@@ -1,4 +1,4 @@
-"""A door of one process's memory, with the log's rules for chains, that can be struck at every call."""
+"""An in-memory fake of the door (ingestion gateway) that enforces chain rules and can inject a fault on any call."""
 
 from __future__ import annotations
 
@@ -37,16 +37,17 @@ NOW = datetime(2026, 3, 1, tzinfo=UTC)
 
 
 class Crash(BaseException):
-    """The publisher's process is killed."""
+    """A simulated kill of the publisher's process."""
 
 
 class PretendDoor(DoorClient):
     """
-    A log with chains per key and service.
+    An in-memory log with one chain for each key and service.
 
-    ``fault`` is asked before each call: ``None``, ``"away"`` (nothing arrives), ``"lost"`` (the reply
-    does not), ``"twice"`` (it arrives twice), ``"busy"``, ``"later"`` (stored, judged at the next call).
-    ``never`` are ids whose events can never enter, ``wrong`` ids of events that are refused in the log.
+    ``fault`` is called before each request and returns ``None``, ``"away"`` (the request is lost), ``"lost"``
+    (the reply is lost), ``"twice"`` (the request arrives twice), ``"busy"`` or ``"later"`` (stored, and
+    judged on the next call). ``never`` holds the ids of events that are rejected permanently, and ``wrong``
+    those that are logged as refused.
     """
 
     def __init__(self, fault: Callable[[], str | None] = lambda: None) -> None:
@@ -62,26 +63,26 @@ class PretendDoor(DoorClient):
         self.calls = 0
 
     def send_all(self, tokens: Any, *, wait: int = 10) -> list[Reply]:
-        fault = self._struck()
+        fault = self._inject_fault()
         if fault == "later":
             self.inbox += tokens
             return [Reply(202, {"outcome": "pending"}) for _ in tokens]
-        told = [self._judged(token) for token in tokens]
+        replies = [self._judged(token) for token in tokens]
         if fault == "twice":
-            told = [self._judged(token) for token in tokens]
+            replies = [self._judged(token) for token in tokens]
         if fault == "lost":
             raise DoorUnreachableError(self.url, "reset")
-        return told
+        return replies
 
     def head(self, kid: str, service: str) -> ChainHead:
-        fault = self._struck()
+        fault = self._inject_fault()
         if fault == "lost":
             raise DoorUnreachableError(self.url, "reset")
         chain = self.chains.get((kid, service), [])
         return ChainHead(len(chain), chain[-1]) if chain else ChainHead()
 
     def receipt(self, event_hash: str) -> Reply:
-        fault = self._struck()
+        fault = self._inject_fault()
         if fault == "lost":
             raise DoorUnreachableError(self.url, "reset")
         return self._receipt(event_hash) or Reply(
@@ -89,12 +90,12 @@ class PretendDoor(DoorClient):
         )
 
     def recorded(self, service: str) -> list[str]:
-        """The ids that entered the log through a service, in its order."""
-        told = [self.said[event_hash] for event_hash, _, _ in self.log]
-        return [one["id"] for one in told if service_of(one["type"]) == service]
+        """Return the ids of a service's logged events, in log order."""
+        payloads = [self.said[event_hash] for event_hash, _, _ in self.log]
+        return [payload["id"] for payload in payloads if service_of(payload["type"]) == service]
 
     def forget(self, most: int) -> None:
-        """Lose what stands after the first *most* entries."""
+        """Discard all but the first *most* entries, simulating data loss."""
         for event_hash, kid, _ in self.log[most:]:
             self.chains[kid, service_of(self.said[event_hash]["type"]) or ""].remove(event_hash)
         del self.log[most:]
@@ -104,7 +105,7 @@ class PretendDoor(DoorClient):
         for token in waiting:
             self._judged(token)
 
-    def _struck(self) -> str | None:
+    def _inject_fault(self) -> str | None:
         self.calls += 1
         fault = self.fault()
         if fault == "away":
@@ -144,16 +145,16 @@ class PretendDoor(DoorClient):
         return receipt
 
     def _receipt(self, event_hash: str) -> Reply | None:
-        for position, (found, _, outcome) in enumerate(self.log, 1):
-            if found == event_hash:
+        for position, (logged_hash, _, outcome) in enumerate(self.log, 1):
+            if logged_hash == event_hash:
                 code = {"code": "DEADLINE_PASSED"} if outcome == "refused" else {}
-                told = {"position": position, "outcome": outcome, "hash": found, **code}
-                return Reply(200 if outcome == "recorded" else 422, told)
+                document = {"position": position, "outcome": outcome, "hash": logged_hash, **code}
+                return Reply(200 if outcome == "recorded" else 422, document)
         return None
 
 
 class Time:
-    """A clock that only sleeping moves."""
+    """A fake clock that advances only when ``sleep`` is called."""
 
     def __init__(self) -> None:
         self.at = 0.0
@@ -170,7 +171,7 @@ class Time:
 def client(
     folder: Path, door: PretendDoor, *, kid: str = "SOA/1", batch: int = 3
 ) -> PublisherClient:
-    """A process that has just started over *folder*."""
+    """Return a new client for the outbox in *folder*, as a restarted process would create."""
     time = Time()
     return PublisherClient(
         Outbox(folder),
@@ -185,7 +186,7 @@ def client(
 
 
 def queue(sender: PublisherClient, service: str, event_id: str) -> int:
-    """Queue an event that only its id tells from others."""
+    """Queue an event that differs from others only by its id, and return its number."""
     return sender.queue(TYPES[service], SUBJECT, {"unit": "SOA"}, event_id=event_id, check=False).n
 
 
@@ -195,7 +196,7 @@ def payload_of(token: str) -> dict[str, Any]:
 
 
 class KilledStore(OutboxStore):
-    """An outbox's file whose process is killed in a change, before it is whole or right after it; -1: never."""
+    """An outbox store that simulates a crash just before or after a commit; ``kill_in = -1`` disables it."""
 
     kill_in = -1
     is_whole = True

@@ -1,4 +1,4 @@
-"""The pretended door over HTTP on the loopback address, for commands that are given an address."""
+"""A loopback HTTP server in front of the fake door, for commands that need a URL."""
 
 from __future__ import annotations
 
@@ -18,36 +18,36 @@ if TYPE_CHECKING:
 
 @contextmanager
 def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
-    """Where *door* answers; *receipts* are its signed ones by event hash."""
+    """Serve *door* over HTTP and yield its URL. *receipts* maps event hashes to signed receipts."""
 
     class Answering(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["content-length"])).decode()
             if not body.startswith("["):
                 [reply] = door.send_all([body])
-                return self._say(reply.status, reply.document)
+                return self._respond(reply.status, reply.document)
             replies = door.send_all(json.loads(body))
-            told = [{"http_status": reply.status, **reply.document} for reply in replies]
-            return self._say(200, {"results": told})
+            content = [{"http_status": reply.status, **reply.document} for reply in replies]
+            return self._respond(200, {"results": content})
 
         def do_GET(self) -> None:
             url = urlsplit(self.path)
-            asked = parse_qs(url.query)
+            query = parse_qs(url.query)
             if url.path.endswith("/head"):
                 kid = url.path.removeprefix("/v1/keys/").removesuffix("/head")
-                service = asked["service"][0]
+                service = query["service"][0]
                 head = door.head(kid, service)
                 heads = {service: {"seq": head.seq, "hash": head.hash if head.seq else None}}
-                return self._say(200, {"kid": kid, "heads": heads})
+                return self._respond(200, {"kid": kid, "heads": heads})
             event_hash = url.path.rpartition("/")[2]
-            if "signed" in asked and event_hash in receipts:
-                return self._say(200, receipts[event_hash])
+            if "signed" in query and event_hash in receipts:
+                return self._respond(200, receipts[event_hash])
             reply = door.receipt(event_hash)
-            return self._say(reply.status, reply.document)
+            return self._respond(reply.status, reply.document)
 
-        def _say(self, status: int, told: Any) -> None:
-            is_token = isinstance(told, str)
-            body = (told if is_token else json.dumps(told)).encode()
+        def _respond(self, status: int, content: Any) -> None:
+            is_token = isinstance(content, str)
+            body = (content if is_token else json.dumps(content)).encode()
             self.send_response(status)
             self.send_header("content-type", "application/jose" if is_token else "application/json")
             self.send_header("content-length", str(len(body)))

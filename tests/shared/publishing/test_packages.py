@@ -125,9 +125,15 @@ def test_nothing_unsent_makes_no_package_and_an_existing_file_is_kept(tmp_path: 
 
 EVENT = "events/000001.jws"
 TRICKS: dict[str, tuple[Callable[[Files], Files], str]] = {
-    "a path upwards": (lambda f: {**f, "../../etc/cron.d/x": b""}, "its path leads elsewhere"),
-    "an absolute path": (lambda f: {**f, "/etc/passwd": b""}, "its path leads elsewhere"),
-    "a drive": (lambda f: {**f, "C:x": b""}, "its path leads elsewhere"),
+    "a path upwards": (
+        lambda f: {**f, "../../etc/cron.d/x": b""},
+        "its path points outside the package",
+    ),
+    "an absolute path": (
+        lambda f: {**f, "/etc/passwd": b""},
+        "its path points outside the package",
+    ),
+    "a drive": (lambda f: {**f, "C:x": b""}, "its path points outside the package"),
     "a foreign file": (lambda f: {**f, "events/setup.exe": b"MZ"}, "does not belong here"),
     "a missing event": (lambda f: {k: v for k, v in f.items() if k != EVENT}, "is missing"),
     "no manifest": (lambda f: {k: v for k, v in f.items() if k != "manifest.json"}, "is missing"),
@@ -149,7 +155,7 @@ TRICKS: dict[str, tuple[Callable[[Files], Files], str]] = {
                 {**(m := json.loads(f["manifest.json"])), "events": m["events"][:3]}
             ).encode(),
         },
-        "seals another manifest",
+        "signs a different manifest",
     ),
     "no manifest of ours": (
         lambda f: sealed(f, lambda m: m.update(format="zip/1", more=1)),
@@ -189,13 +195,13 @@ def test_a_link_a_doubled_name_and_a_backslash_are_named_together(tmp_path: Path
             archive.writestr("manifest.json", b"{}")
     with pytest.raises(PackageFaultsError) as told:
         read_package(path)
-    for words in ("a link", "is there twice", "its path leads elsewhere"):
+    for words in ("a link", "appears twice", "its path points outside the package"):
         assert any(words in fault for fault in told.value.faults), words
 
 
 def test_a_seal_by_another_key_is_none(tmp_path: Path) -> None:
     path, _ = packed(tmp_path)
-    with pytest.raises(PackageFaultsError, match="the seal does not hold"):
+    with pytest.raises(PackageFaultsError, match="the signature is invalid"):
         read_package(path, SigningKey.generate(Algorithm.EDDSA).verifying_key)
     assert read_package(path).sealed_by is None
     assert read_package(path).manifest.origin == ORIGIN
