@@ -1,1 +1,1 @@
-"""The way in: events over HTTP and from publishers' own streams, and files of evidence."""
+"""The door (ingestion gateway): accepts events over HTTP and from publishers' Redis streams, and stores evidence files."""

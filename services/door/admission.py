@@ -1,4 +1,4 @@
-"""Checks whether an event may enter an inbox: size, form, key, signature, audience and source, in that order."""
+"""Admission checks for incoming events: size, format, key, signature, audience and source, in that order."""
 
 from __future__ import annotations
 
@@ -22,7 +22,11 @@ if TYPE_CHECKING:
 
 
 class NotAdmittedError(RejectError):
-    """The event is rejected at the door. The sender gets an answer, and nothing is written into the log."""
+    """
+    An event or request was rejected by the ingestion gateway.
+
+    The sender gets an error response, and nothing is written to the log.
+    """
 
     def __init__(
         self,
@@ -40,7 +44,7 @@ class NotAdmittedError(RejectError):
 
 
 class Admissible(NamedTuple):
-    """An authenticated event, with what its inbox entry needs."""
+    """An authenticated event, with the fields needed to add it to a service's inbox."""
 
     hash: str
     kid: str
@@ -55,64 +59,69 @@ class Admissible(NamedTuple):
     trace: str = ""
 
 
-class _Parsed(Envelope):
+class _ParsedEnvelope(Envelope):
     """An envelope validated from parsed JSON, in which timestamps are still strings."""
 
     time: Annotated[AwareDatetime, Field(strict=False)]
 
 
-A_YEAR_MS: Final = 366 * 86_400_000
-_PARSED: Final = _Parsed.__pydantic_validator__
-"""Accepts exactly what the JSON text would be accepted for, at half the cost of parsing the text again."""
+YEAR_MS: Final = 366 * 86_400_000
+_PARSED_ENVELOPE_VALIDATOR: Final = _ParsedEnvelope.__pydantic_validator__
+"""
+The validator for already parsed envelopes.
+
+It accepts exactly the same input as validating the JSON text, at half the cost of parsing the text again.
+"""
 
 
 def parsed(token: bytes | str) -> ParsedJws:
-    """The parts of a token. Raises :class:`NotAdmittedError` if it is no signed event."""
+    """Parse a compact JWS, raising :class:`NotAdmittedError` if the token is not a signed event."""
     try:
         return parse_jws(token)
     except MalformedError as error:
-        raise _malformed(error) from None
+        raise _malformed_error(error) from None
 
 
 def admissible(jws: ParsedJws, token: bytes, key: Key | None, origin: str) -> Admissible:
     """
-    The event, if it may enter its inbox; *key* is the one registered under its ``kid``.
+    Authenticate an event and return it if it may be added to a service's inbox.
 
-    Raises :class:`NotAdmittedError` at the first check that fails. The content of ``data`` is not checked here: the
-    judge does that, and its answer stands in the log.
+    *key* is the key registered under the event's ``kid``. Raise :class:`NotAdmittedError` at the first check
+    that fails. The content of ``data`` is not checked here: the judge checks it, and the result is recorded
+    in the log.
     """
-    return _meant(jws, token, _signer(jws, key), origin)
+    return _authorize(jws, token, _verify_signature(jws, key), origin)
 
 
 def each_admissible(
-    read: Mapping[int, ParsedJws],
+    parsed_tokens: Mapping[int, ParsedJws],
     tokens: Sequence[bytes],
     keys: Mapping[str, Key | None],
     origin: str,
 ) -> dict[int, Admissible | NotAdmittedError]:
     """
-    What :func:`admissible` returns or raises for each of several tokens, by their numbers.
+    Authenticate a batch of tokens and return each one's event or error, keyed by its index.
 
-    All signatures are verified first and all payloads read afterwards: alternating would evict the processor's
-    caches.
+    All signatures are verified first and all payloads are read afterwards, because alternating between the
+    two would evict the CPU caches.
     """
-    found: dict[int, Admissible | NotAdmittedError] = {}
-    vouched: dict[int, Key] = {}
-    for at, jws in read.items():
+    results: dict[int, Admissible | NotAdmittedError] = {}
+    verified_keys: dict[int, Key] = {}
+    for index, jws in parsed_tokens.items():
         try:
-            vouched[at] = _signer(jws, keys[jws.kid])
+            verified_keys[index] = _verify_signature(jws, keys[jws.kid])
         except NotAdmittedError as error:
-            found[at] = error
-    for at, key in vouched.items():
+            results[index] = error
+    for index, key in verified_keys.items():
         try:
-            found[at] = _meant(read[at], tokens[at], key, origin)
+            results[index] = _authorize(parsed_tokens[index], tokens[index], key, origin)
         except NotAdmittedError as error:
-            found[at] = error
-    return found
+            results[index] = error
+    return results
 
 
-def _signer(jws: ParsedJws, key: Key | None) -> Key:
-    """*key*, if it is active and its signature is valid."""
+def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
+    """Verify that *key* is active and that it signed *jws*, then return the key."""
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid}, event=jws.hash)
     if key.status != "active":
@@ -132,9 +141,9 @@ def _signer(jws: ParsedJws, key: Key | None) -> Key:
     return key
 
 
-def _meant(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissible:
-    """The event that *key* signed, if it is meant for this log and its owner may send it."""
-    envelope = _envelope(jws)
+def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissible:
+    """Check that the event is addressed to this log and that the key's owner may send it, then return the event."""
+    envelope = _parse_envelope(jws)
     if envelope.aud != origin:
         facts: dict[str, object] = {"given": envelope.aud, "expected": origin, "path": "/aud"}
         raise NotAdmittedError(Code.AUDIENCE_WRONG, facts, event=jws.hash)
@@ -169,15 +178,16 @@ def _meant(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissible:
 
 def arrival_of(header: str | None, event: Admissible, *, sandbox: bool, clock_ms: int) -> int:
     """
-    The arrival in milliseconds in a sandbox. A real log uses the server's clock and refuses the header.
+    Return an event's arrival time in a sandbox log, in milliseconds.
 
-    Without the header it is the event's own time. An event dated more than a year after the sandbox's clock
-    *clock_ms* arrives at that clock: somebody tries a past year today, and its time would make everything that is
-    still open late.
+    A production log uses the server's clock and rejects the ``Thidua-Arrival`` header. Without the header,
+    the arrival time is the event's own time. An event dated more than a year after the sandbox clock
+    *clock_ms* arrives at *clock_ms* instead: the user is replaying a past year today, and today's time would
+    make every open deadline overdue.
     """
     if header is None:
-        told = to_ms(event.time)
-        return clock_ms if clock_ms and told - clock_ms > A_YEAR_MS else told
+        event_ms = to_ms(event.time)
+        return clock_ms if clock_ms and event_ms - clock_ms > YEAR_MS else event_ms
     if not sandbox:
         facts: dict[str, object] = {
             "path": "Thidua-Arrival",
@@ -192,19 +202,19 @@ def arrival_of(header: str | None, event: Admissible, *, sandbox: bool, clock_ms
         raise NotAdmittedError(Code.REQUEST_INVALID, facts, event=event.hash) from None
 
 
-def _envelope(jws: ParsedJws) -> Envelope:
+def _parse_envelope(jws: ParsedJws) -> Envelope:
     try:
         document = parse_payload(jws.payload)
     except MalformedError as error:
-        raise _malformed(error, jws.hash) from None
+        raise _malformed_error(error, jws.hash) from None
     if type(document.get("time")) is str:
         try:
-            envelope: Envelope = _PARSED.validate_python(document)
+            envelope: Envelope = _PARSED_ENVELOPE_VALIDATOR.validate_python(document)
         except ValidationError:
             pass
         else:
             return envelope
-    # Faults are reported for the original text, as everywhere else.
+    # Validate the original text again, so that errors are reported as they are everywhere else.
     try:
         return Envelope.model_validate_json(jws.payload)
     except ValidationError as error:
@@ -220,7 +230,7 @@ def _envelope(jws: ParsedJws) -> Envelope:
         ) from None
 
 
-def _malformed(error: MalformedError, event: str | None = None) -> NotAdmittedError:
+def _malformed_error(error: MalformedError, event: str | None = None) -> NotAdmittedError:
     facts: dict[str, object] = {
         "path": error.path,
         "given": error.given,

@@ -1,4 +1,4 @@
-"""The door's composition root: builds the HTTP app and the followers of one log."""
+"""The composition root of the door (ingestion gateway): builds the HTTP app and the stream readers for one log."""
 
 from __future__ import annotations
 
@@ -46,12 +46,12 @@ log = structlog.get_logger(__name__)
 
 DESCRIPTION = (
     "Nhận sự kiện đã ký của các đơn vị, trả lời bằng tiếng Việt và tiếng Anh. Sự kiện chỉ được báo là đã nhận khi đã được lưu. / "
-    "Takes signed events, and acknowledges none that is not stored. Faults are RFC 9457 problems with a code of `/v1/refusals`."
+    "Accepts signed events and acknowledges each only after it is stored. Errors are RFC 9457 problem details with a code from `/v1/refusals`."
 )
 
 
-def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR0915 - one part after another
-    """The door's app. Without *settings* they are read from the environment."""
+def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR0915 - wires the components in sequence
+    """Create the gateway's FastAPI app, reading the settings from the environment if none are given."""
     settings = settings or DoorSettings.from_environment()
     names = Names(settings.partition)
     url = settings.redis_url.get_secret_value()
@@ -70,18 +70,22 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         tracing=tracing,
     )
     entries = Follower(
-        broker, names.log, door.reading.from_log, lambda: f"{door.receipts.position}-0", most=PAGE
+        broker,
+        names.log,
+        door.reading.on_log_entries,
+        lambda: f"{door.receipts.position}-0",
+        most=PAGE,
     )
     answers = Follower(
         broker,
         names.answers,
-        door.reading.from_answers,
+        door.reading.on_answers,
         lambda: door.reading.answered_to,
         most=PAGE,
     )
     draining = Draining(broker, client, names, door)
 
-    async def keep_publishers() -> None:
+    async def refresh_publishers() -> None:
         while True:
             await asyncio.sleep(0.5)
             with suppress(RedisError, OSError):
@@ -95,13 +99,13 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         await draining.refresh(start=False)
         entries.rewind()
         await broker.start()
-        keeping = [asyncio.create_task(one) for one in (keep_publishers(), keep_watch(event_log))]
+        tasks = [asyncio.create_task(job) for job in (refresh_publishers(), keep_watch(event_log))]
         collect_seldom()
         log.info("service_started", position=door.receipts.position)
         try:
             yield
         finally:
-            await ended(*keeping)
+            await ended(*tasks)
             await broker.stop()
             await client.aclose()
             stop(tracing)
@@ -140,29 +144,31 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     app.openapi = partial(openapi_of, app)  # type: ignore[method-assign]
 
     @app.get("/v1/door/openapi.json", include_in_schema=False)
-    async def described() -> JSONResponse:
-        """The door's OpenAPI document at its address on the public site, where /v1/openapi.json describes the pages."""
+    async def openapi_document() -> JSONResponse:
+        """Serve the gateway's OpenAPI document on the public site, where /v1/openapi.json describes the web pages."""
         return JSONResponse(app.openapi())
 
-    async def faults_now() -> list[str]:
+    async def readiness_errors() -> list[str]:
         return await why_not_ready(broker, event_log, door.receipts.position, (entries, answers))
 
     async def ready() -> tuple[str, list[str]]:
-        # A publisher's stream that cannot be read is reported, but the door stays ready for everybody else.
-        told = " ".join((f"door position={door.receipts.position}", *draining.faults()))
-        return told, await faults_now()
+        # An unreadable publisher stream is reported, but the door stays ready for all other publishers.
+        status = " ".join((f"door position={door.receipts.position}", *draining.faults()))
+        return status, await readiness_errors()
 
-    async def figures() -> bytes:
+    async def render_metrics() -> bytes:
         halted = ["door"] if entries.halted or answers.halted else []
-        faults = await faults_now()
-        is_up = AWAY not in faults
+        errors = await readiness_errors()
+        is_up = AWAY not in errors
         if is_up:
             with suppress(RedisError, OSError):
-                door.metrics.take_down(await door.reading.status(), last_ms=door.receipts.clock_ms)
-        door.metrics.streams(len(draining.followers), len(draining.faults()))
-        told = {"door": door.receipts.position}
-        await door.metrics.look(event_log, told, faults, halted, answers=is_up)
+                door.metrics.update_from_status(
+                    await door.reading.status(), last_ms=door.receipts.clock_ms
+                )
+        door.metrics.update_streams(len(draining.followers), len(draining.faults()))
+        positions = {"door": door.receipts.position}
+        await door.metrics.look(event_log, positions, errors, halted, answers=is_up)
         return door.metrics.page()
 
-    tell_health(app, ready, figures)
+    tell_health(app, ready, render_metrics)
     return app

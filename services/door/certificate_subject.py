@@ -1,4 +1,4 @@
-"""A client certificate's subject, as a TLS proxy passes it on: RFC 4514, and what nginx, Apache, HAProxy and Caddy make of it."""
+"""Parsing of a client certificate's subject from a TLS proxy: RFC 4514 and the nginx, Apache, HAProxy and Caddy variants."""
 
 from __future__ import annotations
 
@@ -13,7 +13,11 @@ _ATTRIBUTE: Final = re.compile(
     (?P<end>[+,;]|\Z)""",
     re.VERBOSE,
 )
-"""One attribute and what parts it from the next; every name is taken, since authorities put in more than a table would know."""
+"""
+The pattern for one attribute of a distinguished name and the separator after it.
+
+Any attribute type is accepted, because certificate authorities use more types than a fixed table could list.
+"""
 _ESCAPED: Final = re.compile(rb"\\(?:([0-9A-Fa-f]{2})|(.))", re.DOTALL)
 _COMMON_NAME: Final = frozenset({"cn", "commonname", "2.5.4.3", "oid.2.5.4.3"})
 _ENCODINGS: Final = {
@@ -23,39 +27,41 @@ _ENCODINGS: Final = {
     0x16: "ascii",
     0x1E: "utf-16-be",
 }
-"""Of the string types that a name may have (X.520), by their DER tags."""
-_SHORT: Final = 0x80
-"""From here on a DER length takes more bytes than one; no publisher's code is so long."""
+"""The Python codec for each X.520 string type, keyed by DER tag."""
+_DER_SHORT_FORM_LIMIT: Final = 0x80
+"""The smallest DER length that needs more than one byte to encode. No publisher code is that long."""
 
 
 def common_name(subject: str | None) -> str | None:
-    """The one common name in *subject*; ``None`` when it has none or several, or cannot be read whole."""
-    names, at, end = [], 0, ","
-    while end:
-        found = _ATTRIBUTE.match(subject or "", at)
-        if found is None:
+    """Return the common name in *subject*, or ``None`` if there is not exactly one or the subject cannot be parsed."""
+    names, offset, separator = [], 0, ","
+    while separator:
+        attribute = _ATTRIBUTE.match(subject or "", offset)
+        if attribute is None:
             return None
-        if found["type"].lower() in _COMMON_NAME:
-            names.append(_value(found))
-        at, end = found.end(), found["end"]
+        if attribute["type"].lower() in _COMMON_NAME:
+            names.append(_attribute_value(attribute))
+        offset, separator = attribute.end(), attribute["end"]
     return names[0] if len(names) == 1 else None
 
 
-def _value(found: re.Match[str]) -> str | None:
-    if found["der"] is not None:
-        return _der_string(bytes.fromhex(found["der"]))
-    # A header's text is Latin-1 to the server, whatever the proxy has written.
-    given = (found["quoted"] or found["text"] or "").encode("latin-1", "replace")
-    plain = _ESCAPED.sub(lambda one: bytes.fromhex(one[1].decode()) if one[1] else one[2], given)
-    return plain.decode("utf-8", "replace")
+def _attribute_value(attribute: re.Match[str]) -> str | None:
+    if attribute["der"] is not None:
+        return _decode_der_string(bytes.fromhex(attribute["der"]))
+    # The server decodes header values as Latin-1, whatever encoding the proxy used.
+    raw = (attribute["quoted"] or attribute["text"] or "").encode("latin-1", "replace")
+    unescaped = _ESCAPED.sub(
+        lambda escape: bytes.fromhex(escape[1].decode()) if escape[1] else escape[2], raw
+    )
+    return unescaped.decode("utf-8", "replace")
 
 
-def _der_string(der: bytes) -> str | None:
+def _decode_der_string(der: bytes) -> str | None:
     tag, length, content = der[0], der[1:2], der[2:]
     if (
         tag not in _ENCODINGS
-        or length != bytes([min(len(content), _SHORT)])
-        or len(content) >= _SHORT
+        or length != bytes([min(len(content), _DER_SHORT_FORM_LIMIT)])
+        or len(content) >= _DER_SHORT_FORM_LIMIT
     ):
         return None
     return content.decode(_ENCODINGS[tag], "replace")

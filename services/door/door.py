@@ -1,8 +1,9 @@
 """
-The door: receives events over HTTP and from publishers' own Redis streams, and puts them into the inboxes.
+The door (ingestion gateway): receives events over HTTP and from publishers' Redis streams and adds them to inboxes.
 
-It verifies, sets the arrival time, routes and answers; it judges nothing. Its only key signs receipts and the events
-of the evidence store. An event is acknowledged only after it was stored.
+It verifies signatures, sets the arrival time, routes each event to its service and responds; it applies no
+business rules. Its only key signs receipts and the events of the evidence store. An event is acknowledged
+only after it has been stored.
 """
 
 from __future__ import annotations
@@ -48,14 +49,15 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 T = TypeVar("T")
-NOBODY: Final = Client()
+ANONYMOUS: Final = Client()
 
 
 class Door:
     """
-    One replica of the door for one log; any number may run.
+    One replica of the ingestion gateway for one log. Any number of replicas may run.
 
-    ``most_waiting`` limits every inbox (0: no limit). *key* signs receipts if it is registered in the log.
+    ``most_waiting`` limits the length of every inbox (0 means no limit). *key* signs receipts if it is
+    registered in the log.
     """
 
     def __init__(
@@ -83,47 +85,51 @@ class Door:
         self.tracing = tracing
 
     async def check(self, tokens: Sequence[bytes]) -> list[Admissible | NotAdmittedError]:
-        """For each token its event if it may enter, or the reason why not."""
-        found: dict[int, Admissible | NotAdmittedError] = {}
-        read: dict[int, ParsedJws] = {}
-        for at, token in enumerate(tokens):
+        """Authenticate each token and return its event or the reason for rejecting it."""
+        results: dict[int, Admissible | NotAdmittedError] = {}
+        parsed_tokens: dict[int, ParsedJws] = {}
+        for index, token in enumerate(tokens):
             try:
-                read[at] = parsed(token)
+                parsed_tokens[index] = parsed(token)
             except NotAdmittedError as error:
-                found[at] = error
-        named = {jws.kid for jws in read.values()}
-        if any(self.receipts.key(kid) is None for kid in named):
+                results[index] = error
+        kids = {jws.kid for jws in parsed_tokens.values()}
+        if any(self.receipts.key(kid) is None for kid in kids):
             await self.reading.catch_up()
-        keys = {kid: self.receipts.key(kid) for kid in named}
-        found |= each_admissible(read, tokens, keys, self.origin)
-        return _in_order(found)
+        keys = {kid: self.receipts.key(kid) for kid in kids}
+        results |= each_admissible(parsed_tokens, tokens, keys, self.origin)
+        return _in_order(results)
 
-    async def welcome(
+    async def check_with_client(
         self, tokens: Sequence[bytes], client: Client, arrival: str | None
     ) -> list[tuple[Admissible, int] | NotAdmittedError]:
-        """For each token its event and arrival if *client* may send it now, or the reason why not."""
-        found: list[tuple[Admissible, int] | NotAdmittedError] = []
+        """
+        Authenticate each token and apply the client's credential checks and rate limits.
+
+        Return, for each token, its event and arrival time or the reason for rejecting it.
+        """
+        results: list[tuple[Admissible, int] | NotAdmittedError] = []
         for event in await self.check(tokens):
             try:
-                found.append(
+                results.append(
                     event
                     if isinstance(event, NotAdmittedError)
-                    else (event, self._may_send(event, client, arrival))
+                    else (event, self._check_client(event, client, arrival))
                 )
             except NotAdmittedError as error:
-                found.append(error)
+                results.append(error)
         if client.visit is not None:
-            client.visit.verified(found)
-        return found
+            client.visit.verified(results)
+        return results
 
-    def _may_send(self, event: Admissible, client: Client, arrival: str | None) -> int:
-        """The arrival of an event, if *client* may send it now."""
+    def _check_client(self, event: Admissible, client: Client, arrival: str | None) -> int:
+        """Check the client's credentials and rate limit for an event, and return the event's arrival time."""
         self.proofs.check(event.publisher, client, event.hash)
         self.rates.charge(event.publisher, len(event.jws), event.hash)
         return self.arrival(event, arrival)
 
     def arrival(self, event: Admissible, header: str | None = None) -> int:
-        """The arrival of an event in a sandbox. A real log stamps arrivals when it stores them."""
+        """Return an event's arrival time in a sandbox log. A production log sets the time when it stores the event."""
         clock_ms = self.receipts.clock_ms
         return arrival_of(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
 
@@ -131,27 +137,29 @@ class Door:
         self, events: Sequence[tuple[Admissible, int]], drain: Drain | None = None
     ) -> list[NotAdmittedError | None] | None:
         """
-        Stores events with their arrivals in the inboxes. Returns for each event the reason why it was not stored.
+        Store events with their arrival times in the inboxes, and return each event's error (``None`` if it was stored).
 
-        Returns ``None`` if another replica has already read the stream. Raises :class:`NotAdmittedError`
-        (``GATE_CLOSED``, ``BUSY``) if nothing was stored.
+        Return ``None`` instead of a list if another replica has already read the publisher's stream. Raise
+        :class:`NotAdmittedError` (``GATE_CLOSED``, ``BUSY``) if nothing was stored.
         """
         for event, _ in events:
             self.receipts.forget_answer(event.hash)
-        places = await self._enter(events, "jws", drain)
+        places = await self._add_to_inboxes(events, "jws", drain)
         if places is None:
             return None
         stored = [
-            event for at, (event, _) in zip(places, events, strict=True) if isinstance(at, str)
+            event
+            for inbox_id, (event, _) in zip(places, events, strict=True)
+            if isinstance(inbox_id, str)
         ]
-        self.metrics.accepted([event.service for event in stored])
-        self.receipts.stored([event.hash for event in stored])
+        self.metrics.count_accepted([event.service for event in stored])
+        self.receipts.mark_pending([event.hash for event in stored])
         return [
-            _backward(place, event, rx_ms) if isinstance(place, int) else None
+            _clock_backward_error(place, event, rx_ms) if isinstance(place, int) else None
             for place, (event, rx_ms) in zip(places, events, strict=True)
         ]
 
-    async def _enter(
+    async def _add_to_inboxes(
         self,
         events: Sequence[tuple[Admissible, int]],
         kind: Literal["jws", "dry"],
@@ -183,107 +191,114 @@ class Door:
             case GateClosed():
                 raise NotAdmittedError(Code.GATE_CLOSED, {"seconds": RETRY_SECONDS})
 
-    async def take(
+    async def submit(
         self,
         tokens: Sequence[bytes],
         *,
         wait: float,
         arrival: str | None = None,
-        client: Client = NOBODY,
+        client: Client = ANONYMOUS,
     ) -> list[Answer]:
-        """For each token an HTTP status and its document: a receipt, a problem, or where to ask later."""
+        """Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll."""
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[Admissible, int]] = {}
-        for index, found in enumerate(await self.welcome(tokens, client, arrival)):
-            if isinstance(found, NotAdmittedError):
-                results[index] = self._turned_away(found)
+        for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
+            if isinstance(checked, NotAdmittedError):
+                results[index] = self._reject(checked)
             else:
-                sent[index] = found
-        standing = await self.reading.standing_of([event for event, _ in sent.values()])
-        entering = {at: one for at, one in sent.items() if one[0].hash not in standing}
-        if entering:
-            events = [*entering.values()]
+                sent[index] = checked
+        logged = await self.reading.find_logged([event for event, _ in sent.values()])
+        new_events = {
+            event_index: item for event_index, item in sent.items() if item[0].hash not in logged
+        }
+        if new_events:
+            events = [*new_events.values()]
             with client.visit.admitting(events) if client.visit else nullcontext(events) as traced:
-                faults = await self.admit(traced)
-            for index, fault in zip(entering, faults or (), strict=True):
-                if fault is not None:
-                    results[index] = self._turned_away(fault)
+                errors = await self.admit(traced)
+            for index, error in zip(new_events, errors or (), strict=True):
+                if error is not None:
+                    results[index] = self._reject(error)
                     del sent[index]
         if wait > 0:
-            awaited = [event.hash for event, _ in sent.values() if event.hash not in standing]
+            awaited = [event.hash for event, _ in sent.values() if event.hash not in logged]
             await self.receipts.wait(awaited, wait)
-            standing |= await self.reading.standing(awaited)
+            logged |= await self.reading.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
-            told = self.reading.told(event.hash, standing.get(event.hash))
-            results[index] = in_detail(told or pending(event.hash), event.jws)
+            response = self.reading.response_for(event.hash, logged.get(event.hash))
+            results[index] = in_detail(response or pending(event.hash), event.jws)
         return _in_order(results)
 
-    def _turned_away(self, error: NotAdmittedError) -> Answer:
-        self.metrics.turned_away(error.code)
+    def _reject(self, error: NotAdmittedError) -> Answer:
+        self.metrics.count_rejected(error.code)
         return problem_of(error)
 
-    async def rehearse(
+    async def dry_run_events(
         self,
         tokens: Sequence[bytes],
         *,
         wait: float,
         arrival: str | None = None,
-        client: Client = NOBODY,
+        client: Client = ANONYMOUS,
     ) -> list[Answer]:
         """
-        For each token the answer that sending it now would get. Nothing is recorded and no ``seq`` is used.
+        Dry-run signed events and return the response that each would get if it were submitted now.
 
-        The responsible service judges each event on the current state. ``BUSY`` if it does not answer.
+        Nothing is recorded and no ``seq`` is used up. The responsible service judges each event against the
+        current state. The result is ``BUSY`` if that service does not respond.
         """
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[Admissible, int]] = {}
-        for index, found in enumerate(await self.welcome(tokens, client, arrival)):
-            if isinstance(found, NotAdmittedError):
-                results[index] = problem_of(found)
+        for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
+            if isinstance(checked, NotAdmittedError):
+                results[index] = problem_of(checked)
             else:
-                sent[index] = found
-        standing = await self.reading.standing_of([event for event, _ in sent.values()])
-        entering: list[tuple[int, Admissible, int]] = []
+                sent[index] = checked
+        logged = await self.reading.find_logged([event for event, _ in sent.values()])
+        new_events: list[tuple[int, Admissible, int]] = []
         for index, (event, rx_ms) in sent.items():
-            entry = standing.get(event.hash)
+            entry = logged.get(event.hash)
             if entry is None:
-                entering.append((index, event, rx_ms))
+                new_events.append((index, event, rx_ms))
             else:
                 results[index] = judged(event.hash, entry, self.receipts.terms_of(entry))
         runs: dict[int, tuple[str, Admissible]] = {}
-        if entering:
-            places = await self._enter([(event, rx_ms) for _, event, rx_ms in entering], "dry")
-            for (index, event, rx_ms), place in zip(entering, places or (), strict=True):
+        if new_events:
+            places = await self._add_to_inboxes(
+                [(event, rx_ms) for _, event, rx_ms in new_events], "dry"
+            )
+            for (index, event, rx_ms), place in zip(new_events, places or (), strict=True):
                 if isinstance(place, int):
-                    results[index] = problem_of(_backward(place, event, rx_ms))
+                    results[index] = problem_of(_clock_backward_error(place, event, rx_ms))
                 else:
                     runs[index] = dry_run(event.service, place), event
         await self.receipts.wait([run for run, _ in runs.values()], wait)
         for index, (run, event) in runs.items():
-            results[index] = await self._rehearsed(run, event)
-        return [(status, {**told, "dry_run": True}) for status, told in _in_order(results)]
+            results[index] = await self._dry_run_response(run, event)
+        return [(status, {**body, "dry_run": True}) for status, body in _in_order(results)]
 
-    async def _rehearsed(self, run: str, event: Admissible) -> Answer:
-        told = self.receipts.answer(run)
+    async def _dry_run_response(self, run: str, event: Admissible) -> Answer:
+        result = self.receipts.answer(run)
         self.receipts.forget_answer(run)
-        # A restored log starts its inbox ids again, so the answer must name this very event.
-        if told is None or told.trial is None or told.trial["hash"] != event.hash:
+        # A restored log reuses inbox ids, so check that the result is for this event.
+        if result is None or result.trial is None or result.trial["hash"] != event.hash:
             return problem_of(busy(event.hash))
-        match told.trial["outcome"]:
+        match result.trial["outcome"]:
             case "known":
                 await self.reading.catch_up()
-                return await self._stands(event.hash)
+                return await self._current_result(event.hash)
             case "answered":
-                return problem_of(NotAdmittedError(Code(told.code), told.facts, event=event.hash))
+                return problem_of(
+                    NotAdmittedError(Code(result.code), result.facts, event=event.hash)
+                )
             case _:
                 terms = self.receipts.terms(event.subject)
-                return in_detail(rehearsed(event.hash, told, terms), event.jws)
+                return in_detail(rehearsed(event.hash, result, terms), event.jws)
 
-    async def _stands(self, event_hash: str) -> Answer:
+    async def _current_result(self, event_hash: str) -> Answer:
         return await self.reading.result(event_hash) or pending(event_hash)
 
 
-def _backward(seen_ms: int, event: Admissible, rx_ms: int) -> NotAdmittedError:
+def _clock_backward_error(seen_ms: int, event: Admissible, rx_ms: int) -> NotAdmittedError:
     facts: dict[str, object] = {
         "given": format_ms(rx_ms),
         "expected": f">= {format_ms(seen_ms)}",

@@ -1,4 +1,4 @@
-"""The door's addresses for drafts: handed over by one person of a unit, read, signed or returned by another."""
+"""HTTP routes for drafts, which one person in a unit prepares and another reads, signs or returns."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
 
 PATH: Final = "/v1/drafts"
-MOST_BODY: Final = 100_000
-"""Bytes of one draft: more than an event can hold."""
-GONE: Final = 204
-_ASKING: Final = (
+MAX_BODY_BYTES: Final = 100_000
+"""The maximum size of a draft in bytes, which is larger than any event."""
+NO_CONTENT: Final = 204
+_COMMON_ERRORS: Final = (
     Code.REQUEST_INVALID,
     Code.KEY_UNKNOWN,
     Code.SIGNATURE_INVALID,
@@ -37,20 +37,20 @@ _ASKING: Final = (
     Code.JSON_INVALID,
     Code.BUSY,
 )
-"""Why a request about drafts may be turned away, whatever it asks for."""
+"""The error codes that any draft request can return."""
 
-Name = Annotated[str, Path(pattern=ID, examples=["5f0c3f0e-6a3e-4b8e-9f57-0d6f3f8a2b11"])]
+DraftId = Annotated[str, Path(pattern=ID, examples=["5f0c3f0e-6a3e-4b8e-9f57-0d6f3f8a2b11"])]
 Authorization = Annotated[
     str | None,
     Header(
         description="`Thidua <JWS>`, typ `thidua-request+jws`: `{aud, request, hash, exp}`, "
-        "ký bằng khóa của cơ quan / signed with a key of the unit, one that prepares too"
+        "ký bằng khóa của cơ quan / signed with any key of the unit, including a prepare-only key"
     ),
 ]
 
 
 class Waiting(BaseModel):
-    """The drafts of the key's owner, newest first, without what was typed in them."""
+    """The pending drafts of the key's owner, newest first, without their form values."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -58,16 +58,16 @@ class Waiting(BaseModel):
 
 
 def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRouter:
-    """Drafts under ``/v1/drafts``; each request is signed, and nothing is told without that."""
+    """Build the router for ``/v1/drafts``. Every request must be signed."""
     routes = APIRouter(prefix=PATH)
     clock = WallClock()
 
-    async def asked_by(request: Request, header: str | None, body: bytes = b"") -> Key:
-        """The key that makes this very request; raises :class:`NotAdmittedError`."""
+    async def authenticate(request: Request, header: str | None, body: bytes = b"") -> Key:
+        """Return the key that signed this exact request, or raise :class:`NotAdmittedError`."""
         statement, key = await heard_from(door, clock, header, RequestStatement)
-        said = (statement.request, statement.hash)
-        meant = (f"{request.method} {request.url.path}", hashlib.sha256(body).hexdigest())
-        for path, given, expected in zip(("request", "hash"), said, meant, strict=True):
+        signed = (statement.request, statement.hash)
+        actual = (f"{request.method} {request.url.path}", hashlib.sha256(body).hexdigest())
+        for path, given, expected in zip(("request", "hash"), signed, actual, strict=True):
             if given != expected:
                 facts: dict[str, object] = {
                     "path": f"Authorization/{path}",
@@ -77,46 +77,48 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
                 raise NotAdmittedError(Code.REQUEST_INVALID, facts)
         return key
 
-    def told(draft: Draft) -> Draft:
-        """A draft with how its author's key stands now."""
+    def with_key_status(draft: Draft) -> Draft:
+        """Return a copy of the draft with the current status of its author's key."""
         key = door.receipts.key(draft.by)
         return draft.model_copy(update={"key": "unknown" if key is None else key.status})
 
     @routes.get(
         "",
-        summary="Bản soạn chờ ký / drafts that wait to be signed",
+        summary="Bản soạn chờ ký / drafts awaiting signature",
         response_model=Waiting,
         response_model_exclude_none=True,
-        responses=problems(*_ASKING),
+        responses=problems(*_COMMON_ERRORS),
     )
     async def waiting(
         request: Request, response: Response, authorization: Authorization = None
     ) -> Waiting:
-        """What people of a unit have handed to whoever signs; kept 90 days, and in no backup."""
-        key = await asked_by(request, authorization)
+        """List a unit's drafts that await signature. Drafts are kept for 90 days and are not backed up."""
+        key = await authenticate(request, authorization)
         response.headers["cache-control"] = "no-store"
-        kept = await drafts.of(key.owner)
-        unread = {"fields": None, "before": None}
-        return Waiting(drafts=[told(one).model_copy(update=unread) for one in kept])
+        stored = await drafts.of(key.owner)
+        without_values = {"fields": None, "before": None}
+        return Waiting(
+            drafts=[with_key_status(item).model_copy(update=without_values) for item in stored]
+        )
 
     @routes.get(
         "/{name}",
         summary="Một bản soạn / a draft",
         response_model=Draft,
         response_model_exclude_none=True,
-        responses=problems(*_ASKING, Code.NOT_FOUND, Code.DRAFT_SIGNED),
+        responses=problems(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
     )
     async def whole(
-        request: Request, response: Response, name: Name, authorization: Authorization = None
+        request: Request, response: Response, name: DraftId, authorization: Authorization = None
     ) -> Draft:
-        """What was typed, and what was typed in the version before."""
-        key = await asked_by(request, authorization)
+        """Return a draft with its current and previous form values."""
+        key = await authenticate(request, authorization)
         response.headers["cache-control"] = "no-store"
-        return told(await drafts.one(key.owner, name))
+        return with_key_status(await drafts.find(key.owner, name))
 
     @routes.put(
         "/{name}",
-        summary="Chuyển người ký, hoặc trả lại / hand a draft over, or return it",
+        summary="Chuyển người ký, hoặc trả lại / submit a draft for signature, or return it",
         response_model=Draft,
         response_model_exclude_none=True,
         openapi_extra={
@@ -126,7 +128,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
             }
         },
         responses=problems(
-            *_ASKING,
+            *_COMMON_ERRORS,
             Code.DRAFT_CHANGED,
             Code.DRAFT_SIGNED,
             Code.DRAFTS_FULL,
@@ -135,33 +137,39 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
             Code.RATE_LIMITED,
         ),
     )
-    async def hand_over(request: Request, name: Name, authorization: Authorization = None) -> Draft:
-        """Its id is that of the event it becomes; with a `reason` it goes back to whoever prepared it."""
-        body = await read_body(request, MOST_BODY, settings.body_seconds)
-        key = await asked_by(request, authorization, body)
+    async def hand_over(
+        request: Request, name: DraftId, authorization: Authorization = None
+    ) -> Draft:
+        """
+        Submit a draft for signature or, with a `reason`, return it to its author.
+
+        The draft's id is the id of the event that it will become.
+        """
+        body = await read_body(request, MAX_BODY_BYTES, settings.body_seconds)
+        key = await authenticate(request, authorization, body)
         door.rates.charge(key.owner.rpartition("/")[2], len(body))
-        at = format_instant(clock.now())
-        draft = await drafts.put(key.owner, name, _read(body), key.kid, at)
+        saved_at = format_instant(clock.now())
+        draft = await drafts.put(key.owner, name, _parse_draft(body), key.kid, saved_at)
         return draft.model_copy(update={"fields": None, "before": None})
 
     @routes.delete(
         "/{name}",
         summary="Bỏ một bản soạn / remove a draft",
-        status_code=GONE,
-        responses=problems(*_ASKING, Code.NOT_FOUND, Code.DRAFT_SIGNED),
+        status_code=NO_CONTENT,
+        responses=problems(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
     )
     async def take_out(
-        request: Request, name: Name, authorization: Authorization = None
+        request: Request, name: DraftId, authorization: Authorization = None
     ) -> Response:
-        """Nobody is to sign it any more."""
-        key = await asked_by(request, authorization)
-        await drafts.take_out(key.owner, await drafts.one(key.owner, name))
-        return Response(status_code=GONE)
+        """Delete a draft that should no longer be signed."""
+        key = await authenticate(request, authorization)
+        await drafts.take_out(key.owner, await drafts.find(key.owner, name))
+        return Response(status_code=NO_CONTENT)
 
     return routes
 
 
-def _read(body: bytes) -> HandedOver:
+def _parse_draft(body: bytes) -> HandedOver:
     try:
         return HandedOver.model_validate_json(body)
     except ValidationError as error:

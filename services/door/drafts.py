@@ -1,8 +1,8 @@
 """
-Drafts that wait for whoever signs them: what one person of a unit has prepared and handed to another.
+Storage for drafts: events that one person in a unit has prepared and passed to another for signature.
 
-Redis forgets each by itself. They are no part of the log and of no backup: whoever prepared one still has it in the
-browser. A draft's id is that of the event it becomes, so one that was signed is known by the log.
+Drafts expire in Redis. They are not part of the log or of any backup; the author still has a copy in the
+browser. A draft's id is the id of the event that it becomes, so the log shows whether it has been signed.
 """
 
 from __future__ import annotations
@@ -25,13 +25,17 @@ if TYPE_CHECKING:
     from thidua.log import Names
 
 MOST: Final = 20
-"""Drafts of one unit or authority."""
-MOST_BYTES: Final = 1_000_000
-"""Bytes of all of them, with what each has replaced. A full cluster takes a tenth of the memory that Redis has by default."""
+"""The maximum number of drafts per unit or authority."""
+MAX_TOTAL_BYTES: Final = 1_000_000
+"""
+The maximum total size in bytes of one owner's drafts, including their previous versions.
+
+At this limit, a full cluster uses a tenth of Redis's default memory.
+"""
 DAYS: Final = 90
 ID: Final = r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$"
-_PUT: Final = Script("drafts.lua", "services.door")
-_SHARD: Final = 3
+_PUT_SCRIPT: Final = Script("drafts.lua", "services.door")
+_SHARD_LENGTH: Final = 3
 _EXAMPLE: Final = {
     "task": "report-submitted.1f0c22ab",
     "title": "Nộp báo cáo: Báo cáo năm",
@@ -40,7 +44,7 @@ _EXAMPLE: Final = {
 
 Text = Annotated[str, StringConstraints(max_length=60_000)]
 FormField = tuple[Annotated[str, StringConstraints(min_length=1, max_length=200)], Text]
-"""A field of a form and what was typed there."""
+"""The name of a form field and the value entered in it."""
 
 
 class _Document(BaseModel):
@@ -49,9 +53,10 @@ class _Document(BaseModel):
 
 class HandedOver(_Document):
     """
-    A draft as somebody hands it over, or returns it for a ``reason``.
+    The request body that submits a draft for signature, or returns it to its author with a ``reason``.
 
-    ``task`` is the form on the desk; ``after`` the version that this one was made from, 0 for the first.
+    ``task`` identifies the form in the workspace. ``after`` is the version that this one is based on, or 0
+    for the first.
     """
 
     model_config = ConfigDict(json_schema_extra={"example": _EXAMPLE})  # type: ignore[dict-item]
@@ -65,9 +70,10 @@ class HandedOver(_Document):
 
 class Draft(_Document):
     """
-    A draft that waits: ``by`` is the key that handed over or returned it, ``key`` how that key stands now.
+    A draft that awaits signature.
 
-    ``before`` is what was typed in the version that somebody else has seen last.
+    ``by`` is the key that submitted or returned it, and ``key`` is that key's current status. ``before``
+    holds the form values of the last version that another person saw.
     """
 
     id: str
@@ -83,91 +89,92 @@ class Draft(_Document):
 
 
 class Drafts:
-    """The drafts of one log's units and authorities; any number of doors share them."""
+    """The Redis store for the drafts of all units and authorities of one log, shared by all gateway replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
         self._names = names
 
     async def of(self, owner: str) -> list[Draft]:
-        """All that wait at *owner*, the newest first; those that were signed meanwhile are taken out."""
+        """Return the pending drafts of *owner*, newest first, and delete those that have been signed."""
         async with self._client.pipeline(transaction=False) as pipe:
-            for place in self._places(owner):
-                pipe.get(place)
-            kept = [_read(text) for text in await pipe.execute() if text is not None]
-            for draft in kept:
-                shard, rest = self._said_as(owner, draft.id)
+            for slot in self._slot_keys(owner):
+                pipe.get(slot)
+            stored = [_parse_draft(text) for text in await pipe.execute() if text is not None]
+            for draft in stored:
+                shard, rest = self._event_id_location(owner, draft.id)
                 pipe.hexists(shard, rest)
             signed = await pipe.execute()
-        for draft, is_signed in zip(kept, signed, strict=True):
+        for draft, is_signed in zip(stored, signed, strict=True):
             if is_signed:
                 await self.take_out(owner, draft)
-        waiting = [draft for draft, done in zip(kept, signed, strict=True) if not done]
+        waiting = [draft for draft, done in zip(stored, signed, strict=True) if not done]
         return sorted(waiting, key=lambda draft: draft.at, reverse=True)
 
-    async def one(self, owner: str, name: str) -> Draft:
-        """A draft by its id; raises :class:`NotAdmittedError` when it was signed, or is not there."""
-        found = next((one for one in await self.of(owner) if one.id == name), None)
-        if found is None:
-            await self._hold_unsigned(owner, name)
+    async def find(self, owner: str, name: str) -> Draft:
+        """Return a draft by id, or raise :class:`NotAdmittedError` if it has been signed or does not exist."""
+        draft = next((item for item in await self.of(owner) if item.id == name), None)
+        if draft is None:
+            await self._require_unsigned(owner, name)
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
-        return found
+        return draft
 
-    async def put(self, owner: str, name: str, given: HandedOver, by: str, at: str) -> Draft:
-        """Keep what was handed over *by* a key; raises :class:`NotAdmittedError`."""
-        await self._hold_unsigned(owner, name)
-        last = next((one for one in await self.of(owner) if one.id == name), None)
-        if last is not None and last.version != given.after:
-            raise _changed(last.by)
+    async def put(self, owner: str, name: str, submitted: HandedOver, by: str, at: str) -> Draft:
+        """Save a new version of a draft submitted by the key *by*, or raise :class:`NotAdmittedError`."""
+        await self._require_unsigned(owner, name)
+        last = next((item for item in await self.of(owner) if item.id == name), None)
+        if last is not None and last.version != submitted.after:
+            raise _conflict_error(last.by)
         before = None
         if last is not None:
-            # Who hands over twice has nobody to show the first attempt to.
+            # If the same key submits twice in a row, nobody else saw the first version, so keep the older
+            # one.
             before = last.before if last.by == by else last.fields
         draft = Draft(
             id=name,
-            version=given.after + 1,
-            task=given.task,
-            title=given.title,
+            version=submitted.after + 1,
+            task=submitted.task,
+            title=submitted.title,
             by=by,
             at=at,
-            reason=given.reason,
-            fields=given.fields,
+            reason=submitted.reason,
+            fields=submitted.fields,
             before=before,
         )
         document = draft.model_dump_json(exclude={"key"}, exclude_none=True)
         text = f"{name} {draft.version}\n{document}"
-        match await self._put(owner, name, given.after, text):
+        match await self._put(owner, name, submitted.after, text):
             case b"changed":
-                raise _changed(by)
+                raise _conflict_error(by)
             case b"full":
                 raise NotAdmittedError(Code.DRAFTS_FULL, {"expected": MOST})
             case _:
                 return draft
 
     async def take_out(self, owner: str, draft: Draft) -> None:
-        """Forget a draft, unless somebody has changed it."""
+        """Delete a draft unless it has been changed since it was read."""
         await self._put(owner, draft.id, draft.version, "")
 
     async def _put(self, owner: str, name: str, after: int, text: str) -> Any:
-        arguments = (name, after, text, MOST_BYTES, DAYS * 24 * 3600)
-        return await _PUT(self._client, self._places(owner), arguments)
+        arguments = (name, after, text, MAX_TOTAL_BYTES, DAYS * 24 * 3600)
+        return await _PUT_SCRIPT(self._client, self._slot_keys(owner), arguments)
 
-    async def _hold_unsigned(self, owner: str, name: str) -> None:
-        if await self._client.hexists(*self._said_as(owner, name)):
+    async def _require_unsigned(self, owner: str, name: str) -> None:
+        if await self._client.hexists(*self._event_id_location(owner, name)):
             raise NotAdmittedError(Code.DRAFT_SIGNED)
 
-    def _places(self, owner: str) -> Sequence[str]:
-        return [self._names.draft(owner.strip("/"), place) for place in range(MOST)]
+    def _slot_keys(self, owner: str) -> Sequence[str]:
+        return [self._names.draft(owner.strip("/"), slot) for slot in range(MOST)]
 
-    def _said_as(self, owner: str, name: str) -> tuple[str, str]:
-        """Where the log remembers the event that a draft becomes."""
+    def _event_id_location(self, owner: str, name: str) -> tuple[str, str]:
+        """Return the Redis hash and field that record the id of the event that a draft becomes."""
         key = id_key(owner, name)
-        return self._names.ids(key[:_SHARD]), key[_SHARD:]
+        return self._names.ids(key[:_SHARD_LENGTH]), key[_SHARD_LENGTH:]
 
 
-def _read(text: bytes) -> Draft:
+def _parse_draft(text: bytes) -> Draft:
     return Draft.model_validate(json.loads(text.partition(b"\n")[2]))
 
 
-def _changed(by: str) -> NotAdmittedError:
+def _conflict_error(by: str) -> NotAdmittedError:
     return NotAdmittedError(Code.DRAFT_CHANGED, {"kid": by})

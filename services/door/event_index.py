@@ -1,8 +1,8 @@
 """
-Where every event of the log stands, by its hash and by its publisher: kept in Redis, so that a door stays small for years.
+An index of log positions by event hash and by publisher, kept in Redis so that gateway memory stays bounded.
 
-A fold over the log that the doors write themselves, whichever is first. It decides nothing: what is found
-here is held to the entry that stands there.
+The gateway replicas build it from the log; whichever reads an entry first indexes it. The index is not
+authoritative: every result is checked against the log entry at that position.
 """
 
 from __future__ import annotations
@@ -19,54 +19,64 @@ if TYPE_CHECKING:
 
     from thidua.log import Names
 
-_PLACE: Final = Script("event_index.lua", "services.door")
+_INDEX_SCRIPT: Final = Script("event_index.lua", "services.door")
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}")
-_SHARD: Final = 2
-_LETTERS: Final = 22
-"""So many letters of a hash are 132 bits: nobody finds two events that share them."""
+_SHARD_LENGTH: Final = 2
+_PREFIX_LENGTH: Final = 22
+"""The number of hash characters that the index stores: 132 bits, too many for anyone to find a collision."""
 
 
 class Placed(NamedTuple):
-    """An entry's event and who published it; empty when a service did."""
+    """The hash and publisher of an event in the log. The publisher is empty for a service's event."""
 
     hash: str
     publisher: str
 
 
 class Places:
-    """The places of one log; any number of doors write them and read them."""
+    """The index of event positions in one log, read and written by all gateway replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
         self._names = names
-        self._noted = 0
+        self._indexed_position = 0
 
-    async def note(self, after: int, placed: Sequence[Placed]) -> int:
+    async def add(self, after: int, events: Sequence[Placed]) -> int:
         """
-        Note the entries that follow the position *after*; the position up to which all is noted then.
+        Index the entries that follow position *after*, and return the last indexed position.
 
-        It may be another than theirs: another door was further, or Redis has lost what was noted last.
+        The result may differ from the position of the last entry given: another replica may be ahead, or
+        Redis may have lost its latest writes.
         """
-        if self._noted < after + len(placed):
-            lines = "".join([f"{one.hash} {one.publisher or '-'}\n" for one in placed])
+        if self._indexed_position < after + len(events):
+            lines = "".join([f"{event.hash} {event.publisher or '-'}\n" for event in events])
             names = self._names
-            told: Any = await _PLACE(self._client, [names.placed], [names.prefix, after, lines])
-            self._noted = int(told)
-        return self._noted
+            reply: Any = await _INDEX_SCRIPT(
+                self._client, [names.placed], [names.prefix, after, lines]
+            )
+            self._indexed_position = int(reply)
+        return self._indexed_position
 
     async def find(self, hashes: Iterable[str]) -> dict[str, int]:
-        """The positions of events, of those that were noted."""
-        asked = [one for one in hashes if _HASH.fullmatch(one)]
-        if not asked:
+        """Return the log position of each indexed event, keyed by hash."""
+        valid = [event_hash for event_hash in hashes if _HASH.fullmatch(event_hash)]
+        if not valid:
             return {}
         async with self._client.pipeline(transaction=False) as pipe:
-            for one in asked:
-                pipe.hget(self._names.places(one[:_SHARD]), one[_SHARD:_LETTERS])
-            found = await pipe.execute()
-        return {one: int(at) for one, at in zip(asked, found, strict=True) if at is not None}
+            for event_hash in valid:
+                pipe.hget(
+                    self._names.places(event_hash[:_SHARD_LENGTH]),
+                    event_hash[_SHARD_LENGTH:_PREFIX_LENGTH],
+                )
+            positions = await pipe.execute()
+        return {
+            event_hash: int(position)
+            for event_hash, position in zip(valid, positions, strict=True)
+            if position is not None
+        }
 
-    async def of(self, publisher: str, after: int, most: int) -> list[int]:
-        """At most *most* positions, in order, of a publisher's entries after a position."""
+    async def positions_by_publisher(self, publisher: str, after: int, most: int) -> list[int]:
+        """Return up to *most* positions of a publisher's entries after position *after*, in log order."""
         stream = self._names.entries(publisher)
         page = await self._client.xrange(stream, min=f"{after + 1}-0", count=most)
         return [int(name.partition(b"-")[0]) for name, _ in page]

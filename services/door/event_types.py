@@ -1,4 +1,4 @@
-"""Every event type as the door describes it: who may publish it, the schema of its data, and a complete example."""
+"""Descriptions of event types for the HTTP API: who may publish each, the schema of its data, and an example."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from thidua.contracts import CONTRACTS
 from thidua.words.events import event_name
 
 EXAMPLES: Final = Path(__file__).with_name("event_examples.json")
-"""Per wire type a whole event as it is signed; ``make golden`` writes it from the contracts' own examples."""
+"""The file with one complete example event per type. ``make golden`` generates it from the contracts' examples."""
 
 
 class EventSummary(BaseModel):
-    """An event type; ``scope`` says whether its subject is an authority's registry or a cycle."""
+    """A summary of an event type. ``scope`` is the kind of subject: an authority's registry or a cycle."""
 
     type: str
     name_vi: str
@@ -30,31 +30,31 @@ class EventSummary(BaseModel):
 
 
 class EventType(EventSummary):
-    """An event type with the JSON schema of its ``data`` and a complete event as it is signed."""
+    """An event type with the JSON schema of its ``data`` and a complete example event."""
 
     schema_: Annotated[dict[str, Any], Field(alias="schema")]
     example: dict[str, Any]
 
 
 class EventTypes(BaseModel):
-    """Every event type."""
+    """The list of all event types."""
 
     event_types: list[EventSummary]
 
 
 def address(wire_type: str) -> str:
-    """Where a type is described; for one that there is not, where all are listed."""
+    """Return the URL path that describes an event type, or the path of the list if the type is unknown."""
     return f"/v1/event-types/{wire_type}" if wire_type in CONTRACTS else "/v1/event-types"
 
 
 def summary(wire_type: str) -> dict[str, Any]:
-    """What a type is called, what it says, and who may publish it under which kind of subject."""
+    """Return an event type's name, description, allowed publisher roles and kind of subject."""
     contract = CONTRACTS[wire_type]
-    says = inspect.cleandoc(contract.data.__doc__ or "").split("\n\n")[0]
+    description = inspect.cleandoc(contract.data.__doc__ or "").split("\n\n")[0]
     return {
         "type": wire_type,
         "name_vi": event_name(wire_type, "vi"),
-        "says": " ".join(says.split()),
+        "says": " ".join(description.split()),
         "published_by": [str(role) for role in contract.data.ROLES],
         "scope": str(contract.scope),
         "since_judge_version": contract.data.SINCE,
@@ -64,7 +64,7 @@ def summary(wire_type: str) -> dict[str, Any]:
 
 @cache
 def described(wire_type: str) -> dict[str, Any]:
-    """A type with the JSON schema of its ``data`` and an example."""
+    """Return an event type's summary together with the JSON schema of its ``data`` and an example."""
     schema = CONTRACTS[wire_type].data.model_json_schema()
     return {**summary(wire_type), "schema": schema, "example": _examples()[wire_type]}
 

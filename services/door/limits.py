@@ -1,4 +1,4 @@
-"""What the door asks of a client beside the signature: not too much at once, and proof of who it is where that is set."""
+"""Rate limits and optional client authentication, which the gateway applies in addition to verifying signatures."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ if TYPE_CHECKING:
     from services.door.traces import Visit
 
 BURST_SECONDS: Final = 10
-"""So many seconds' worth may come at once after a pause."""
+"""The burst size of the rate limiter, in seconds' worth of the average rate."""
 
 
 class Client(NamedTuple):
     """
-    What a request says of its sender: a bearer token, and the certificate's subject from the TLS proxy.
+    The client credentials of a request: a bearer token and the certificate subject passed on by the TLS proxy.
 
-    ``visit`` has the request's spans where it is traced.
+    ``visit`` holds the request's spans if it is traced.
     """
 
     token: str | None = None
@@ -37,18 +37,18 @@ class Client(NamedTuple):
 
 @dataclass(slots=True)
 class _Bucket:
-    """What a publisher may still send now of one measure; it fills up with time."""
+    """A token bucket with a publisher's remaining allowance of events or bytes."""
 
     level: float
-    at: float
+    updated_at: float
 
 
 @dataclass(slots=True)
 class Rates:
     """
-    How many events and bytes each publisher may send a second, on average; 0 is without limit.
+    A rate limiter for the average events and bytes per second of each publisher. 0 means no limit.
 
-    A limit is of this door alone and never decides anything in the log.
+    The limits apply to this gateway replica only and never affect a decision in the log.
     """
 
     events: int = 0
@@ -57,15 +57,18 @@ class Rates:
     _buckets: dict[tuple[str, str], _Bucket] = field(default_factory=dict)
 
     def charge(self, publisher: str, size: int, event: str | None = None) -> None:
-        """Count one event, or a draft of one, of *size* bytes; raises :class:`NotAdmittedError` when it is too many."""
-        asked = [("events", self.events, 1), ("bytes", self.bytes, size)]
+        """Count one event or draft of *size* bytes, raising :class:`NotAdmittedError` if it exceeds the rate limit."""
+        measures = [("events", self.events, 1), ("bytes", self.bytes, size)]
         now = self.clock()
         buckets = [
-            (self._filled(publisher, name, rate, now), rate, cost)
-            for name, rate, cost in asked
+            (self._refill(publisher, name, rate, now), rate, cost)
+            for name, rate, cost in measures
             if rate
         ]
-        wait = max((_wait(bucket.level, rate, cost) for bucket, rate, cost in buckets), default=0)
+        wait = max(
+            (_seconds_until_allowed(bucket.level, rate, cost) for bucket, rate, cost in buckets),
+            default=0,
+        )
         if wait > 0:
             raise NotAdmittedError(
                 Code.RATE_LIMITED, {"seconds": max(1, math.ceil(wait))}, event=event
@@ -73,14 +76,14 @@ class Rates:
         for bucket, _, cost in buckets:
             bucket.level -= cost
 
-    def _filled(self, publisher: str, name: str, rate: int, now: float) -> _Bucket:
+    def _refill(self, publisher: str, name: str, rate: int, now: float) -> _Bucket:
         bucket = self._buckets.setdefault((publisher, name), _Bucket(rate * BURST_SECONDS, now))
-        bucket.level = min(rate * BURST_SECONDS, bucket.level + (now - bucket.at) * rate)
-        bucket.at = now
+        bucket.level = min(rate * BURST_SECONDS, bucket.level + (now - bucket.updated_at) * rate)
+        bucket.updated_at = now
         return bucket
 
 
-def _wait(level: float, rate: int, cost: int) -> float:
+def _seconds_until_allowed(level: float, rate: int, cost: int) -> float:
     # One event may be larger than a whole burst; it passes when the bucket is full.
     return (min(cost, rate * BURST_SECONDS) - level) / rate
 
@@ -88,48 +91,51 @@ def _wait(level: float, rate: int, cost: int) -> float:
 @dataclass(frozen=True, slots=True)
 class Proofs:
     """
-    What a publisher must prove beside its signature.
+    The credentials that publishers must present in addition to their signatures.
 
-    ``tokens`` are the SHA-256 digests of a publisher's bearer tokens; who is not named needs none. With
-    ``subjects`` everybody needs a client certificate whose common name is the publisher's code.
+    ``tokens`` holds the SHA-256 digests of each publisher's bearer tokens; an unlisted publisher needs no
+    token. If ``subjects`` is true, every publisher needs a client certificate whose common name is its code.
     """
 
     tokens: Mapping[str, tuple[bytes, ...]] = field(default_factory=dict)
     subjects: bool = False
 
     def check(self, publisher: str, client: Client, event: str) -> None:
-        """Return when *client* may speak for *publisher*; raises :class:`NotAdmittedError`."""
-        wanted = self.tokens.get(publisher)
-        if wanted is not None:
-            given = _digest(client.token or "")
-            if not any([compare_digest(given, one) for one in wanted]):  # noqa: C419 - all are compared, so that time tells nothing
-                raise _unproven(publisher, "Authorization", Shape.BEARER, event)
+        """Raise :class:`NotAdmittedError` unless *client* has the credentials required of *publisher*."""
+        digests = self.tokens.get(publisher)
+        if digests is not None:
+            presented = _digest(client.token or "")
+            if not any([compare_digest(presented, digest) for digest in digests]):  # noqa: C419 - compare all, so that timing leaks nothing
+                raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)
         if self.subjects and common_name(client.subject) != publisher:
-            raise _unproven(publisher, "client certificate", Shape.CN(publisher), event)
+            raise _unauthenticated_error(
+                publisher, "client certificate", Shape.CN(publisher), event
+            )
 
 
 def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
     """
-    Publishers' tokens: a code and a token a line; several lines of one code are tokens of equal right.
+    Parse the publisher token file and return the digests of each publisher's tokens.
 
-    Raises :class:`SettingsError` that names the line, never its content.
+    Each line holds a publisher code and a token; a code may have several equally valid tokens. The
+    :class:`SettingsError` raised for a bad line gives its number, never its content.
     """
     tokens: dict[str, tuple[bytes, ...]] = {}
     for number, line in enumerate(text.splitlines(), 1):
-        words = line.split()
-        if not words or words[0].startswith("#"):
+        parts = line.split()
+        if not parts or parts[0].startswith("#"):
             continue
-        if len(words) != 2 or len(words[1]) < 16:  # noqa: PLR2004 - a code and a token nobody guesses
+        if len(parts) != 2 or len(parts[1]) < 16:  # noqa: PLR2004 - a code and an unguessable token
             raise SettingsError(
                 "THIDUA_PUBLISHER_TOKENS",
                 f"line {number}: expected a publisher's code and a token of at least 16 characters",
             )
-        tokens[words[0]] = (*tokens.get(words[0], ()), _digest(words[1]))
+        tokens[parts[0]] = (*tokens.get(parts[0], ()), _digest(parts[1]))
     return tokens
 
 
 def bearer(header: str | None) -> str | None:
-    """The token of an ``Authorization: Bearer`` header (RFC 6750)."""
+    """Return the token in an ``Authorization: Bearer`` header (RFC 6750), if any."""
     scheme, _, token = (header or "").partition(" ")
     return token.strip() if scheme.lower() == "bearer" else None
 
@@ -138,6 +144,8 @@ def _digest(token: str) -> bytes:
     return hashlib.sha256(token.encode()).digest()
 
 
-def _unproven(publisher: str, path: str, expected: str, event: str) -> NotAdmittedError:
+def _unauthenticated_error(
+    publisher: str, path: str, expected: str, event: str
+) -> NotAdmittedError:
     facts: dict[str, object] = {"publisher": publisher, "path": path, "expected": expected}
     return NotAdmittedError(Code.CLIENT_UNPROVEN, facts, event=event)

@@ -1,4 +1,4 @@
-"""What the door reads of the log: follows it, notes where events stand, and tells what became of them."""
+"""The gateway's log reader: follows the log, indexes event positions, and looks up the outcome of events."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ FOLLOWERS: Final = (*SERVICES, "projector", "archive")
 
 class LogReader:
     """
-    How far one replica of the door has read the log, and its answers out of it.
+    One gateway replica's view of the log, and the queries that it serves from that view.
 
-    *key* signs receipts when the log registers it.
+    *key* signs receipts if it is registered in the log.
     """
 
     def __init__(
@@ -52,33 +52,38 @@ class LogReader:
         self._lock = asyncio.Lock()
 
     async def begin(self, index: EntryIndex) -> None:
-        """Know the log by what is noted of it: the registries, how long chains are, and the latest entries."""
-        found = await standing(self.log, index)
-        if found is None or not found.position:
-            # A deciding service may note it, and does at its first start; until then doors read all of it.
+        """Load the registries, key chain lengths and latest entries through the index instead of replaying the log."""
+        indexed = await standing(self.log, index)
+        if indexed is None or not indexed.position:
+            # Only a deciding service may build the index, which it does at its first start. Until then, read
+            # the whole log.
             return
-        at, clock_ms, heads, chains = found
+        position, clock_ms, heads, chains = indexed
         async with self._lock:
             latest: list[Entry] = []
-            after = max(0, at - LATEST)
-            while page := await self.log.read(after, min(PAGE, at - after)) if after < at else []:
+            after = max(0, position - LATEST)
+            while (
+                page := await self.log.read(after, min(PAGE, position - after))
+                if after < position
+                else []
+            ):
                 latest += page
                 after = page[-1].position
             registries = [subject for subject in heads if "/" not in subject]
-            async for entry in entries_under(self.log, index, registries, at):
+            async for entry in entries_under(self.log, index, registries, position):
                 self.receipts.register(entry)
             clock_ms = clock_ms if self.sandbox else latest[-1].rx_ms
             self.receipts.begin(latest, clock_ms, chains)
-            await self._note(at, [])
+            await self._index(position, [])
 
     async def catch_up(self) -> None:
-        """Take in the log to its end."""
+        """Read and apply all new entries up to the end of the log."""
         async with self._lock:
             while page := await self.log.read(self.receipts.position, PAGE):
-                await self._take(page)
+                await self._apply(page)
 
-    async def from_log(self, entries: list[RawEntry]) -> None:
-        """Take in what stands in the log since the last time."""
+    async def on_log_entries(self, entries: list[RawEntry]) -> None:
+        """Apply the new entries delivered by the log stream."""
         async with self._lock:
             fresh: list[Entry] = []
             for stream_id, fields in entries:
@@ -86,71 +91,82 @@ class LogReader:
                 if position == self.receipts.position + 1 + len(fresh):
                     fresh.append(read_entry(position, fields[b"e"]))
             if fresh:
-                await self._take(fresh)
+                await self._apply(fresh)
 
-    async def _take(self, entries: Sequence[Entry]) -> None:
-        """Take in the next entries, then note where they stand."""
-        await self._note(entries[0].position - 1, [self.receipts.take(entry) for entry in entries])
+    async def _apply(self, entries: Sequence[Entry]) -> None:
+        """Apply the next entries and add their positions to the index."""
+        await self._index(entries[0].position - 1, [self.receipts.take(entry) for entry in entries])
 
-    async def _note(self, after: int, placed: Sequence[Placed]) -> None:
-        """Note where the entries after a position stand, and whatever before them is not noted."""
-        while (noted := await self.places.note(after, placed)) < self.receipts.position:
-            missing = await self.log.read(noted, min(PAGE, self.receipts.position - noted))
+    async def _index(self, after: int, events: Sequence[Placed]) -> None:
+        """Index the entries after position *after*, and any earlier entries that are missing from the index."""
+        while (indexed := await self.places.add(after, events)) < self.receipts.position:
+            missing = await self.log.read(indexed, min(PAGE, self.receipts.position - indexed))
             if not missing:
                 return
-            after, placed = noted, [self.receipts.placed(entry) for entry in missing]
+            after, events = indexed, [self.receipts.identify(entry) for entry in missing]
 
-    async def from_answers(self, entries: list[RawEntry]) -> None:
-        """Take in what the services have answered without an entry."""
+    async def on_answers(self, entries: list[RawEntry]) -> None:
+        """Store the services' responses to events that were not written to the log."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
-            told = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
-            self.receipts.answered(fields[b"hash"].decode(), told)
+            unlogged = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
+            self.receipts.store_answer(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
-    async def standing_of(self, events: Iterable[Admissible]) -> dict[str, Entry]:
-        """By their hashes the entries of those of the *events* that stand in the log; about new ones nobody is asked."""
-        may_stand = self.receipts.may_stand
-        old = [event.hash for event in events if may_stand(event.service, event.kid, event.seq)]
-        return await self.standing(old) if old else {}
+    async def find_logged(self, events: Iterable[Admissible]) -> dict[str, Entry]:
+        """
+        Return the log entries of those *events* that are already in the log, keyed by hash.
 
-    async def standing(self, hashes: Iterable[str]) -> dict[str, Entry]:
-        """By their hashes the entries of those events that stand in the log."""
-        places = await self.find(hashes)
-        entries = await self.log.read_at(sorted(places.values()))
-        return {one: entry for entry in entries if (one := hash_in(entry)) in places}
+        Events whose sequence numbers show that they are new are not looked up.
+        """
+        may_be_logged = self.receipts.may_be_logged
+        old = [event.hash for event in events if may_be_logged(event.service, event.kid, event.seq)]
+        return await self.entries_by_hash(old) if old else {}
+
+    async def entries_by_hash(self, hashes: Iterable[str]) -> dict[str, Entry]:
+        """Return the log entries of the given event hashes, omitting events that are not in the log."""
+        positions = await self.find(hashes)
+        entries = await self.log.read_at(sorted(positions.values()))
+        return {
+            event_hash: entry for entry in entries if (event_hash := hash_in(entry)) in positions
+        }
 
     async def find(self, hashes: Iterable[str]) -> dict[str, int]:
-        """The positions of those of the events that stand in the log."""
-        found = {one: self.receipts.latest(one) for one in hashes}
-        missing = [one for one, at in found.items() if at is None]
+        """Return the log positions of the given event hashes, omitting events that are not in the log."""
+        recent = {event_hash: self.receipts.latest(event_hash) for event_hash in hashes}
+        missing = [event_hash for event_hash, position in recent.items() if position is None]
         older = await self.places.find(missing) if missing else {}
-        return {one: at for one, at in found.items() if at is not None} | older
+        return {
+            event_hash: position for event_hash, position in recent.items() if position is not None
+        } | older
 
     async def result(self, event_hash: str) -> Answer | None:
-        """What became of an event, ``None`` when nothing is known of it."""
-        return self.told(event_hash, (await self.standing([event_hash])).get(event_hash))
+        """Look up an event and return its outcome as an HTTP response, or ``None`` if the event is unknown."""
+        return self.response_for(
+            event_hash, (await self.entries_by_hash([event_hash])).get(event_hash)
+        )
 
-    def told(self, event_hash: str, entry: Entry | None) -> Answer | None:
-        """What became of an event, by its entry if it has one; ``None`` when nothing is known of it."""
+    def response_for(self, event_hash: str, entry: Entry | None) -> Answer | None:
+        """Return the HTTP response for an event, given its log entry if it has one, or ``None`` if it is unknown."""
         if entry is not None:
             return judged(event_hash, entry, self.receipts.terms_of(entry))
         answer = self.receipts.answer(event_hash)
         if answer is None:
-            return pending(event_hash) if self.receipts.waits(event_hash) else None
+            return pending(event_hash) if self.receipts.is_pending(event_hash) else None
         return problem_of(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
 
-    async def signed(self, event_hash: str) -> str | None:
+    async def signed_receipt(self, event_hash: str) -> str | None:
         """
-        The receipt of an event of the log as compact JWS; ``None`` when it is not in the log.
+        Return an event's signed receipt as a compact JWS, or ``None`` if the event is not in the log.
 
-        Raises :class:`NotAdmittedError` (``RECEIPT_UNSIGNED``) while the log registers no key of this door.
+        Raise :class:`NotAdmittedError` (``RECEIPT_UNSIGNED``) if this gateway's key is not registered in the
+        log.
         """
-        entry = (await self.standing([event_hash])).get(event_hash)
+        entry = (await self.entries_by_hash([event_hash])).get(event_hash)
         if entry is None:
             return None
         if self._key is not None:
-            kid = self.receipts.name_of(own_source(DOOR), self._key.verifying_key.spki)
+            kid = self.receipts.kid_of(own_source(DOOR), self._key.verifying_key.spki)
             if kid is not None:
                 return sign_receipt(
                     ReceiptClaims.of(self.origin, event_hash, entry), self._key, kid
@@ -160,16 +176,16 @@ class LogReader:
     async def receipts_of(
         self, publisher: str, after: int, most: int
     ) -> tuple[list[dict[str, Any]], int | None]:
-        """A page of a publisher's receipts after a position, and after which the next page begins."""
-        places = await self.places.of(publisher, after, most + 1)
-        entries = await self.log.read_at(places[:most])
+        """Return a page of a publisher's receipts after position *after*, and the cursor for the next page."""
+        positions = await self.places.positions_by_publisher(publisher, after, most + 1)
+        entries = await self.log.read_at(positions[:most])
         terms = self.receipts.terms_of
         return [receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
-            places[most - 1] if len(places) > most else None
+            positions[most - 1] if len(positions) > most else None
         )
 
     async def status(self) -> dict[str, Any]:
-        """How far the log and everybody who follows it are."""
+        """Return the status of the log: its last position, its write gate, inbox lengths and each consumer's progress."""
         followed = await self.log.followed()
         pending = {service: await self.log.pending(service) for service in SERVICES}
         tail = await self.log.tail()
@@ -187,10 +203,10 @@ class LogReader:
         }
 
     async def heads(self, kid: str, service: str | None) -> dict[str, Any]:
-        """Where a key's chain with each service stands."""
-        wanted = SERVICES if service is None else (service,)
+        """Return the last sequence number and hash of a key's event chain with each service."""
+        services = SERVICES if service is None else (service,)
         heads = {}
-        for name in wanted:
+        for name in services:
             text = await self.log.chain(f"{name}/{kid}")
             seq, _, last = text.partition(" ")
             heads[name] = {"seq": int(seq or 0), "hash": last or None}

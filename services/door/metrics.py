@@ -1,4 +1,4 @@
-"""What the door counts and shows besides: what came in, what was turned away, inboxes, streams and evidence."""
+"""The gateway's Prometheus metrics: accepted and rejected events, inbox lengths, publisher streams and evidence."""
 
 from __future__ import annotations
 
@@ -14,45 +14,49 @@ if TYPE_CHECKING:
 
 
 class DoorMetrics(Metrics):
-    """The figures of one replica of the door; no publisher is told apart."""
+    """The metrics of one gateway replica. None of them is labelled by publisher."""
 
     def __init__(self) -> None:
         super().__init__()
         self._accepted = self.counter("accepted_total", "events put in an inbox", "service")
-        self._turned = self.counter("turned_away_total", "events that may not enter", "code")
+        self._rejected = self.counter(
+            "turned_away_total", "events rejected before reaching an inbox", "code"
+        )
         self.admit = self.seconds("admit", "putting one batch in its inboxes")
         self._waiting = self.gauge("inbox_waiting", "inbox entries not consumed", "service")
-        self._streams = self.gauge("direct_streams", "publishers' own streams that are drained")
-        self._stuck = self.gauge("direct_streams_stuck", "of these, how many cannot be drained now")
-        self._last = self.gauge(
+        self._streams = self.gauge("direct_streams", "publisher streams being read")
+        self._stuck = self.gauge(
+            "direct_streams_stuck", "publisher streams that cannot be read now"
+        )
+        self._last_arrival = self.gauge(
             "last_arrival_timestamp_seconds", "latest arrival in the log, since 1970"
         )
 
-    def accepted(self, services: Iterable[str]) -> None:
-        """Events entered these services' inboxes."""
+    def count_accepted(self, services: Iterable[str]) -> None:
+        """Count events that were added to the inboxes of *services*."""
         for service, count in Tally(services).items():
             self._accepted.labels(service).inc(count)
 
-    def turned_away(self, code: Code) -> None:
-        """An event was answered, and entered nothing."""
-        self._turned.labels(str(code)).inc()
+    def count_rejected(self, code: Code) -> None:
+        """Count an event that was rejected before it reached an inbox."""
+        self._rejected.labels(str(code)).inc()
 
     def watch_evidence(
-        self, is_blocked: Callable[[], bool], on_their_way: Callable[[], int]
+        self, is_blocked: Callable[[], bool], count_pending: Callable[[], int]
     ) -> None:
-        """Show whether files cannot be stored just now, and how many are not stored yet."""
-        blocked = self.gauge("evidence_blocked", "1 while files of evidence cannot be stored")
-        waiting = self.gauge("evidence_waiting", "files on their way into the store")
+        """Register gauges for whether evidence storage is blocked and how many uploads are not stored yet."""
+        blocked = self.gauge("evidence_blocked", "1 while evidence files cannot be stored")
+        waiting = self.gauge("evidence_waiting", "uploads that are not stored yet")
         blocked.set_function(is_blocked)
-        waiting.set_function(on_their_way)
+        waiting.set_function(count_pending)
 
-    def take_down(self, status: Mapping[str, Any], *, last_ms: int) -> None:
-        """What waits in the inboxes by the door's own status, and the latest arrival."""
+    def update_from_status(self, status: Mapping[str, Any], *, last_ms: int) -> None:
+        """Update the gauges for inbox lengths and the latest arrival time from the gateway's status."""
         for service, waiting in status["inboxes"].items():
             self._waiting.labels(service).set(waiting)
-        self._last.set(last_ms / 1000)
+        self._last_arrival.set(last_ms / 1000)
 
-    def streams(self, drained: int, stuck: int) -> None:
-        """How many publishers' own streams there are, and how many of them cannot be drained."""
+    def update_streams(self, drained: int, stuck: int) -> None:
+        """Update the gauges for the number of publisher streams and how many of them cannot be read."""
         self._streams.set(drained)
         self._stuck.set(stuck)

@@ -1,4 +1,4 @@
-"""What the door's routes answer, as models and examples for its OpenAPI document."""
+"""Response models and examples for the gateway's OpenAPI document."""
 
 from __future__ import annotations
 
@@ -33,9 +33,10 @@ class _Document(BaseModel):
 
 class RecordedReceipt(_Document):
     """
-    The receipt of a recorded event; a dry run's has neither ``position`` nor ``entry_hash``.
+    The receipt for a recorded event. A dry run's receipt has no ``position`` or ``entry_hash``.
 
-    ``tracker`` is that of an encrypted vote in a secret ballot: with it everybody finds the vote in the box.
+    ``tracker`` identifies an encrypted vote in a secret ballot, so that anyone can find the vote in the
+    ballot box.
     """
 
     hash: EventHash
@@ -49,7 +50,7 @@ class RecordedReceipt(_Document):
 
 
 class Fault(_Document):
-    """One fault of an event's form: where, what was given, and what is wanted."""
+    """One schema validation error in an event: its path, the value given, and what was expected."""
 
     code: Code
     path: str
@@ -59,7 +60,11 @@ class Fault(_Document):
 
 
 class Problem(_Document):
-    """RFC 9457: why an event or a request was not accepted; ``refused`` stands in the log, ``answered`` does not."""
+    """
+    RFC 9457 problem details that explain why an event or request was not accepted.
+
+    An event with the outcome ``refused`` is stored in the log; one with the outcome ``answered`` is not.
+    """
 
     type: str
     title: str
@@ -80,9 +85,9 @@ class Problem(_Document):
     event: EventHash | None = None
     facts: dict[str, Any]
     faults: list[Fault] | None = None
-    """Of a refused form, to whoever sent it: every fault with its limits or allowed values."""
+    """Every schema validation error, with its limits or allowed values. Returned only to the sender."""
     event_type: str | None = None
-    """Of a refused form: where the type is described, with its schema and an example."""
+    """After a schema validation error, the URL of the event type's schema and example."""
     outcome: Literal["refused", "answered"] | None = None
     hash: EventHash | None = None
     position: Annotated[int, Field(ge=1)] | None = None
@@ -93,7 +98,7 @@ class Problem(_Document):
 
 
 class Pending(_Document):
-    """The event is stored; ask at ``receipt`` for its judgement."""
+    """The response for an event that is stored but not yet decided. Poll the ``receipt`` URL for the outcome."""
 
     hash: EventHash
     status: Literal["pending"]
@@ -106,25 +111,25 @@ class _InBatch(_Document):
 
 
 class RecordedInBatch(RecordedReceipt, _InBatch):
-    """A recorded event of a batch."""
+    """The result for a recorded event in a batch."""
 
 
 class ProblemInBatch(Problem, _InBatch):
-    """An event of a batch that was not accepted."""
+    """The result for an event in a batch that was not accepted."""
 
 
 class PendingInBatch(Pending, _InBatch):
-    """An event of a batch that is stored and not judged yet."""
+    """The result for an event in a batch that is stored but not yet decided."""
 
 
 class Batch(_Document):
-    """One result for each event, in the order they were sent."""
+    """The response to a batch: one result per event, in the order submitted."""
 
     results: list[RecordedInBatch | ProblemInBatch | PendingInBatch]
 
 
 class Page(_Document):
-    """A publisher's receipts in the order of the log; ``next`` is where the next page is."""
+    """A page of a publisher's receipts in log order. ``next`` is the URL of the next page."""
 
     publisher: str
     receipts: list[RecordedReceipt | Problem]
@@ -132,21 +137,21 @@ class Page(_Document):
 
 
 class Head(_Document):
-    """The last ``seq`` and event hash of a chain; 0 and null before its first event."""
+    """The last ``seq`` and event hash of a key's event chain; 0 and null before its first event."""
 
     seq: Annotated[int, Field(ge=0)]
     hash: EventHash | None
 
 
 class Heads(_Document):
-    """Where a key's chain with each service stands."""
+    """The head of a key's event chain with each service."""
 
     kid: str
     heads: dict[Literal["units", "ballots", "pledges"], Head]
 
 
 class Status(_Document):
-    """The log's end, its gate, how far everybody has followed, and what waits in each inbox."""
+    """The status of the log: its last position, its write gate, each consumer's progress and the inbox lengths."""
 
     origin: str
     sandbox: bool
@@ -159,7 +164,7 @@ class Status(_Document):
 
 
 class Catalogue(_Document):
-    """Every refusal code with its words; a dash stands for a fact."""
+    """All refusal codes with their messages. A dash marks each placeholder."""
 
     refusals: list[Problem]
 
@@ -172,13 +177,13 @@ _RECORDED_EXAMPLE: Final = {
     "rx": "2026-11-25T02:03:04.567Z",
     "by": "units/1",
 }
-_LATE: Final = {
+_DEADLINE_FACTS: Final = {
     "deadline": "2026-01-31 24:00",
     "received": "2026-02-02 08:15:00",
     "rule": "at-latest 2026-01-31, received",
 }
 _REFUSED_EXAMPLE: Final = {
-    **problem(Code.DEADLINE_PASSED, _LATE, event=_HASH),
+    **problem(Code.DEADLINE_PASSED, _DEADLINE_FACTS, event=_HASH),
     **_RECORDED_EXAMPLE,
     "outcome": "refused",
 }
@@ -194,41 +199,41 @@ _MALFORMED_EXAMPLE: Final = {
     ),
     "outcome": "answered",
 }
-_ETAG: Final = {"ETag": {"description": "RFC 9110 §8.8.3", "schema": {"type": "string"}}}
-_RETRY: Final = {
+_ETAG_HEADER: Final = {"ETag": {"description": "RFC 9110 §8.8.3", "schema": {"type": "string"}}}
+_RETRY_AFTER_HEADER: Final = {
     "Retry-After": {"description": "giây / seconds", "schema": {"type": "integer", "minimum": 1}}
 }
 
 
 def problems(*codes: Code) -> dict[int | str, dict[str, Any]]:
-    """The answers of a route for these codes, by status."""
-    answers: dict[int | str, dict[str, Any]] = {}
+    """Return the OpenAPI responses for the given error codes, keyed by HTTP status."""
+    responses: dict[int | str, dict[str, Any]] = {}
     for code in codes:
-        words = CATALOGUE[code]
+        messages = CATALOGUE[code]
         example = {**problem(code, {"seconds": 2}), "outcome": "answered"}
-        answer = answers.setdefault(
-            words.status,
+        response = responses.setdefault(
+            messages.status,
             {
                 "description": "",
                 "content": {PROBLEM: {"schema": reference(Problem), "examples": {}}},
             },
         )
-        answer["description"] += f"{'; ' if answer['description'] else ''}{words.title_vi}"
-        answer["description"] += f" / {words.title_en}"
-        answer["content"][PROBLEM]["examples"][str(code)] = {"value": example}
-        if words.status in (429, 503):
-            answer["headers"] = _RETRY
-        if words.status == 401:  # noqa: PLR2004 - Unauthorized
-            answer["headers"] = {"WWW-Authenticate": {"schema": {"type": "string"}}}
-    return answers
+        response["description"] += f"{'; ' if response['description'] else ''}{messages.title_vi}"
+        response["description"] += f" / {messages.title_en}"
+        response["content"][PROBLEM]["examples"][str(code)] = {"value": example}
+        if messages.status in (429, 503):
+            response["headers"] = _RETRY_AFTER_HEADER
+        if messages.status == 401:  # noqa: PLR2004 - Unauthorized
+            response["headers"] = {"WWW-Authenticate": {"schema": {"type": "string"}}}
+    return responses
 
 
 def reference(model: type[BaseModel]) -> dict[str, str]:
-    """How another part of the document names a model."""
+    """Return the OpenAPI ``$ref`` to a model's schema."""
     return {"$ref": f"#/components/schemas/{model.__name__}"}
 
 
-def _either(*models: type[BaseModel]) -> dict[str, Any]:
+def _any_of(*models: type[BaseModel]) -> dict[str, Any]:
     return {"anyOf": [reference(model) for model in models]}
 
 
@@ -259,7 +264,7 @@ EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         "description": "Đã ghi, hoặc kết quả của từng sự kiện / recorded, or one result for each event",
         "content": {
             "application/json": {
-                "schema": _either(RecordedReceipt, Batch),
+                "schema": _any_of(RecordedReceipt, Batch),
                 "examples": {
                     "one": {"value": _RECORDED_EXAMPLE},
                     "dry run": {
@@ -287,7 +292,7 @@ EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         "description": "Đã nhận, chưa xét / stored, not judged yet",
         "content": {
             "application/json": {
-                "schema": _either(Pending, Batch),
+                "schema": _any_of(Pending, Batch),
                 "examples": {
                     "one": {"value": _PENDING_EXAMPLE},
                     "batch": {"value": {"results": [{"http_status": 202, **_PENDING_EXAMPLE}]}},
@@ -296,11 +301,11 @@ EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         },
         "headers": {
             "Location": {"description": "biên nhận / the receipt", "schema": {"type": "string"}},
-            **_RETRY,
+            **_RETRY_AFTER_HEADER,
         },
     },
     422: {
-        "description": "Bị từ chối, có trong nhật ký / refused, stands in the log",
+        "description": "Bị từ chối, có trong nhật ký / refused; the refusal is stored in the log",
         "content": {
             PROBLEM: {
                 "schema": reference(Problem),
@@ -323,7 +328,7 @@ RECEIPT_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         "description": "Biên nhận; sự kiện được ghi hoặc bị từ chối / the receipt of a recorded or refused event",
         "content": {
             "application/json": {
-                "schema": _either(RecordedReceipt, Problem),
+                "schema": _any_of(RecordedReceipt, Problem),
                 "examples": {
                     "recorded": {"value": _RECORDED_EXAMPLE},
                     "refused": {"value": _REFUSED_EXAMPLE},
@@ -337,16 +342,16 @@ RECEIPT_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
                 "example": "eyJhbGciOiJFZERTQSIsImtpZCI6InNlcnZpY2VzL2Rvb3IiLCJ0eXAiOiJ0aGlkdWEtcmVjZWlwdCtqd3MifQ.eyJ…fQ.x…",
             },
         },
-        "headers": _ETAG,
+        "headers": _ETAG_HEADER,
     },
     202: {
         "description": "Đã nhận, chưa xét / stored, not judged yet",
         "content": {
             "application/json": {"schema": reference(Pending), "example": _PENDING_EXAMPLE}
         },
-        "headers": _RETRY,
+        "headers": _RETRY_AFTER_HEADER,
     },
-    304: {"description": "Không đổi / not modified", "headers": _ETAG},
+    304: {"description": "Không đổi / not modified", "headers": _ETAG_HEADER},
     **problems(
         Code.RECEIPT_UNKNOWN,
         Code.RECEIPT_UNSIGNED,
@@ -364,7 +369,10 @@ PAGE_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
     200: {
         "model": Page,
         "description": "Một trang biên nhận / a page of receipts",
-        "headers": {**_ETAG, "Link": {"description": "RFC 8288", "schema": {"type": "string"}}},
+        "headers": {
+            **_ETAG_HEADER,
+            "Link": {"description": "RFC 8288", "schema": {"type": "string"}},
+        },
         "content": {
             "application/json": {
                 "example": {
@@ -375,6 +383,6 @@ PAGE_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
             }
         },
     },
-    304: {"description": "Không đổi / not modified", "headers": _ETAG},
+    304: {"description": "Không đổi / not modified", "headers": _ETAG_HEADER},
     **problems(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
 }

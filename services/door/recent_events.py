@@ -1,4 +1,4 @@
-"""What the door knows of the log: registered keys, how long their chains are, and where its latest events stand."""
+"""The gateway's in-memory view of the log: registered keys, their chain lengths, and the positions of recent events."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ if TYPE_CHECKING:
 _REGISTRY_TYPES: Final = frozenset(
     name for name, contract in CONTRACTS.items() if contract.scope is Scope.REGISTRY
 )
-MOST_ANSWERS: Final = 20_000
+MAX_ANSWERS: Final = 20_000
 LATEST: Final = 10_000
-"""Entries whose events' places are at hand at least; ten pages of the log."""
+"""The minimum number of recent events whose positions are kept in memory (ten pages of the log)."""
 
 
 @dataclass(frozen=True, slots=True)
 class UnloggedAnswer:
-    """An answer to an event that did not enter the log; ``trial`` is what a dry run came to."""
+    """A service's response to an event that was not written to the log. ``trial`` is the result of a dry run."""
 
     code: str
     facts: dict[str, Any]
@@ -44,119 +44,128 @@ class UnloggedAnswer:
 
 class Receipts:
     """
-    The door's fold of the log: keys by name, the places of its latest events, and who waits for which event.
+    The gateway's in-memory state: keys by id, positions of recent events, and requests waiting for an outcome.
 
-    It does not grow with the log. Entries are opened no deeper than their hash, but for those of the registry.
+    Its size does not grow with the log. Only registry events are fully parsed; for others it reads just the
+    hash.
     """
 
     def __init__(self) -> None:
         self.position = 0
         self.clock_ms = 0
         self._registries = Registries()
-        self._lengths: dict[tuple[str, str], int] = {}
+        self._chain_lengths: dict[tuple[str, str], int] = {}
         self._latest: dict[str, int] = {}
-        self._before: dict[str, int] = {}
+        self._previous: dict[str, int] = {}
         self._answers: dict[str, UnloggedAnswer] = {}
         self._stored: dict[str, None] = {}
         self._waiting: dict[str, list[asyncio.Future[None]]] = {}
-        self._left = False
+        self._shutting_down = False
 
     def begin(self, latest: Sequence[Entry], clock_ms: int, chains: Mapping[str, str]) -> None:
-        """Stand behind the *latest* entries of a log whose registries were taken in; *chains* are their heads there."""
+        """
+        Initialise the state at the last of the *latest* entries, after the registries have been loaded.
+
+        *chains* holds the head of each key's chain at that position.
+        """
         for entry in latest:
-            self._latest[_said(entry)[0]] = entry.position
+            self._latest[_read_event(entry)[0]] = entry.position
         for chain, text in chains.items():
             service, _, kid = chain.partition("/")
-            self._lengths[service, kid] = int(text.partition(" ")[0])
+            self._chain_lengths[service, kid] = int(text.partition(" ")[0])
         self.position, self.clock_ms = latest[-1].position, clock_ms
 
     def take(self, entry: Entry) -> Placed:
-        """Take in the next entry; whose event it is."""
-        event_hash, kid, payload = _said(entry)
+        """Apply the next log entry and return its event hash and publisher."""
+        event_hash, kid, payload = _read_event(entry)
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
         if entry.is_recorded and type_of(payload) in _REGISTRY_TYPES:
             self.register(entry)
         chain = judged_by(entry), kid
-        self._lengths[chain] = self._lengths.get(chain, 0) + 1
+        self._chain_lengths[chain] = self._chain_lengths.get(chain, 0) + 1
         if len(self._latest) >= LATEST:
-            self._before, self._latest = self._latest, {}
+            self._previous, self._latest = self._latest, {}
         self._latest[event_hash] = entry.position
         self._stored.pop(event_hash, None)
         self.position = entry.position
         self._wake(event_hash)
         return Placed(event_hash, self._publisher(kid))
 
-    def placed(self, entry: Entry) -> Placed:
-        """Whose event an entry is that was taken in before."""
-        event_hash, kid, _ = _said(entry)
+    def identify(self, entry: Entry) -> Placed:
+        """Return the event hash and publisher of an entry that has already been applied."""
+        event_hash, kid, _ = _read_event(entry)
         return Placed(event_hash, self._publisher(kid))
 
-    def answered(self, event_hash: str, told: UnloggedAnswer) -> None:
-        """Keep what was said about an event that did not enter the log."""
-        if len(self._answers) >= MOST_ANSWERS:
+    def store_answer(self, event_hash: str, response: UnloggedAnswer) -> None:
+        """Store a service's response to an event that was not written to the log."""
+        if len(self._answers) >= MAX_ANSWERS:
             del self._answers[next(iter(self._answers))]
-        self._answers[event_hash] = told
+        self._answers[event_hash] = response
         self._stored.pop(event_hash, None)
         self._wake(event_hash)
 
-    def stored(self, event_hashes: Iterable[str]) -> None:
-        """Events that this door has put into an inbox; they wait to be judged."""
+    def mark_pending(self, event_hashes: Iterable[str]) -> None:
+        """Mark events that this replica has added to an inbox as awaiting a decision."""
         for event_hash in event_hashes:
-            if len(self._stored) >= MOST_ANSWERS:
+            if len(self._stored) >= MAX_ANSWERS:
                 del self._stored[next(iter(self._stored))]
             self._stored[event_hash] = None
 
-    def waits(self, event_hash: str) -> bool:
-        """Whether an event that this door has stored was not judged yet."""
+    def is_pending(self, event_hash: str) -> bool:
+        """Return whether an event that this replica stored is still awaiting a decision."""
         return event_hash in self._stored
 
     def forget_answer(self, event_hash: str) -> None:
-        """The event comes again; what was said before no longer stands for it."""
+        """Discard the previous response to an event, because the event is being submitted again."""
         self._answers.pop(event_hash, None)
 
     def key(self, kid: str) -> Key | None:
-        """The key registered under a name."""
+        """Return the key registered under *kid*, if any."""
         return self._registries.key(kid)
 
     def registry(self, authority: str) -> Registry | None:
-        """The registry of an authority; ``None`` when nothing of it stands in the log."""
+        """Return an authority's registry, or ``None`` if the log has no entries for it."""
         return self._registries.get(authority)
 
     def terms(self, subject: str) -> Terms:
-        """What the people of the cluster that *subject* belongs to call it; ours, where it belongs to none."""
+        """Return the terminology of the cluster that *subject* belongs to, or the default terms if there is none."""
         authority, *cycle = subject.split("/")
         registry = self.registry(authority)
         return CLUSTER if registry is None or not cycle else registry.terms(cycle[0], int(cycle[1]))
 
     def terms_of(self, entry: Entry) -> Terms:
-        """The terms in which a refused entry is told; a recorded one is told in no words."""
+        """Return the terminology for a refused entry's message. A recorded entry has no message and gets the default."""
         if entry.is_recorded:
             return CLUSTER
-        said = entry.said or json.loads(_said(entry)[2])
-        return self.terms(said["subject"])
+        envelope = entry.said or json.loads(_read_event(entry)[2])
+        return self.terms(envelope["subject"])
 
     def judge_version(self, service: str) -> int:
-        """The version that *service* judges by; the registry of the authority that founded the log has it."""
-        return max((one.judges.get(service, 1) for one in self._registries.values()), default=1)
+        """Return the judge version that *service* uses, as set in the registry of the authority that initialised the log."""
+        return max(
+            (registry.judges.get(service, 1) for registry in self._registries.values()), default=1
+        )
 
     def keys_of(self, owner: str) -> list[Key]:
-        """Every key an owner ever had."""
+        """Return every key that was ever registered for *owner*."""
         registries = self._registries.values()
-        return [key for one in registries for key in one.keys.values() if key.owner == owner]
+        return [
+            key for registry in registries for key in registry.keys.values() if key.owner == owner
+        ]
 
     def publishers(self) -> set[str]:
-        """The codes of all who own a key and are no service."""
+        """Return the codes of all key owners other than services."""
         owners = {
             key.owner for registry in self._registries.values() for key in registry.keys.values()
         }
-        return {_code(owner) for owner in owners if not owner.startswith("/services/")}
+        return {_publisher_code(owner) for owner in owners if not owner.startswith("/services/")}
 
     def direct(self) -> frozenset[str]:
-        """The units that may publish straight into Redis."""
+        """Return the units that may publish directly to Redis."""
         return frozenset().union(*(registry.direct for registry in self._registries.values()))
 
-    def name_of(self, owner: str, spki: str) -> str | None:
-        """The name under which *owner*'s active public key is registered; ``None`` when it is not."""
+    def kid_of(self, owner: str, spki: str) -> str | None:
+        """Return the id under which *owner*'s active public key is registered, or ``None`` if it is not registered."""
         for registry in self._registries.values():
             for key in registry.keys.values():
                 if (key.owner, key.spki, key.status) == (owner, spki, "active"):
@@ -164,22 +173,22 @@ class Receipts:
         return None
 
     def latest(self, event_hash: str) -> int | None:
-        """The position of an event, when it is one of the latest of the log."""
-        return self._latest.get(event_hash) or self._before.get(event_hash)
+        """Return an event's log position if it is among the recent events."""
+        return self._latest.get(event_hash) or self._previous.get(event_hash)
 
-    def may_stand(self, service: str, kid: str, seq: int) -> bool:
-        """Whether a key's chain with a service is so long already; if not, no such event stands in the log."""
-        return seq <= self._lengths.get((service, kid), 0)
+    def may_be_logged(self, service: str, kid: str, seq: int) -> bool:
+        """Return whether an event with this *seq* could already be in the log, given the length of the key's chain."""
+        return seq <= self._chain_lengths.get((service, kid), 0)
 
     def answer(self, event_hash: str) -> UnloggedAnswer | None:
-        """What was said about an event that did not enter the log."""
+        """Return the stored response to an event that was not written to the log, if any."""
         return self._answers.get(event_hash)
 
     async def wait(self, hashes: Iterable[str], seconds: float) -> None:
-        """Return when every event has its place or its answer, the time is over, or the process leaves."""
+        """Wait until every event is logged or has a response, the timeout expires, or the process shuts down."""
         loop = asyncio.get_running_loop()
         futures: dict[asyncio.Future[None], str] = {}
-        for event_hash in () if self._left else hashes:
+        for event_hash in () if self._shutting_down else hashes:
             if self.latest(event_hash) is None and self.answer(event_hash) is None:
                 future: asyncio.Future[None] = loop.create_future()
                 self._waiting.setdefault(event_hash, []).append(future)
@@ -191,16 +200,16 @@ class Receipts:
             for future, event_hash in futures.items():
                 if not future.done():
                     future.cancel()
-                    self._leave(event_hash, future)
+                    self._remove_waiter(event_hash, future)
 
     def leave(self) -> None:
-        """The process ends: nobody waits any longer, and nobody begins to."""
-        self._left = True
+        """Wake all waiting requests and stop new ones from waiting, because the process is shutting down."""
+        self._shutting_down = True
         for event_hash in list(self._waiting):
             self._wake(event_hash)
 
     def register(self, entry: Entry) -> None:
-        """Take in what a recorded entry says of a registry."""
+        """Apply a recorded registry event to the in-memory registries."""
         event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event
         self._registries.take(event)
         if isinstance(event.data, ClockCorrected):
@@ -208,10 +217,12 @@ class Receipts:
 
     def _publisher(self, kid: str) -> str:
         key = self.key(kid)
-        return "" if key is None or key.owner.startswith("/services/") else _code(key.owner)
+        return (
+            "" if key is None or key.owner.startswith("/services/") else _publisher_code(key.owner)
+        )
 
-    def _leave(self, event_hash: str, future: asyncio.Future[None]) -> None:
-        """Nobody waits any more; what may never come must not be remembered for ever."""
+    def _remove_waiter(self, event_hash: str, future: asyncio.Future[None]) -> None:
+        """Remove a cancelled waiter, so that events that never arrive do not leak memory."""
         waiting = self._waiting.get(event_hash, [])
         if future in waiting:
             waiting.remove(future)
@@ -224,13 +235,13 @@ class Receipts:
                 future.set_result(None)
 
 
-def _said(entry: Entry) -> tuple[str, str, bytes]:
-    """An entry's event hash, the name of its key, and its payload where the log keeps it."""
+def _read_event(entry: Entry) -> tuple[str, str, bytes]:
+    """Return an entry's event hash, key id and payload. The payload is empty if the log does not store it."""
     if entry.said is not None:
         return str(entry.said["hash"]), str(entry.said["kid"]), b""
     kid, event_hash, payload = believe_jws(entry.jws or b"")
     return event_hash, kid, payload
 
 
-def _code(source: str) -> str:
+def _publisher_code(source: str) -> str:
     return source.rsplit("/", 1)[-1]

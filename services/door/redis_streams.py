@@ -1,4 +1,4 @@
-"""Reads publishers' own Redis streams: an event added to ``in:<publisher>`` is handled like an HTTP request."""
+"""Ingestion from publishers' Redis streams: an event added to ``in:<publisher>`` is handled like an HTTP request."""
 
 from __future__ import annotations
 
@@ -35,26 +35,26 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 MOST: Final = 32
-"""Entries read from one stream at a time, so that other requests are answered in between."""
+"""The maximum number of entries read from one stream at a time, so that other requests are served in between."""
 MOST_BYTES: Final = 16 * 1024 * 1024
-"""Memory that unread entries of one stream may use. A larger stream is emptied, because all publishers share Redis' memory."""
+"""The maximum memory for one stream's unread entries. A larger stream is emptied, because all publishers share Redis."""
 MOST_PENDING: Final = 1000
-"""Streams wait while a service's inbox is longer than this, so that HTTP requests need not wait behind them."""
-RECEIPTS: Final = 1000
-"""Receipts kept for each publisher."""
+"""The inbox length above which publisher streams are paused, so that HTTP requests do not queue behind them."""
+MAX_RECEIPTS: Final = 1000
+"""The number of receipts kept for each publisher."""
 RETRY_SECONDS: Final = 2
 
 
-class StreamWaitsError(RetryError):
-    """Nothing can be stored now. The publisher's events stay in its stream."""
+class StreamPausedError(RetryError):
+    """Events cannot be stored at the moment, so they remain in the publisher's stream."""
 
     def __init__(self, publisher: str, why: str) -> None:
         super().__init__(f"the stream of {publisher} waits: {why}")
 
 
 @dataclass(slots=True)
-class _Taken:
-    """The entries of one step: events to admit with their traces, answers to invalid ones, and receipts to send again."""
+class _Batch:
+    """One batch of stream entries: events to admit with their traces, errors for invalid ones, and receipts to resend."""
 
     events: list[tuple[Admissible, int]] = field(default_factory=list)
     traces: list[str] = field(default_factory=list)
@@ -64,9 +64,10 @@ class _Taken:
 
 class Draining:
     """
-    One follower for each unit that may publish straight into Redis, from the event that grants access to the one that revokes it.
+    The stream readers for units that may publish directly to Redis.
 
-    Each unit has its own stream and its own receipts, so a fault in one stream affects no other publisher.
+    Each reader runs from the event that grants access to the one that revokes it. Each unit has its own
+    stream and its own receipts, so a failure in one stream affects no other publisher.
     """
 
     def __init__(self, broker: RedisBroker, client: Redis, names: Names, door: Door) -> None:
@@ -78,7 +79,7 @@ class Draining:
         self.followers: dict[str, Follower] = {}
 
     async def refresh(self, *, start: bool) -> None:
-        """Starts followers for newly granted units, stops those of revoked ones, and keeps every stream within its limits."""
+        """Start readers for units that were granted access, stop those of revoked units, and enforce stream size limits."""
         granted = self._door.receipts.direct()
         for publisher in sorted(self.followers.keys() - granted):
             follower = self.followers[publisher]
@@ -87,39 +88,42 @@ class Draining:
                 log.info("publisher_left", publisher=publisher)
         for publisher in sorted(granted):
             await self._follow(publisher, start=start)
-            await self._bound(publisher)
+            await self._enforce_size_limit(publisher)
 
     def faults(self) -> list[str]:
-        """For each publisher whose stream is not being read: its code and the reason."""
-        found = {code: one.halted or one.failing for code, one in sorted(self.followers.items())}
-        return [f"{code}: {fault}" for code, fault in found.items() if fault]
+        """Return the publisher code and the reason for each stream that is not being read."""
+        errors = {
+            code: follower.halted or follower.failing
+            for code, follower in sorted(self.followers.items())
+        }
+        return [f"{code}: {error}" for code, error in errors.items() if error]
 
     async def _follow(self, publisher: str, *, start: bool) -> None:
-        at = await self._door.log.drained(publisher)
-        known = self.followers.get(publisher)
-        follower = known or self._follower(publisher)
+        offset = await self._door.log.drained(publisher)
+        existing = self.followers.get(publisher)
+        follower = existing or self._create_follower(publisher)
         # If the offset went back, the operator has recreated the stream and its ids start again.
         if (
-            known is None
+            existing is None
             or not follower.subscriber.running
-            or order(at) < order(self._offsets[publisher])
+            or order(offset) < order(self._offsets[publisher])
         ):
-            self._offsets[publisher] = at
+            self._offsets[publisher] = offset
             self.followers[publisher] = follower
             follower.rewind()
         if start and not follower.subscriber.running:
             await follower.subscriber.start()
             log.info("publisher_followed", publisher=publisher)
 
-    def _follower(self, publisher: str) -> Follower:
-        async def take(entries: list[RawEntry]) -> None:
+    def _create_follower(self, publisher: str) -> Follower:
+        async def handle(entries: list[RawEntry]) -> None:
             await self._drain(publisher, entries)
 
         def position() -> str:
             return self._offsets[publisher]
 
         stream = self._names.incoming(publisher)
-        return Follower(self._broker, stream, take, position, most=MOST)
+        return Follower(self._broker, stream, handle, position, most=MOST)
 
     async def _drain(self, publisher: str, entries: list[RawEntry]) -> None:
         after = self._offsets[publisher]
@@ -127,87 +131,96 @@ class Draining:
         # Access may have been revoked since these entries were read.
         if not fresh or publisher not in self._door.receipts.direct():
             return
-        taken = await self._read(publisher, [fields for _, fields in fresh])
-        for service in {event.service for event, _ in taken.events}:
+        batch = await self._classify(publisher, [fields for _, fields in fresh])
+        for service in {event.service for event, _ in batch.events}:
             if await self._door.log.pending(service) > MOST_PENDING:
-                raise StreamWaitsError(publisher, f"the inbox of {service} is full")
-        drain = Drain(publisher, after, fresh[-1][0], taken.answers, taken.receipts)
+                raise StreamPausedError(publisher, f"the inbox of {service} is full")
+        drain = Drain(publisher, after, fresh[-1][0], batch.answers, batch.receipts)
         try:
-            with self._traced(taken) as events:
-                faults = await self._door.admit(events, drain)
+            with self._traced(batch) as events:
+                errors = await self._door.admit(events, drain)
         except NotAdmittedError as error:
-            raise StreamWaitsError(publisher, error.code) from None
-        at = await self._door.log.drained(publisher)
-        self._offsets[publisher] = at
-        if order(at) < order(after):
+            raise StreamPausedError(publisher, error.code) from None
+        offset = await self._door.log.drained(publisher)
+        self._offsets[publisher] = offset
+        if order(offset) < order(after):
             self.followers[publisher].rewind()
-        await self._tell([_told(publisher, fault) for fault in faults or () if fault is not None])
+        await self._publish_answers(
+            [
+                _rejection_answer(publisher, rejection)
+                for rejection in errors or ()
+                if rejection is not None
+            ]
+        )
         if len(entries) == MOST:
-            await self._bound(publisher)
+            await self._enforce_size_limit(publisher)
 
-    def _traced(self, taken: _Taken) -> AbstractContextManager[Arriving]:
+    def _traced(self, batch: _Batch) -> AbstractContextManager[Arriving]:
         tracing = self._door.tracing
         if tracing is None:
-            return nullcontext(taken.events)
-        return admitting(tracing, taken.events, taken.traces)
+            return nullcontext(batch.events)
+        return admitting(tracing, batch.events, batch.traces)
 
-    async def _read(self, publisher: str, entries: Sequence[Mapping[bytes, bytes]]) -> _Taken:
-        """Decides what to do with each of the next entries."""
-        taken = _Taken()
-        may_ask = True
+    async def _classify(self, publisher: str, entries: Sequence[Mapping[bytes, bytes]]) -> _Batch:
+        """Sort stream entries into events to admit, errors to report and receipts to resend."""
+        batch = _Batch()
+        may_catch_up = True
         for fields in entries:
             token = fields.get(b"e", b"")
             # Let HTTP requests run between two entries.
             await asyncio.sleep(0)
             try:
                 jws = parsed(token)
-                if may_ask and self._door.receipts.key(jws.kid) is None:
-                    # Only once for each step: a stream full of unknown keys must not cause as many lookups.
-                    may_ask = False
+                if may_catch_up and self._door.receipts.key(jws.kid) is None:
+                    # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
+                    # lookup for each.
+                    may_catch_up = False
                     await self._door.reading.catch_up()
                 key = self._door.receipts.key(jws.kid)
                 event = admissible(jws, token, key, self._door.origin)
-                _is_of(publisher, event, "" if key is None else key.owner)
+                _check_stream_owner(publisher, event, "" if key is None else key.owner)
             except NotAdmittedError as error:
-                self._door.metrics.turned_away(error.code)
-                taken.answers.append(_told(publisher, error))
+                self._door.metrics.count_rejected(error.code)
+                batch.answers.append(_rejection_answer(publisher, error))
                 continue
-            stands = (await self._door.reading.standing_of([event])).get(event.hash)
-            if stands is None:
-                taken.events.append((event, self._door.arrival(event)))
-                taken.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))
+            entry = (await self._door.reading.find_logged([event])).get(event.hash)
+            if entry is None:
+                batch.events.append((event, self._door.arrival(event)))
+                batch.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))
             else:
-                code = None if stands.refused is None else str(stands.refused["code"])
+                code = None if entry.refused is None else str(entry.refused["code"])
                 outcome = "recorded" if code is None else "refused"
-                again = Receipt(publisher, event.hash, outcome, code)
-                taken.receipts.append((again, stands.position))
-        return taken
+                receipt = Receipt(publisher, event.hash, outcome, code)
+                batch.receipts.append((receipt, entry.position))
+        return batch
 
-    async def _bound(self, publisher: str) -> None:
-        """Empties a stream that grows faster than it is read. The publisher loses those events and is told so."""
+    async def _enforce_size_limit(self, publisher: str) -> None:
+        """Empty a stream that exceeds its memory limit, and notify the publisher that those events were dropped."""
         stream = self._names.incoming(publisher)
-        held = await self._client.memory_usage(stream, samples=8)
-        if (held or 0) > MOST_BYTES:
-            cut = await self._client.xtrim(stream, maxlen=0, approximate=False)
-            log.warning("publisher_cut", publisher=publisher, entries=cut, held=held)
+        used_bytes = await self._client.memory_usage(stream, samples=8)
+        if (used_bytes or 0) > MOST_BYTES:
+            dropped = await self._client.xtrim(stream, maxlen=0, approximate=False)
+            log.warning("publisher_cut", publisher=publisher, entries=dropped, held=used_bytes)
             facts: dict[str, object] = {"seconds": RETRY_SECONDS}
-            await self._tell([_told(publisher, NotAdmittedError(Code.BUSY, facts))])
+            await self._publish_answers(
+                [_rejection_answer(publisher, NotAdmittedError(Code.BUSY, facts))]
+            )
 
-    async def _tell(self, answers: Sequence[UnloggedAnswer]) -> None:
-        for told in answers:
-            fields: dict[Any, Any] = {"hash": told.hash, "answer": told.answer}
-            stream = self._names.receipts(told.publisher)
-            await self._client.xadd(stream, fields, maxlen=RECEIPTS, approximate=True)
+    async def _publish_answers(self, answers: Sequence[UnloggedAnswer]) -> None:
+        for answer in answers:
+            fields: dict[Any, Any] = {"hash": answer.hash, "answer": answer.answer}
+            stream = self._names.receipts(answer.publisher)
+            await self._client.xadd(stream, fields, maxlen=MAX_RECEIPTS, approximate=True)
 
 
-def _is_of(publisher: str, event: Admissible, owner: str) -> None:
-    """Raises :class:`NotAdmittedError` unless the owner of the stream signed the event."""
-    own = Fact.UNIT_SOURCE(publisher)
-    if owner != own:
-        facts: dict[str, object] = {"kid": event.kid, "given": owner, "expected": own}
+def _check_stream_owner(publisher: str, event: Admissible, owner: str) -> None:
+    """Raise :class:`NotAdmittedError` unless the owner of the stream signed the event."""
+    expected = Fact.UNIT_SOURCE(publisher)
+    if owner != expected:
+        facts: dict[str, object] = {"kid": event.kid, "given": owner, "expected": expected}
         raise NotAdmittedError(Code.SOURCE_WRONG, facts, event=event.hash)
 
 
-def _told(publisher: str, error: NotAdmittedError) -> UnloggedAnswer:
+def _rejection_answer(publisher: str, error: NotAdmittedError) -> UnloggedAnswer:
     document = explained(error)
     return UnloggedAnswer(publisher, error.event or "", json.dumps(document, ensure_ascii=False))

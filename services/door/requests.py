@@ -1,4 +1,4 @@
-"""A request to the door, read once: its body in time and in bounds, its tokens, its preferences, its sender."""
+"""Parsing of HTTP requests to the gateway: the body (with size and time limits), tokens, preferences and credentials."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ if TYPE_CHECKING:
     from fastapi import Request
 
 BOM: Final = b"\xef\xbb\xbf"
-_JSON: Final = frozenset({b"[", b"{", b'"'})
-_FORM: Final = re.compile(rb"--|[A-Za-z_]{1,40}=[^.]")
+_JSON_FIRST_BYTES: Final = frozenset({b"[", b"{", b'"'})
+_FORM_BODY: Final = re.compile(rb"--|[A-Za-z_]{1,40}=[^.]")
 
 
-async def read_body(request: Request, most: int, seconds: float) -> bytes:
-    """The body, at most *most* bytes within *seconds*; raises :class:`NotAdmittedError`."""
+async def read_body(request: Request, limit: int, seconds: float) -> bytes:
+    """Read the request body, raising :class:`NotAdmittedError` if it exceeds *most* bytes or takes over *seconds*."""
     coding = request.headers.get("content-encoding", "identity")
     if coding.lower() != "identity":
         raise NotAdmittedError(
@@ -36,60 +36,61 @@ async def read_body(request: Request, most: int, seconds: float) -> bytes:
     body = bytearray()
     try:
         async with asyncio.timeout(seconds):
-            # What says that it is too large is not waited for.
-            _hold_size(int(announced) if announced.isdigit() else 0, most)
+            # Reject an oversized Content-Length without waiting for the body.
+            _check_size(int(announced) if announced.isdigit() else 0, limit)
             async for chunk in request.stream():
                 body += chunk
-                _hold_size(len(body), most)
+                _check_size(len(body), limit)
     except (TimeoutError, ClientDisconnect):
         raise NotAdmittedError(Code.REQUEST_TOO_SLOW, {"seconds": f"{seconds:g}"}) from None
     return bytes(body)
 
 
-def _hold_size(size: int, most: int) -> None:
-    if size > most:
+def _check_size(size: int, limit: int) -> None:
+    if size > limit:
         facts: dict[str, object] = {
-            "given": Shape.MORE_BYTES_THAN(most),
-            "expected": Shape.BYTES_OR_FEWER(most),
+            "given": Shape.MORE_BYTES_THAN(limit),
+            "expected": Shape.BYTES_OR_FEWER(limit),
         }
         raise NotAdmittedError(Code.TOO_LARGE, facts)
 
 
-def read_tokens(body: bytes, most: int) -> tuple[list[bytes], bool]:
+def read_tokens(body: bytes, limit: int) -> tuple[list[bytes], bool]:
     """
-    The tokens of a body, and whether it was a batch; raises :class:`NotAdmittedError`.
+    Return the JWS tokens in a request body and whether they were sent as a batch.
 
-    White space and a byte order mark around them are nobody's event.
+    Surrounding whitespace and a byte order mark are ignored. Raise :class:`NotAdmittedError` if the body is
+    malformed.
     """
     body = body.removeprefix(BOM).strip()
-    if body[:1] not in _JSON:
-        if _FORM.match(body):
-            raise _no_tokens(Code.JWS_MALFORMED, most, Shape.FORM)
+    if body[:1] not in _JSON_FIRST_BYTES:
+        if _FORM_BODY.match(body):
+            raise _invalid_body_error(Code.JWS_MALFORMED, limit, Shape.FORM)
         return [body], False
     try:
         document = json.loads(body)
     except (ValueError, RecursionError):
-        raise _no_tokens(Code.JSON_INVALID, most, Shape.NO_JSON) from None
+        raise _invalid_body_error(Code.JSON_INVALID, limit, Shape.NO_JSON) from None
     batch = isinstance(document, list)
-    given = document if batch else [document]
+    tokens = document if batch else [document]
     if isinstance(document, dict):
-        raise _no_tokens(Code.JWS_MALFORMED, most, Shape.OBJECT_THAT_IS_NOT_SIGNED)
-    if len(given) > most:
-        raise _no_tokens(Code.TOO_LARGE, most, Shape.ARRAY_OF(len(given)))
-    if not given:
-        raise _no_tokens(Code.JSON_INVALID, most, Shape.ARRAY_OF(len(given)))
-    if not all(isinstance(token, str) for token in given):
-        raise _no_tokens(Code.JWS_MALFORMED, most, Shape.ARRAY_WITH_OTHERS)
-    return [token.encode("ascii", "replace") for token in given], batch
+        raise _invalid_body_error(Code.JWS_MALFORMED, limit, Shape.OBJECT_THAT_IS_NOT_SIGNED)
+    if len(tokens) > limit:
+        raise _invalid_body_error(Code.TOO_LARGE, limit, Shape.ARRAY_OF(len(tokens)))
+    if not tokens:
+        raise _invalid_body_error(Code.JSON_INVALID, limit, Shape.ARRAY_OF(len(tokens)))
+    if not all(isinstance(token, str) for token in tokens):
+        raise _invalid_body_error(Code.JWS_MALFORMED, limit, Shape.ARRAY_WITH_OTHERS)
+    return [token.encode("ascii", "replace") for token in tokens], batch
 
 
-def _no_tokens(code: Code, most: int, given: str) -> NotAdmittedError:
-    expected = Shape.ONE_JWS_OR_ARRAY(most)
+def _invalid_body_error(code: Code, limit: int, given: str) -> NotAdmittedError:
+    expected = Shape.ONE_JWS_OR_ARRAY(limit)
     return NotAdmittedError(code, {"path": "", "given": given, "expected": expected})
 
 
 def read_wait(prefer: str | None) -> float:
-    """Seconds of ``Prefer: wait`` (RFC 7240 section 4.3); anything else is not waited for."""
+    """Return the seconds requested by ``Prefer: wait`` (RFC 7240 section 4.3), or 0 if it is absent or invalid."""
     for part in (prefer or "").split(","):
         name, _, value = part.strip().partition("=")
         digits = value.strip()[:4]
@@ -99,18 +100,18 @@ def read_wait(prefer: str | None) -> float:
 
 
 def read_client(request: Request, subject_header: str) -> Client:
-    """Who the request says it is from, beside its signatures."""
+    """Return the client credentials in a request's headers."""
     subject = request.headers.get(subject_header) if subject_header else None
     return Client(bearer(request.headers.get("authorization")), subject)
 
 
 def check_same(key: str, token: bytes) -> None:
-    """Return when *key* is the event's own id or hash; raises :class:`NotAdmittedError`."""
+    """Raise :class:`NotAdmittedError` unless the idempotency *key* is the event's id or hash."""
     jws = parsed(token)
     try:
         event_id = parse_payload(jws.payload).get("id")
     except MalformedError:
-        # What is wrong with it is said where every event is checked.
+        # The regular admission check reports the malformed payload.
         return
     if key not in (event_id, jws.hash):
         facts: dict[str, object] = {

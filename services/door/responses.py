@@ -1,4 +1,4 @@
-"""What the door answers to an event: an HTTP status and a document, a receipt or a problem."""
+"""The gateway's responses to events: an HTTP status and a body, which is a receipt or problem details."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 RETRY_SECONDS: Final = 2
-"""After how long it is worth sending again what was not stored."""
+"""The number of seconds that a client should wait before resubmitting an event that was not stored."""
 Answer = tuple[int, dict[str, Any]]
-"""An HTTP status and its document."""
+"""An HTTP status code and its JSON body."""
 
 
 def problem_of(error: NotAdmittedError) -> Answer:
-    """The status and the problem document of what the door would not admit."""
+    """Return the HTTP status and problem details for a rejected event or request."""
     document = explained(error)
     if error.event is not None:
         document["hash"] = error.event
@@ -34,7 +34,7 @@ def problem_of(error: NotAdmittedError) -> Answer:
 
 
 def explained(error: NotAdmittedError) -> dict[str, Any]:
-    """The problem document of what the door would not admit, whichever way it came in."""
+    """Return the problem details for a rejected event, whether it arrived over HTTP or through Redis."""
     document = problem(error.code, error.facts, event=error.event)
     if error.faults:
         document["faults"] = [fault.document() for fault in error.faults]
@@ -42,26 +42,26 @@ def explained(error: NotAdmittedError) -> dict[str, Any]:
 
 
 def pending(event_hash: str) -> Answer:
-    """The event is stored and not judged yet: where its receipt will be."""
+    """Return the 202 response, with the receipt URL, for an event that is stored but not yet decided."""
     return 202, {"hash": event_hash, "status": "pending", "receipt": f"/v1/receipts/{event_hash}"}
 
 
 def busy(event: str | None = None) -> NotAdmittedError:
-    """Nothing can be stored or judged just now."""
+    """Return the error that reports that events cannot be stored or decided at the moment."""
     return NotAdmittedError(Code.BUSY, {"seconds": RETRY_SECONDS}, event=event)
 
 
 def judged(event_hash: str, entry: Entry, terms: Terms) -> Answer:
-    """What became of an event that stands in the log, in the *terms* of its cluster."""
-    told = receipt(event_hash, entry, terms)
-    # One status says that a refusal stands in the log; the code says which.
+    """Return the HTTP response for an event that is in the log, worded with its cluster's *terms*."""
+    body = receipt(event_hash, entry, terms)
+    # All logged refusals share one HTTP status; the code in the body identifies the reason.
     status = HTTPStatus.OK if entry.is_recorded else HTTPStatus.UNPROCESSABLE_ENTITY
-    return int(status), told
+    return int(status), body
 
 
 def receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
-    """The receipt of an event of the log, with a vote's tracker, or the problem's members when it was refused."""
-    told: dict[str, Any] = {
+    """Return the receipt for a logged event, including a vote's tracker or a refusal's problem details."""
+    body: dict[str, Any] = {
         "hash": event_hash,
         "position": entry.position,
         "entry_hash": entry_hash(entry),
@@ -70,45 +70,45 @@ def receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
         "by": entry.by,
     }
     if (tracker := tracker_in(entry)) is not None:
-        told["tracker"] = tracker
+        body["tracker"] = tracker
     if entry.refused is not None:
-        said = entry.said or {}
-        words = _words(
-            event_hash, entry.refused["code"], entry.refused["facts"], said.get("type"), terms
+        summary = entry.said or {}
+        details = _refusal_details(
+            event_hash, entry.refused["code"], entry.refused["facts"], summary.get("type"), terms
         )
-        told = {**words, **told}
-    return told
+        body = {**details, **body}
+    return body
 
 
 def in_detail(answer: Answer, jws: bytes) -> Answer:
     """
-    *answer* to the event *jws*; a refusal of its form names every fault with limits and allowed values.
+    Add every validation error, with limits and allowed values, to the response if *jws* failed schema validation.
 
-    The log keeps no values of such an event, so only who sends it is told them.
+    The log stores no values from such an event, so only the sender receives them.
     """
     status, document = answer
     code = str(document.get("code"))
     if code not in CATALOGUE or CATALOGUE[Code(code)].stage is not Stage.FORM:
         return answer
-    said = json.loads(parse_jws(jws).payload)
-    event = {name: said[name] for name in ("id", "type", "subject", "data") if name in said}
-    faults = [fault.document() for fault in form_faults(event)]
-    return status, {**document, "event_type": address(said["type"]), "faults": faults}
+    payload = json.loads(parse_jws(jws).payload)
+    event = {name: payload[name] for name in ("id", "type", "subject", "data") if name in payload}
+    errors = [error.document() for error in form_faults(event)]
+    return status, {**document, "event_type": address(payload["type"]), "faults": errors}
 
 
-def rehearsed(event_hash: str, told: UnloggedAnswer, terms: Terms) -> Answer:
-    """What the receipt of a judged event would say, but for the place in the log that it has not."""
-    trial = told.trial or {}
-    members = {"hash": event_hash, **{name: trial[name] for name in ("outcome", "rx", "by")}}
+def rehearsed(event_hash: str, result: UnloggedAnswer, terms: Terms) -> Answer:
+    """Return the response to a dry run: the receipt that the event would get, without a log position."""
+    trial = result.trial or {}
+    fields = {"hash": event_hash, **{name: trial[name] for name in ("outcome", "rx", "by")}}
     if trial["outcome"] == "recorded":
-        return HTTPStatus.OK, members
-    words = _words(event_hash, told.code, told.facts, trial.get("type"), terms)
-    return HTTPStatus.UNPROCESSABLE_ENTITY, {**words, **members}
+        return HTTPStatus.OK, fields
+    details = _refusal_details(event_hash, result.code, result.facts, trial.get("type"), terms)
+    return HTTPStatus.UNPROCESSABLE_ENTITY, {**details, **fields}
 
 
-def _words(
+def _refusal_details(
     event_hash: str, code: str, facts: dict[str, Any], wire_type: str | None, terms: Terms
 ) -> dict[str, Any]:
-    # A form refusal keeps no values; the wire type is one of the members that ``said`` names.
+    # A schema refusal stores no values, but the event type is one of the fields kept in ``said``.
     given = wire_type if code == Code.TYPE_UNKNOWN else None
     return problem(Code(code), facts, given=given, event=event_hash, terms=terms)

@@ -1,4 +1,4 @@
-"""The door's HTTP routes: they parse requests, call the door and write answers. Every fault is a problem document."""
+"""The gateway's HTTP routes. They parse requests, call the gateway and return errors as RFC 9457 problem details."""
 
 from __future__ import annotations
 
@@ -58,8 +58,8 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-REHEARSAL_SECONDS: Final = 10.0
-"""How long to wait for a dry run if the request does not say."""
+DRY_RUN_SECONDS: Final = 10.0
+"""The default number of seconds to wait for the result of a dry run."""
 ACCEPTED: Final = 202
 REFUSED: Final = 422
 VARY: Final = {"vary": "Accept"}
@@ -67,8 +67,8 @@ VARY: Final = {"vary": "Accept"}
 IfNoneMatch = Annotated[str | None, Header(description="RFC 9110 §13.1.2")]
 
 
-def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0915 - one route after another
-    """All routes for publishers."""
+def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0915 - defines each route in turn
+    """Build the router with all routes for publishers."""
     router = APIRouter()
 
     @router.post(
@@ -89,18 +89,18 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         traceparent: Annotated[
             str | None,
             Header(
-                description="W3C Trace Context; nối tiếp khi cổng ghi vết / gone on with where the door traces"
+                description="W3C Trace Context; nối tiếp khi cổng ghi vết / continued if the door has tracing enabled"
             ),
         ] = None,
         dry_run: Annotated[
-            bool, Query(description="Xét thử, không ghi gì / judge it, record nothing")
+            bool, Query(description="Xét thử, không ghi gì / check the event without recording it")
         ] = False,
     ) -> Response:
         """
-        One compact JWS, or a JSON array of them.
+        Submit one signed event (a compact JWS) or a JSON array of them.
 
-        `Prefer: wait=5` waits for the judgement. The same event again has the same receipt. With
-        `dry_run=true` the answer is what sending it now would be answered; nothing is recorded.
+        `Prefer: wait=5` waits for the decision. Resubmitting an event returns the same receipt.
+        `dry_run=true` returns the response that the event would get now and records nothing.
         """
         tracing = door.tracing
         with nullcontext() if tracing is None else Visit(tracing, traceparent) as visit:
@@ -113,9 +113,9 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
             if idempotency_key is not None and not batch:
                 check_same(idempotency_key, tokens[0])
             if dry_run:
-                wait = wait or min(REHEARSAL_SECONDS, settings.wait_most)
-            ask = door.rehearse if dry_run else door.take
-            results = await ask(tokens, wait=wait, arrival=thidua_arrival, client=client)
+                wait = wait or min(DRY_RUN_SECONDS, settings.wait_most)
+            submit = door.dry_run_events if dry_run else door.submit
+            results = await submit(tokens, wait=wait, arrival=thidua_arrival, client=client)
             if visit is not None:
                 visit.status = results[0][0] if not batch else 0
         headers = {"preference-applied": f"wait={wait:g}"} if wait and prefer else {}
@@ -123,9 +123,9 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
             status, document = results[0]
             if status == ACCEPTED:
                 headers["location"] = document["receipt"]
-            return answer(status, document, headers)
-        told = [{"http_status": status, **document} for status, document in results]
-        return answer(200 if wait else ACCEPTED, {"results": told}, headers)
+            return json_response(status, document, headers)
+        bodies = [{"http_status": status, **document} for status, document in results]
+        return json_response(200 if wait else ACCEPTED, {"results": bodies}, headers)
 
     @router.get(
         "/v1/receipts/{event_hash}",
@@ -140,19 +140,19 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         accept: Annotated[str | None, Header(description=f"`{JOSE}` = signed")] = None,
         if_none_match: IfNoneMatch = None,
     ) -> Response:
-        """What became of an event, by its hash; `signed=true` gives it as JWS that `thidua` verifies offline."""
+        """Return an event's outcome by its hash. `signed=true` returns a JWS that `thidua` can verify offline."""
         await door.reading.catch_up()
         if signed or JOSE in (accept or ""):
-            token = await door.reading.signed(event_hash)
+            token = await door.reading.signed_receipt(event_hash)
             if token is not None:
-                return _tagged(token.encode(), JOSE, if_none_match, VARY)
-        found = await door.reading.result(event_hash)
-        if found is None:
-            return answer(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
-        status, document = found
+                return _response_with_etag(token.encode(), JOSE, if_none_match, VARY)
+        result = await door.reading.result(event_hash)
+        if result is None:
+            return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
+        status, document = result
         if status not in (200, REFUSED):
-            return answer(status, document)
-        return _tagged(_json(document), "application/json", if_none_match, VARY)
+            return json_response(status, document)
+        return _response_with_etag(_encode_json(document), "application/json", if_none_match, VARY)
 
     @router.get(
         "/v1/publishers/{code}/receipts",
@@ -165,18 +165,20 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         limit: Annotated[int, Query(ge=1, le=200)] = 50,
         if_none_match: IfNoneMatch = None,
     ) -> Response:
-        """Receipts of all events of a publisher that stand in the log, recorded or refused, in its order."""
+        """List the receipts for a publisher's recorded and refused events, in log order."""
         await door.reading.catch_up()
         if code not in door.receipts.publishers():
-            return answer(404, problem(Code.NOT_FOUND, {"given": code}))
+            return json_response(404, problem(Code.NOT_FOUND, {"given": code}))
         receipts, last = await door.reading.receipts_of(code, after, limit)
-        here = f"/v1/publishers/{code}/receipts"
-        following = None if last is None else f"{here}?after={last}&limit={limit}"
-        links = [f'<{here}?after=0&limit={limit}>; rel="first"']
-        if following is not None:
-            links.append(f'<{following}>; rel="next"')
-        page = _json({"publisher": code, "receipts": receipts, "next": following})
-        return _tagged(page, "application/json", if_none_match, {"link": ", ".join(links)})
+        path = f"/v1/publishers/{code}/receipts"
+        next_url = None if last is None else f"{path}?after={last}&limit={limit}"
+        links = [f'<{path}?after=0&limit={limit}>; rel="first"']
+        if next_url is not None:
+            links.append(f'<{next_url}>; rel="next"')
+        page = _encode_json({"publisher": code, "receipts": receipts, "next": next_url})
+        return _response_with_etag(
+            page, "application/json", if_none_match, {"link": ", ".join(links)}
+        )
 
     @router.get(
         "/v1/keys/{kid:path}/head",
@@ -189,7 +191,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         kid: Annotated[str, Path(pattern=KID, examples=["LCA/2021-1"])],
         service: Annotated[str | None, Query(pattern="^(units|ballots|pledges)$")] = None,
     ) -> dict[str, Any]:
-        """The last `seq` and event hash of a key's chain with each service."""
+        """Return the last `seq` and event hash of a key's chain with each service."""
         return await door.reading.heads(kid, service)
 
     @router.get(
@@ -199,7 +201,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         responses=problems(Code.BUSY),
     )
     async def status() -> dict[str, Any]:
-        """The log's end, its gate, and how far everybody has followed."""
+        """Return the log's last position, the state of its write gate, and each consumer's progress."""
         return await door.reading.status()
 
     @router.get(
@@ -208,7 +210,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         response_model=EventTypes,
     )
     async def event_types() -> dict[str, Any]:
-        """Every type of event that may be published, with its name and who may publish it."""
+        """List every event type with its name and the roles that may publish it."""
         return {"event_types": [summary(wire_type) for wire_type in CONTRACTS]}
 
     @router.get(
@@ -220,10 +222,10 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     async def event_type(
         wire_type: Annotated[str, Path(examples=["thidua.units.report-submitted.v1"])],
     ) -> Response:
-        """The JSON schema of the type's `data`, and a complete event as it is signed."""
+        """Return the JSON schema of an event type's `data` and a complete example event."""
         if wire_type not in CONTRACTS:
-            return answer(404, problem(Code.NOT_FOUND, {"given": wire_type[:64]}))
-        return answer(200, described(wire_type))
+            return json_response(404, problem(Code.NOT_FOUND, {"given": wire_type[:64]}))
+        return json_response(200, described(wire_type))
 
     @router.get(
         "/v1/refusals",
@@ -231,8 +233,8 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         responses={200: {"model": Catalogue}},
     )
     async def refusals() -> Response:
-        """Every refusal code with its words."""
-        return answer(200, {"refusals": [problem(code) for code in CATALOGUE]})
+        """List every refusal code with its messages."""
+        return json_response(200, {"refusals": [problem(code) for code in CATALOGUE]})
 
     @router.get(
         "/v1/refusals/{code}",
@@ -240,27 +242,27 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         responses={200: {"model": Problem}, **problems(Code.NOT_FOUND)},
     )
     async def refusal(code: Annotated[str, Path(examples=["DEADLINE_PASSED"])]) -> Response:
-        """One refusal code with its words."""
+        """Return the messages for one refusal code."""
         if code not in CATALOGUE:
-            return answer(404, problem(Code.NOT_FOUND, {"given": code[:64]}))
-        return answer(200, problem(Code(code)))
+            return json_response(404, problem(Code.NOT_FOUND, {"given": code[:64]}))
+        return json_response(200, problem(Code(code)))
 
     return router
 
 
 def answer_faults(app: FastAPI, metrics: DoorMetrics) -> None:
-    """Answers every fault of a request with a problem document, and counts those that publishers cause."""
+    """Install exception handlers that return problem details and count the errors caused by publishers."""
 
     @app.exception_handler(NotAdmittedError)
     async def not_admitted(_request: Request, error: NotAdmittedError) -> Response:
-        metrics.turned_away(error.code)
-        return answer(*problem_of(error))
+        metrics.count_rejected(error.code)
+        return json_response(*problem_of(error))
 
     @app.exception_handler(LogTrimmedError)
     @app.exception_handler(RedisError)
     async def redis_away(_request: Request, error: Exception) -> Response:
         log.warning("redis_away", error=type(error).__name__)
-        return answer(503, problem(Code.BUSY, {"seconds": RETRY_SECONDS}))
+        return json_response(503, problem(Code.BUSY, {"seconds": RETRY_SECONDS}))
 
     @app.exception_handler(RequestValidationError)
     async def invalid(_request: Request, error: RequestValidationError) -> Response:
@@ -270,19 +272,19 @@ def answer_faults(app: FastAPI, metrics: DoorMetrics) -> None:
             "given": str(first.get("input"))[:64],
             "expected": str(first["msg"]),
         }
-        return answer(400, problem(Code.REQUEST_INVALID, facts))
+        return json_response(400, problem(Code.REQUEST_INVALID, facts))
 
     @app.exception_handler(HTTPException)
-    async def elsewhere(request: Request, error: HTTPException) -> Response:
+    async def http_error(request: Request, error: HTTPException) -> Response:
         headers = dict(error.headers or {})
         if error.status_code == 405:  # noqa: PLR2004 - Method Not Allowed
             facts = {"given": request.method, "expected": headers.get("Allow", "")}
-            return answer(405, problem(Code.METHOD_UNKNOWN, facts), headers)
-        return answer(404, problem(Code.NOT_FOUND, {"given": request.url.path[:64]}))
+            return json_response(405, problem(Code.METHOD_UNKNOWN, facts), headers)
+        return json_response(404, problem(Code.NOT_FOUND, {"given": request.url.path[:64]}))
 
 
 def openapi_of(app: FastAPI) -> dict[str, Any]:
-    """The OpenAPI document, with exactly the answers that each route gives."""
+    """Return the OpenAPI document, listing exactly the responses that each route can return."""
     if app.openapi_schema:
         return app.openapi_schema
     document = get_openapi(
@@ -292,10 +294,10 @@ def openapi_of(app: FastAPI) -> dict[str, Any]:
     for name in ("HTTPValidationError", "ValidationError"):
         schemas.pop(name, None)
     for model in (RecordedReceipt, Pending, Problem, Batch, HandedOver):
-        whole = model.model_json_schema(ref_template="#/components/schemas/{model}")
-        for name, schema in whole.pop("$defs", {}).items():
+        model_schema = model.model_json_schema(ref_template="#/components/schemas/{model}")
+        for name, schema in model_schema.pop("$defs", {}).items():
             schemas.setdefault(name, schema)
-        schemas.setdefault(model.__name__, whole)
+        schemas.setdefault(model.__name__, model_schema)
     document["components"]["schemas"] = dict(sorted(schemas.items()))
     document["components"]["securitySchemes"] = {
         "bearer": {
@@ -313,30 +315,30 @@ def openapi_of(app: FastAPI) -> dict[str, Any]:
     return document
 
 
-def answer(
+def json_response(
     status: int, document: Mapping[str, Any], headers: Mapping[str, str] | None = None
 ) -> Response:
-    """A JSON answer; a problem document if the status is an error."""
-    given = dict(headers or {})
+    """Build a JSON response, using the problem details media type for an error status."""
+    all_headers = dict(headers or {})
     if status in (ACCEPTED, 429, 503):
-        given["retry-after"] = str(document.get("facts", {}).get("seconds", RETRY_SECONDS))
+        all_headers["retry-after"] = str(document.get("facts", {}).get("seconds", RETRY_SECONDS))
     if status == 401:  # noqa: PLR2004 - Unauthorized
-        given["www-authenticate"] = 'Bearer realm="thidua"'
-    media = PROBLEM if status >= 400 else "application/json"  # noqa: PLR2004 - the first error
-    return Response(_json(document), status, given, media)
+        all_headers["www-authenticate"] = 'Bearer realm="thidua"'
+    media = PROBLEM if status >= 400 else "application/json"  # noqa: PLR2004 - the lowest error status
+    return Response(_encode_json(document), status, all_headers, media)
 
 
-def _json(document: Mapping[str, Any]) -> bytes:
+def _encode_json(document: Mapping[str, Any]) -> bytes:
     return json.dumps(document, ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def _tagged(
+def _response_with_etag(
     body: bytes, media: str, if_none_match: str | None, headers: Mapping[str, str]
 ) -> Response:
-    """An answer with its ETag; 304 if the client has it already."""
+    """Build a response with an ETag, or a 304 response if the client already has this body."""
     tag = f'"{encode_base64url(sha256(body).digest()[:16])}"'
-    given = {**headers, "etag": tag, "cache-control": "no-cache"}
-    known = {one.strip().removeprefix("W/") for one in (if_none_match or "").split(",")}
-    if known & {tag, "*"}:
-        return Response(status_code=304, headers=given)
-    return Response(body, 200, given, media)
+    all_headers = {**headers, "etag": tag, "cache-control": "no-cache"}
+    client_tags = {etag.strip().removeprefix("W/") for etag in (if_none_match or "").split(",")}
+    if client_tags & {tag, "*"}:
+        return Response(status_code=304, headers=all_headers)
+    return Response(body, 200, all_headers, media)

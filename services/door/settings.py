@@ -1,4 +1,4 @@
-"""The door's settings: the common ones, its limits, and what it asks of clients beside the signature."""
+"""The gateway's settings: the common service settings, request limits and client authentication."""
 
 from __future__ import annotations
 
@@ -11,34 +11,34 @@ from services.door.limits import Proofs, read_tokens
 
 
 class DoorSettings(EvidenceSettings):
-    """What one door is told; the files it takes have settings of their own."""
+    """The settings of one gateway replica, including the inherited settings for evidence files."""
 
     max_batch: Annotated[int, Field(ge=1, le=1000)] = 100
-    """Events in one request."""
+    """Maximum number of events in one request."""
     max_body: Annotated[int, Field(ge=1024)] = 4 * 1024 * 1024
-    """Bytes of one request."""
+    """Maximum size of a request body in bytes."""
     body_seconds: Annotated[float, Field(gt=0, le=600)] = 20.0
-    """Seconds within which a request's body must be whole."""
+    """Timeout in seconds for receiving a request body."""
     wait_most: Annotated[float, Field(ge=0, le=120)] = 30.0
-    """Seconds a request may wait for its judgement."""
+    """Maximum number of seconds that a request may wait for the decision on its events."""
     rate_events: Annotated[int, Field(ge=0)] = 1000
-    """Events a second of one publisher, on average; 0 is without limit."""
+    """Average number of events per second allowed for each publisher; 0 means no limit."""
     rate_bytes: Annotated[int, Field(ge=0)] = 10 * 1024 * 1024
-    """Bytes of events a second of one publisher, on average; 0 is without limit."""
+    """Average number of event bytes per second allowed for each publisher; 0 means no limit."""
     max_waiting: Annotated[int, Field(ge=0)] = 50_000
-    """Entries that may wait in an inbox before the door is busy; 0 is without limit."""
+    """Maximum number of entries in an inbox before the door reports that it is busy; 0 means no limit."""
     trace_share: Annotated[float, Field(ge=0, le=1)] = 1.0
-    """The share of events that are traced where there is a collector; the others follow the door's choice."""
+    """Fraction of events that are traced if a collector is configured; the other services follow the door's choice."""
     publisher_tokens: SecretStr | None = None
-    """A publisher's code and a bearer token a line; give ``THIDUA_PUBLISHER_TOKENS_FILE``."""
+    """Bearer tokens, one publisher code and token per line; use ``THIDUA_PUBLISHER_TOKENS_FILE``."""
     client_subject_header: Annotated[str, Field(pattern=r"^[A-Za-z0-9-]{0,60}$")] = ""
-    """The header in which the TLS proxy gives the client certificate's subject; empty: none is asked for."""
+    """Header in which the TLS proxy passes the client certificate's subject; if empty, no certificate is required."""
 
     page_origins: Annotated[str, Field(pattern=r"^(https?://[^\s/,]+( |$))*$")] = ""
-    """Origins of pages, with spaces between, whose scripts may send events here and read the answers (CORS)."""
+    """Space-separated origins whose scripts may submit events and read the responses (CORS)."""
 
     @property
     def proofs(self) -> Proofs:
-        """What clients must prove; raises :class:`SettingsError`."""
+        """The credentials required of clients. Raises :class:`SettingsError` if the token list is malformed."""
         tokens = "" if self.publisher_tokens is None else self.publisher_tokens.get_secret_value()
         return Proofs(read_tokens(tokens), subjects=bool(self.client_subject_header))

@@ -1,4 +1,4 @@
-"""Who asks: the signed statement that a request carries, held against the keys that the log knows."""
+"""Request authentication: verifies the signed statement in a request against the keys registered in the log."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ if TYPE_CHECKING:
 
 S = TypeVar("S", UploadStatement, DownloadStatement, RequestStatement)
 _SKEW_SECONDS: Final = 300
-"""Publishers' clocks go wrong; the log sets its own time."""
+"""The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""
 
 
 async def heard_from(
     door: Door, clock: WallClock, header: str | None, kind: type[S]
 ) -> tuple[S, Key]:
     """
-    The statement in an ``Authorization`` header, and the key that signed it; one that only prepares will do.
+    Verify the signed statement in an ``Authorization`` header and return it with the key that signed it.
 
-    Raises :class:`NotAdmittedError`.
+    A prepare-only key is sufficient. Raise :class:`NotAdmittedError` if verification fails.
     """
     try:
         statement, jws = heard(header, kind)

@@ -1,4 +1,4 @@
-"""The door's spans: a request received, verified and admitted, and under which trace each of its events goes on."""
+"""OpenTelemetry spans for receiving, verifying and admitting events, and the trace context that each event carries on."""
 
 from __future__ import annotations
 
@@ -31,57 +31,63 @@ VOTES: Final = wire_names(
     SecretVoteCast,
     TrackerChecked,
 )
-"""Their traces begin at the door: the system they come from may know who sat there, and its trace would say so."""
+"""
+The vote event types, which always start a new trace at the gateway.
+
+The sending system may know who the voter was, and continuing its trace would reveal that.
+"""
 Arriving = Sequence[tuple[Admissible, int]]
-"""Events that may enter, with their arrivals."""
+"""A sequence of authenticated events, each with its arrival time."""
 
 
 class Visit:
     """
-    One request to the door; its spans are made when it is known what it brought.
+    The trace of one request to the gateway. Its spans are created once the request's events are known.
 
-    *sent* is the ``traceparent`` that came with it, which is gone on with where it is one.
+    *sent* is the request's ``traceparent`` header. The trace continues from it if it is valid.
     """
 
     def __init__(self, tracing: Tracing, sent: str | None) -> None:
-        self._tracing, self._sent = tracing, sent
+        self._tracing, self._traceparent = tracing, sent
         self._began = self._received = tracing.now()
         self._span: Span | None = None
-        self._lines = ExitStack()
+        self._log_context = ExitStack()
         self.status = 0
 
     def __enter__(self) -> Self:
-        """Begin."""
+        """Enter the request's trace."""
         return self
 
     def received(self) -> None:
-        """The body is there."""
+        """Record the time at which the request body was fully received."""
         self._received = self._tracing.now()
 
-    def verified(self, found: Sequence[tuple[Admissible, int] | NotAdmittedError]) -> None:
-        """It is known which events may enter, and why others may not."""
+    def verified(self, results: Sequence[tuple[Admissible, int] | NotAdmittedError]) -> None:
+        """Record the receive and verify spans, with a span event for each rejected event."""
         now = self._tracing.now()
-        voted = any(isinstance(one, tuple) and one[0].type in VOTES for one in found)
-        span = self._request(None if voted else self._sent)
+        has_vote = any(isinstance(result, tuple) and result[0].type in VOTES for result in results)
+        span = self._request_span(None if has_vote else self._traceparent)
         self._tracing.begin("receive", span, self._began).end(self._received)
-        verify = self._tracing.begin("verify", span, self._received, {"thidua.batch": len(found)})
-        for one in found:
-            if isinstance(one, NotAdmittedError):
-                verify.add_event("turned_away", {CODE: str(one.code)}, now)
+        verify = self._tracing.begin("verify", span, self._received, {"thidua.batch": len(results)})
+        for result in results:
+            if isinstance(result, NotAdmittedError):
+                verify.add_event("turned_away", {CODE: str(result.code)}, now)
         verify.end(now)
 
     def admitting(self, events: Arriving) -> AbstractContextManager[Arriving]:
-        """*events* with their traces, while they go to their inboxes."""
-        return admitting(self._tracing, events, [self._request(self._sent)] * len(events))
+        """Return a context manager that traces *events* while they are added to their inboxes."""
+        return admitting(
+            self._tracing, events, [self._request_span(self._traceparent)] * len(events)
+        )
 
     def __exit__(
         self,
         kind: type[BaseException] | None,
         error: BaseException | None,
-        where: TracebackType | None,
+        traceback: TracebackType | None,
     ) -> None:
-        """End, with the code of what was raised."""
-        span = self._request(self._sent)
+        """End the request span, recording the code or type of any exception."""
+        span = self._request_span(self._traceparent)
         if isinstance(error, NotAdmittedError):
             span.set_attribute(CODE, str(error.code))
         elif error is not None:
@@ -89,18 +95,18 @@ class Visit:
         if self.status:
             span.set_attribute("http.response.status_code", self.status)
         span.end(self._tracing.now())
-        self._lines.close()
+        self._log_context.close()
 
-    def _request(self, after: str | None) -> Span:
+    def _request_span(self, parent: str | None) -> Span:
         if self._span is None:
-            facts: dict[str, str | int] = {
+            attributes: dict[str, str | int] = {
                 "http.request.method": "POST",
                 "http.route": "/v1/events",
             }
             self._span = self._tracing.begin(
-                "POST /v1/events", after, self._began, facts, SpanKind.SERVER
+                "POST /v1/events", parent, self._began, attributes, SpanKind.SERVER
             )
-            self._lines.enter_context(in_trace(traceparent(self._span)))
+            self._log_context.enter_context(in_trace(traceparent(self._span)))
         return self._span
 
 
@@ -108,7 +114,11 @@ class Visit:
 def admitting(
     tracing: Tracing, events: Arriving, under: Sequence[Span | str | None]
 ) -> Iterator[Arriving]:
-    """*events* with their traces, each under a span or the ``traceparent`` it came with, while they go to their inboxes."""
+    """
+    Open an ``admit`` span for each event and yield the events with their trace context attached.
+
+    *under* gives each event's parent: a span, or the ``traceparent`` that arrived with the event.
+    """
     began = tracing.now()
     spans = [
         tracing.begin(
@@ -120,18 +130,18 @@ def admitting(
         )
         for (event, _), after in zip(events, under, strict=True)
     ]
-    fault = None
+    error_code = None
     try:
         yield [
             (event._replace(trace=traceparent(span)), rx_ms)
             for (event, rx_ms), span in zip(events, spans, strict=True)
         ]
     except NotAdmittedError as error:
-        fault = str(error.code)
+        error_code = str(error.code)
         raise
     finally:
         now = tracing.now()
         for span in spans:
-            if fault is not None:
-                span.set_attribute(CODE, fault)
+            if error_code is not None:
+                span.set_attribute(CODE, error_code)
             span.end(now)

@@ -78,7 +78,7 @@ async def test_every_event_is_found_where_it_stands_and_only_the_latest_are_reme
     remembered = [one for one in said if door.receipts.latest(one) is not None]
     assert said[-len(remembered) :] == remembered
     assert 100 <= len(remembered) <= 200
-    standing = await door.standing([said[0], said[-1], "A" * 43, "no hash"])
+    standing = await door.entries_by_hash([said[0], said[-1], "A" * 43, "no hash"])
     assert {one: entry.raw for one, entry in standing.items()} == {
         said[0]: signed.entries[0],
         said[-1]: signed.entries[-1],
@@ -93,15 +93,15 @@ async def test_a_publishers_entries_are_found_page_by_page_and_a_services_are_no
     await door.catch_up()
 
     authority, after, mine = signed.founding.authority, 0, []
-    while page := await door.places.of(authority, after, 400):
+    while page := await door.places.positions_by_publisher(authority, after, 400):
         mine += page
         after = page[-1]
 
     assert mine == list(range(1, len(signed.entries) + 1))
     places = Places(client, NAMES)
     end = len(signed.entries)
-    assert await places.note(end, [Placed("B" * 43, ""), Placed("C" * 43, "LCA")]) == end + 2
-    assert await places.of("LCA", 0, 9) == [end + 2]
+    assert await places.add(end, [Placed("B" * 43, ""), Placed("C" * 43, "LCA")]) == end + 2
+    assert await places.positions_by_publisher("LCA", 0, 9) == [end + 2]
     assert set(await client.keys(NAMES.entries("*"))) == {
         NAMES.entries(one).encode() for one in (authority, "LCA")
     }
@@ -156,7 +156,7 @@ async def test_a_door_that_has_read_more_than_there_is_any_more_does_not_wait_fo
     await client.flushall()
 
     async with asyncio.timeout(PATIENCE):
-        await door.from_log([("31-0", {b"e": signed.entries[30]})])
+        await door.on_log_entries([("31-0", {b"e": signed.entries[30]})])
 
     assert await noted(client) == {}
 
@@ -243,6 +243,6 @@ async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_rea
     assert (mine.position, mine.clock_ms) == (theirs.position, theirs.clock_ms)
     assert mine.registry(authority) == theirs.registry(authority)
     assert mine.key(kid) == theirs.key(kid)
-    assert [mine.may_stand("units", kid, seq) for seq in (end, end + 1)] == [True, False]
+    assert [mine.may_be_logged("units", kid, seq) for seq in (end, end + 1)] == [True, False]
     assert await door.find(said) == await whole.find(said)
     assert [one for one in said if mine.latest(one) is not None] == said[-20:]

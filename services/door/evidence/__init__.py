@@ -1,1 +1,1 @@
-"""Files of evidence beside the log: taken in pieces, looked through, kept by their hash, and announced."""
+"""Evidence files: uploaded in chunks, scanned for malware, stored by hash outside the log, and announced in the log."""

@@ -1,9 +1,9 @@
 """
-What the store holds is said in the log: one ``evidence-stored`` for each unit's file in a cycle.
+Publication of one ``evidence-stored`` event for each file that a unit has stored for a cycle.
 
-The event enters the inbox of ``units`` like any publisher's, signed with the door's key. Its bytes follow
-from what the store noted and from where the key's chain stands, so a second attempt after a kill is the
-same event, and the log takes it once.
+The event is signed with the gateway's key and enters the ``units`` inbox like any other. Its bytes depend
+only on the store's record and the head of the key's chain, so a retry after a crash produces the same event
+and the log records it once.
 """
 
 from __future__ import annotations
@@ -43,15 +43,16 @@ log = structlog.get_logger(__name__)
 SOURCE: Final = own_source("door")
 PAGE: Final = 1000
 WAIT_SECONDS: Final = 10.0
-Of = tuple[str, str, str]
-"""Subject, unit and hash: what is said once."""
+UseKey = tuple[str, str, str]
+"""The subject, unit and file hash that identify one ``evidence-stored`` event."""
 
 
 class Announcing:
     """
-    Tells the log of kept files, in order, one at a time.
+    The publisher of events for stored evidence files. It submits them in order, one at a time.
 
-    ``recorded`` are those the log has heard of, with their positions; ``refused`` those it did not take.
+    ``recorded`` maps the announced files to their log positions, and ``refused`` maps refused ones to their
+    refusal codes.
     """
 
     def __init__(self, door: Door, key: SigningKey, folder: Path, signatures: Signatures) -> None:
@@ -61,36 +62,36 @@ class Announcing:
         self._lock = folder / "announcing.lock"
         self._position = 0
         self._sent: str | None = None
-        self._mute = False
-        self._refusals: dict[Of, int] = {}
-        self.recorded: dict[Of, int] = {}
-        self.refused: dict[Of, str] = {}
+        self._warned_no_key = False
+        self._refusals: dict[UseKey, int] = {}
+        self.recorded: dict[UseKey, int] = {}
+        self.refused: dict[UseKey, str] = {}
 
-    def again(self, of: Of) -> None:
-        """Say once more what the log has not taken: its reason may be gone."""
-        self.refused.pop(of, None)
+    def allow_retry(self, key: UseKey) -> None:
+        """Allow a refused file to be announced again, since the reason for the refusal may no longer apply."""
+        self.refused.pop(key, None)
 
     async def tick(self, uses: list[Use]) -> None:
-        """Say of *uses* what the log has not heard; returns early while nobody judges."""
-        await self._follow()
+        """Announce each of *uses* that is not yet in the log, stopping early if an event gets no decision."""
+        await self._catch_up()
         todo = [u for u in uses if u.key not in self.recorded and u.key not in self.refused]
         if not todo:
             return
-        kid = self._kid()
+        kid = self._registered_kid()
         if kid is None:
-            if not self._mute:
+            if not self._warned_no_key:
                 log.warning("evidence_key_unregistered", owner=SOURCE)
-            self._mute = True
+            self._warned_no_key = True
             return
-        self._mute = False
-        with _alone(self._lock) as alone:
-            for use in todo if alone else ():
-                if not await self._say(use, kid):
+        self._warned_no_key = False
+        with _try_lock(self._lock) as acquired:
+            for use in todo if acquired else ():
+                if not await self._announce(use, kid):
                     return
-                await self._follow()
+                await self._catch_up()
 
-    async def _say(self, use: Use, kid: str) -> bool:
-        """Whether the log or the judge has answered; the next event needs that one's place."""
+    async def _announce(self, use: Use, kid: str) -> bool:
+        """Submit the event for one file and return whether it reached the log, which the next event depends on."""
         receipts = self._door.receipts
         seq, _, last = (await self._door.log.chain(f"units/{kid}")).partition(" ")
         head = ChainHead(int(seq), last) if seq else ChainHead()
@@ -98,13 +99,13 @@ class Announcing:
         name = f"{use.sha256[:16]}.{use.kind}"
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
         try:
-            found = await asyncio.to_thread(self._signatures.of, use)
+            signatures = await asyncio.to_thread(self._signatures.inspect, use)
         except (StoreAwayError, StoreFullError):
-            # Whoever keeps the files says so; this one is told of once they can be read.
+            # The storage task reports this error. The file is announced once it can be read again.
             return False
-        states = None if found is None else tuple(one.state for one in found)
-        told = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
-        data = taken_by(told, self._door.receipts.judge_version("units"))
+        states = None if signatures is None else tuple(signature.state for signature in signatures)
+        stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
+        data = taken_by(stored, self._door.receipts.judge_version("units"))
         attempt = str(self._refusals.get(use.key, 0))
         event_id = str(derived_id("\0".join((self._door.origin, "evidence", *use.key, attempt))))
         moment = from_ms(use.at_ms)
@@ -130,59 +131,59 @@ class Announcing:
                 time=moment,
             )
             try:
-                # A sandbox takes the arrival it is given, and only what does not go back.
-                [fault] = await self._door.admit([(event, receipts.clock_ms)]) or [None]
+                # A sandbox log uses the given arrival time, which must not be earlier than its clock.
+                [rejection] = await self._door.admit([(event, receipts.clock_ms)]) or [None]
             except NotAdmittedError as error:
-                fault = error
-            if fault is not None:
-                log.info("evidence_not_admitted", code=str(fault.code))
+                rejection = error
+            if rejection is not None:
+                log.info("evidence_not_admitted", code=str(rejection.code))
                 return False
             self._sent = event_hash
         await receipts.wait([event_hash], WAIT_SECONDS)
-        placed = event_hash in await self._door.reading.find([event_hash])
-        answered = placed or receipts.answer(event_hash) is not None
+        is_logged = event_hash in await self._door.reading.find([event_hash])
+        answered = is_logged or receipts.answer(event_hash) is not None
         if answered or await self._door.log.pending("units") == 0:
             self._sent = None
-        return placed
+        return is_logged
 
-    def _kid(self) -> str | None:
+    def _registered_kid(self) -> str | None:
         spki = self._key.verifying_key.spki
         for key in self._door.receipts.keys_of(SOURCE):
             if key.spki == spki and key.status == "active":
                 return key.kid
         return None
 
-    async def _follow(self) -> None:
-        """Take in what the log has said of the store since the last time."""
+    async def _catch_up(self) -> None:
+        """Read new log entries and apply the evidence store's own events."""
         await self._door.reading.catch_up()
         until = self._door.receipts.position
         while self._position < until:
             page = await self._door.log.read(self._position, min(PAGE, until - self._position))
             keys = self._door.receipts.keys_of(SOURCE)
-            beginnings = tuple(f"{header_of(key.alg, key.kid)}.".encode() for key in keys)
+            prefixes = tuple(f"{header_of(key.alg, key.kid)}.".encode() for key in keys)
             for entry in page:
-                if entry.jws is not None and entry.jws.startswith(beginnings):
-                    self._take(entry)
+                if entry.jws is not None and entry.jws.startswith(prefixes):
+                    self._apply(entry)
                 self._position = entry.position
 
-    def _take(self, entry: Entry) -> None:
-        said: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
-        if event_of(said["type"]) is not EvidenceStoredV2:
+    def _apply(self, entry: Entry) -> None:
+        payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
+        if event_of(payload["type"]) is not EvidenceStoredV2:
             return
-        data = said["data"]
-        of = (said["subject"], data["unit"], data["evidence"]["sha256"])
+        data = payload["data"]
+        key = (payload["subject"], data["unit"], data["evidence"]["sha256"])
         if entry.refused is None:
-            self.recorded[of] = entry.position
-            self.refused.pop(of, None)
+            self.recorded[key] = entry.position
+            self.refused.pop(key, None)
         else:
-            self._refusals[of] = self._refusals.get(of, 0) + 1
-            self.refused[of] = str(entry.refused["code"])
-            log.warning("evidence_refused", position=entry.position, code=self.refused[of])
+            self._refusals[key] = self._refusals.get(key, 0) + 1
+            self.refused[key] = str(entry.refused["code"])
+            log.warning("evidence_refused", position=entry.position, code=self.refused[key])
 
 
 @contextmanager
-def _alone(lock: Path) -> Iterator[bool]:
-    """Whether no other replica speaks with the key meanwhile."""
+def _try_lock(lock: Path) -> Iterator[bool]:
+    """Try to take the exclusive lock on signing with the gateway's key, and yield whether it was acquired."""
     descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o600)
     try:
         try:

@@ -1,4 +1,4 @@
-"""Who may send or fetch a file: the owner of the key that asks, by the members that the log knows."""
+"""Authorization of evidence uploads and downloads, based on the key's owner and the cluster membership in the log."""
 
 from __future__ import annotations
 
@@ -21,34 +21,42 @@ if TYPE_CHECKING:
 
 
 class Speaking:
-    """Statements, believed or refused by :class:`NotAdmittedError`."""
+    """The access checks for evidence requests. A failed check raises :class:`NotAdmittedError`."""
 
     def __init__(self, door: Door, clock: WallClock) -> None:
         self._door = door
         self._clock = clock
 
     async def upload(self, header: str | None) -> UploadStatement:
-        """A statement of an own file: a unit's in a cycle of its cluster, an authority's in one that it runs."""
+        """
+        Authorize an upload and return its signed statement.
+
+        A unit may upload its own files to its cluster's cycles, and an authority to the cycles that it runs.
+        """
         statement, key = await heard_from(self._door, self._clock, header, UploadStatement)
         owner = key.owner
-        runs = owner == f"/authorities/{statement.subject.partition('/')[0]}"
-        if owner != f"/{'authorities' if runs else 'units'}/{statement.unit}":
+        is_authority = owner == f"/authorities/{statement.subject.partition('/')[0]}"
+        if owner != f"/{'authorities' if is_authority else 'units'}/{statement.unit}":
             facts: dict[str, object] = {
                 "given": owner,
                 "expected": Fact.UNIT_SOURCE(statement.unit),
                 "path": "Authorization/unit",
             }
             raise NotAdmittedError(Code.SOURCE_WRONG, facts)
-        if wrong := name_fault(statement.name):
-            facts = {"path": "Authorization/name", "expected": wrong, "given": Shape.ANOTHER_NAME}
+        if name_error := name_fault(statement.name):
+            facts = {
+                "path": "Authorization/name",
+                "expected": name_error,
+                "given": Shape.ANOTHER_NAME,
+            }
             raise NotAdmittedError(Code.UPLOAD_INVALID, facts)
-        if not runs and not self._is_member(statement.unit, statement.subject):
+        if not is_authority and not self._is_member(statement.unit, statement.subject):
             facts = {"unit": statement.unit, "subject": statement.subject}
             raise NotAdmittedError(Code.UPLOAD_FORBIDDEN, facts)
         return statement
 
     async def download(self, header: str | None, sha256: str, uses: Iterable[Use]) -> None:
-        """Return when the asker may see a file: its own, one of its cluster, or one of its authority's."""
+        """Raise an error unless the requester owns the file, belongs to its cluster, or is that cluster's authority."""
         statement, key = await heard_from(self._door, self._clock, header, DownloadStatement)
         if statement.hash != sha256:
             facts: dict[str, object] = {
@@ -66,7 +74,7 @@ class Speaking:
         raise NotAdmittedError(Code.EVIDENCE_FORBIDDEN, {"given": key.owner})
 
     def _is_member(self, unit: str, subject: str) -> bool:
-        """Whether a unit is in the cluster of a cycle, now or at the end of the cycle's year."""
+        """Return whether a unit belongs to a cycle's cluster, either today or at the end of the cycle's year."""
         authority, cluster, year = subject.split("/")
         registry = self._door.receipts.registry(authority)
         now_ms = self._door.receipts.clock_ms if self._door.sandbox else self._clock.now_ms()

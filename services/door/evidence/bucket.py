@@ -1,4 +1,4 @@
-"""The store in an S3-compatible bucket, such as MinIO, Ceph or a provider's, through fsspec."""
+"""Evidence storage in an S3-compatible bucket (MinIO, Ceph or a cloud provider), accessed through fsspec."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 class BucketStore:
     """
-    A store in a bucket that exists; a prefix after its name is allowed: ``s3://bucket/evidence``.
+    An evidence store in an existing S3 bucket, with an optional prefix such as ``s3://bucket/evidence``.
 
-    The bucket writes an object whole or not at all; a second writer of the same name is refused by it.
+    The bucket writes each object atomically and rejects a second write to the same name.
     """
 
     def __init__(
@@ -37,65 +37,66 @@ class BucketStore:
         self._root = url.removeprefix("s3://").rstrip("/")
 
     def put(self, sha256: str, source: Path) -> None:
-        """Keep the bytes of *source*."""
-        place = self._place(sha256)
+        """Store the file *source* under its hash, then read it back to verify it."""
+        path = self._place(sha256)
         if self.size(sha256) is None:
-            self._create(place, lambda: self._files.put_file(str(source), place, mode="create"))
+            self._create(path, lambda: self._files.put_file(str(source), path, mode="create"))
         for _ in self.read(sha256):
             pass
 
     def size(self, sha256: str) -> int | None:
-        """How many bytes a kept file has."""
-        with _answering(), suppress(FileNotFoundError):
+        """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
+        with _translate_errors(), suppress(FileNotFoundError):
             return int(self._files.info(self._place(sha256), refresh=True)["size"])
         return None
 
     def read(self, sha256: str) -> Iterator[bytes]:
-        """The bytes of a kept file."""
-        return checked(sha256, self._pieces(self._place(sha256)))
+        """Yield the content of a stored file in chunks, verifying its hash."""
+        return checked(sha256, self._read_chunks(self._place(sha256)))
 
     def note(self, use: Use) -> None:
-        """Write down a use."""
-        place = f"{self._root}/uses/{use.place}"
-        self._create(place, lambda: self._files.pipe_file(place, use.text(), mode="create"))
+        """Record that a unit uses a file in a cycle."""
+        path = f"{self._root}/uses/{use.place}"
+        self._create(path, lambda: self._files.pipe_file(path, use.text(), mode="create"))
 
     def uses(self) -> list[Use]:
-        """All that was noted; raises :class:`StoreAwayError` when there is no such bucket."""
+        """Return all usage records, or raise :class:`StoreAwayError` if the bucket does not exist."""
         bucket = self._root.partition("/")[0]
-        with _answering():
-            # A list of what is in no bucket is empty.
+        with _translate_errors():
+            # Listing a missing bucket returns an empty list instead of an error.
             if not self._files.exists(bucket):
                 raise StoreAwayError(f"there is no bucket {bucket}")
-            places: Iterable[str] = self._files.find(f"{self._root}/uses")
-            return sorted(Use.read(self._files.cat_file(place)) for place in places)
+            paths: Iterable[str] = self._files.find(f"{self._root}/uses")
+            return sorted(Use.read(self._files.cat_file(path)) for path in paths)
 
-    def _create(self, place: str, write: Callable[[], None]) -> None:
-        """Write an object that nobody may have written before; the first one stays."""
-        with _answering():
+    def _create(self, path: str, write: Callable[[], None]) -> None:
+        """Create an object, leaving it unchanged if it already exists."""
+        with _translate_errors():
             try:
                 write()
             except FileExistsError:
                 pass
             except OSError:
-                # MinIO refuses a second writer, too, without the word by which s3fs knows that refusal.
-                if not self._files.exists(place):
+                # MinIO also rejects a second write, but without the wording that s3fs maps to
+                # FileExistsError.
+                if not self._files.exists(path):
                     raise
 
     def _place(self, sha256: str) -> str:
         return f"{self._root}/files/{sha256[:2]}/{sha256}"
 
-    def _pieces(self, place: str) -> Iterator[bytes]:
+    def _read_chunks(self, path: str) -> Iterator[bytes]:
         with (
-            _answering(),
-            self._files.open(place, "rb", block_size=4 * CHUNK, cache_type="readahead") as file,
+            _translate_errors(),
+            self._files.open(path, "rb", block_size=4 * CHUNK, cache_type="readahead") as file,
         ):
-            while piece := file.read(CHUNK):
-                yield piece
+            while chunk := file.read(CHUNK):
+                yield chunk
 
 
 @contextmanager
-def _answering() -> Iterator[None]:
-    """A block that asks the bucket; when nothing can be had of it, that is one named error."""
+def _translate_errors() -> Iterator[None]:
+    """Convert connection and S3 errors raised in the block to :class:`StoreAwayError`."""
     try:
         yield
     except (FileExistsError, FileNotFoundError):

@@ -1,4 +1,4 @@
-"""From the spool into the store: quotas, the scanner, and which unit's files are kept."""
+"""The step that scans completed uploads, moves them from the spool into the store, and tracks each unit's quota."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 RELOAD_MS: Final = 60_000
-"""How often the store is asked what other replicas have put there."""
-REMEMBERED_MS: Final = 7 * 86_400_000
-"""For how long an upload's unit can ask why there is no file."""
-_WORDS: Final[dict[type[Exception], str]] = {
+"""The interval in milliseconds for reloading the records that other replicas have added to the store."""
+REJECTION_RETENTION_MS: Final = 7 * 86_400_000
+"""The time in milliseconds for which the reason for a rejected upload is kept."""
+_BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
     ScannerAwayError: "scanner",
     StoreFullError: "room",
     StoreAwayError: "store",
@@ -37,10 +37,10 @@ _WORDS: Final[dict[type[Exception], str]] = {
 
 class Keeping:
     """
-    Takes whole uploads into the store once the scanner calls them clean.
+    The worker that moves completed uploads into the store once the malware scanner reports them clean.
 
-    ``uses`` is what the store is known to hold; ``fault`` what is missing for storing just now: the
-    ``scanner``, ``room``, or the ``store``. Its calls block.
+    ``uses`` caches the store's usage records. ``fault`` names what currently blocks storage: ``scanner``,
+    ``room`` (disk space) or ``store``. All methods block.
     """
 
     def __init__(self, spool: Spool, store: EvidenceStore, scan: Scan | None) -> None:
@@ -53,61 +53,61 @@ class Keeping:
         self._reloaded_ms = 0
 
     def reload(self, now_ms: int) -> None:
-        """Ask the store for all that it holds."""
+        """Reload all usage records from the store."""
         for use in self.store.uses():
-            self._know(use)
+            self._cache_use(use)
         self._reloaded_ms = now_ms
 
     def uses_of(self, sha256: str) -> list[Use]:
-        """Who put a file forward, in which cycles."""
+        """Return the records of which units submitted a file in which cycles."""
         return self._by_file.get(sha256, [])
 
-    def room_used(self, unit: str, besides: str) -> int:
-        """How many bytes a unit's files take, those on their way included but for one upload."""
-        kept = {use.sha256: use.size for use in self.uses.values() if use.unit == unit}
-        coming = {
+    def bytes_used(self, unit: str, besides: str) -> int:
+        """Return the bytes used by a unit's stored files and pending uploads, excluding the upload *besides*."""
+        stored = {use.sha256: use.size for use in self.uses.values() if use.unit == unit}
+        pending = {
             upload.sha256: upload.size
             for upload in self.spool.all()
             if upload.unit == unit and upload.id != besides
         }
-        return sum({**coming, **kept}.values())
+        return sum({**pending, **stored}.values())
 
     def tick(self, now_ms: int) -> None:
-        """Finish what is whole, store what is clean, forget what nobody went on with."""
-        before, self.fault = self.fault, None
+        """Verify completed uploads, store the clean ones, and delete expired ones."""
+        previous_fault, self.fault = self.fault, None
         try:
             if now_ms - self._reloaded_ms >= RELOAD_MS:
                 self.reload(now_ms)
-                self.spool.forget_faults(now_ms - REMEMBERED_MS)
+                self.spool.delete_old_rejections(now_ms - REJECTION_RETENTION_MS)
             for upload in self.spool.all():
-                whole = self.spool.offset(upload) == upload.size
-                if whole or now_ms > upload.until_ms:
-                    self._see_to(upload, now_ms)
+                is_complete = self.spool.offset(upload) == upload.size
+                if is_complete or now_ms > upload.until_ms:
+                    self._process(upload, now_ms)
         except (ScannerAwayError, StoreFullError, StoreAwayError) as error:
-            self.fault = _WORDS[type(error)]
-            if self.fault != before:
+            self.fault = _BLOCKING_REASONS[type(error)]
+            if self.fault != previous_fault:
                 log.warning("evidence_waits", reason=self.fault, error=str(error))
 
-    def _see_to(self, upload: Upload, now_ms: int) -> None:
+    def _process(self, upload: Upload, now_ms: int) -> None:
         try:
             with self.spool.locked(upload.id):
                 if self.spool.find(upload.id) != upload:
                     return
                 if self.spool.whole(upload) is None:
                     if self.spool.offset(upload) == upload.size:
-                        # It was killed between its last byte and its hash.
+                        # The process was killed after the last byte arrived but before the hash was checked.
                         self.spool.complete(upload)
                     elif now_ms > upload.until_ms:
                         self.spool.forget(upload)
                         log.info("upload_expired", upload=upload.id)
                 self._store(upload, now_ms)
         except NoVerdictError as error:
-            # Others may get a verdict, and do not wait for this one.
+            # The scanner may still handle other files, so this one must not block them.
             self.fault = "scanner"
             log.warning("evidence_without_verdict", upload=upload.id, error=str(error))
         except StoreDamagedError as error:
-            # One damaged file keeps no other from being stored.
-            log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - the trace says nothing more
+            # One damaged file must not prevent the others from being stored.
+            log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
         except NotAdmittedError as error:
             log.info("upload_refused", upload=upload.id, code=str(error.code))
 
@@ -135,10 +135,10 @@ class Keeping:
         self.store.put(upload.sha256, path)
         self.store.note(use)
         self.spool.forget(upload)
-        self._know(use)
+        self._cache_use(use)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
-    def _know(self, use: Use) -> None:
+    def _cache_use(self, use: Use) -> None:
         if use.id not in self.uses:
             self.uses[use.id] = use
             self._by_file.setdefault(use.sha256, []).append(use)

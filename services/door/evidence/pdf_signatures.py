@@ -1,7 +1,8 @@
 """
-Reads the digital signatures of one PDF, as a process of its own that ``signatures`` starts.
+A subprocess, started by ``signatures``, that reads the digital signatures in one PDF.
 
-A file can be made to take all time and memory there is. This process has little of both, and ends when that is not enough.
+A crafted file can consume unlimited time and memory, so this process runs with tight limits and exits if it
+exceeds them.
 """
 
 from __future__ import annotations
@@ -34,72 +35,80 @@ if TYPE_CHECKING:
     from asn1crypto.x509 import Name
     from pyhanko.sign.validation import PdfSignatureStatus
 
-MOST_MEMORY: Final = 256 * 1024 * 1024
-MOST_SECONDS: Final = 20
-"""Of computing, however busy the machine is."""
-MOST_SIGNATURES: Final = 50
-MOST_LETTERS: Final = 200
-_ANY_USE: Final = KeyUsageConstraints(key_usage=frozenset())
-"""Who has a certificate of a trusted authority may sign with it, whatever it says it is for."""
+MAX_MEMORY_BYTES: Final = 256 * 1024 * 1024
+MAX_CPU_SECONDS: Final = 20
+"""The CPU time limit in seconds, which does not depend on the machine's load."""
+MAX_SIGNATURES: Final = 50
+MAX_NAME_LENGTH: Final = 200
+_ANY_KEY_USAGE: Final = KeyUsageConstraints(key_usage=frozenset())
+"""A key usage constraint that accepts any certificate from a trusted authority, whatever its declared purpose."""
 
 
 def main() -> None:
-    """The PDF at standard input, then as arguments the moment of the check and a PEM file of trusted roots; JSON comes out."""
-    resource.setrlimit(resource.RLIMIT_DATA, (MOST_MEMORY, MOST_MEMORY))
-    resource.setrlimit(resource.RLIMIT_CPU, (MOST_SECONDS, MOST_SECONDS))
+    """
+    Read a PDF from standard input and print its signatures as JSON.
+
+    The arguments are the validation time in milliseconds and a PEM file of trusted root certificates.
+    """
+    resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
+    resource.setrlimit(resource.RLIMIT_CPU, (MAX_CPU_SECONDS, MAX_CPU_SECONDS))
     moment, *roots = sys.argv[1:]
     checked = datetime.fromtimestamp(int(moment) / 1000, UTC)
-    json.dump([*_signatures(sys.stdin.buffer, checked, roots)], sys.stdout)
+    json.dump([*_validate_signatures(sys.stdin.buffer, checked, roots)], sys.stdout)
 
 
-def _signatures(pdf: BinaryIO, moment: datetime, roots: Sequence[str]) -> Iterator[dict[str, Any]]:
+def _validate_signatures(
+    pdf: BinaryIO, moment: datetime, roots: Sequence[str]
+) -> Iterator[dict[str, Any]]:
     reader = PdfFileReader(pdf, strict=False)
     if reader.encrypted:
-        # Whoever opens such a file needs no password; it has one against changes.
+        # Such a file opens without a password; its password only protects it against changes.
         reader.decrypt("")
-    known = (one for file in roots for one in load_pem_x509_certificates(Path(file).read_bytes()))
-    trusted = [Certificate.load(one.public_bytes(Encoding.DER)) for one in known]
-    lists = [one for file in roots for one in revocation_lists(Path(file).read_bytes())]
-    found = reader.embedded_regular_signatures
-    if len(found) > MOST_SIGNATURES:
+    root_certificates = (
+        root for file in roots for root in load_pem_x509_certificates(Path(file).read_bytes())
+    )
+    trusted = [Certificate.load(root.public_bytes(Encoding.DER)) for root in root_certificates]
+    crls = [crl for file in roots for crl in revocation_lists(Path(file).read_bytes())]
+    signatures = reader.embedded_regular_signatures
+    if len(signatures) > MAX_SIGNATURES:
         yield {"state": "unreadable"}
         return
-    for one in found:
+    for signature in signatures:
         context = ValidationContext(trust_roots=trusted, moment=moment, allow_fetching=False)
         try:
-            status = validate_pdf_signature(one, context, key_usage_settings=_ANY_USE)
+            status = validate_pdf_signature(signature, context, key_usage_settings=_ANY_KEY_USAGE)
         except (PdfError, ValueError):
             yield {"state": "unreadable"}
             continue
-        said = status.signer_reported_dt
+        signed_at = status.signer_reported_dt
         chain = status.validation_path or (status.signing_cert,)
-        revoked = any(is_revoked(certificate, lists, moment) for certificate in chain)
+        revoked = any(is_revoked(certificate, crls, moment) for certificate in chain)
         yield {
-            "state": _state(status, revoked=revoked),
-            "signer": _named(status.signing_cert.subject),
-            "issuer": _named(status.signing_cert.issuer),
-            "signed": None if said is None else said.astimezone(UTC).isoformat(),
+            "state": _signature_state(status, revoked=revoked),
+            "signer": _display_name(status.signing_cert.subject),
+            "issuer": _display_name(status.signing_cert.issuer),
+            "signed": None if signed_at is None else signed_at.astimezone(UTC).isoformat(),
         }
 
 
-def _state(status: PdfSignatureStatus, *, revoked: bool) -> str:
+def _signature_state(status: PdfSignatureStatus, *, revoked: bool) -> str:
     if not (status.intact and status.valid):
         return "changed"
     if revoked:
         return "revoked"
     covers_its_revision = status.coverage >= SignatureCoverageLevel.ENTIRE_REVISION
-    # Whoever signs next adds to the file, and so does who fills in a form that the signer left open.
+    # Later signatures append to the file, and so does filling in a form that the signer left open.
     if not covers_its_revision or status.modification_level is ModificationLevel.OTHER:
         return "partial"
     return "trusted" if status.trusted else "intact"
 
 
-def _named(name: Name) -> str:
-    """The person or office of a certificate, then the organisation it belongs to."""
-    told = name.native
-    parts = (told.get(part) for part in ("common_name", "organization_name"))
-    texts = [one if isinstance(one, str) else ", ".join(one) for one in parts if one]
-    return ", ".join(dict.fromkeys(texts))[:MOST_LETTERS]
+def _display_name(name: Name) -> str:
+    """Format a certificate name as the person or office followed by the organisation."""
+    attributes = name.native
+    parts = (attributes.get(part) for part in ("common_name", "organization_name"))
+    texts = [value if isinstance(value, str) else ", ".join(value) for value in parts if value]
+    return ", ".join(dict.fromkeys(texts))[:MAX_NAME_LENGTH]
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ _BEGIN: Final = b"-----BEGIN X509 CRL-----"
 
 
 def revocation_lists(pem: bytes) -> list[CertificateRevocationList]:
-    """Every list in a PEM file; raises :class:`ValueError` when one is malformed."""
+    """Parse every certificate revocation list in a PEM file, raising :class:`ValueError` if one is malformed."""
     return [load_pem_x509_crl(_BEGIN + part) for part in pem.split(_BEGIN)[1:]]
 
 
@@ -26,14 +26,14 @@ def is_revoked(
     certificate: Certificate, lists: Iterable[CertificateRevocationList], moment: datetime
 ) -> bool:
     """
-    Whether a list of its issuer names *certificate* as revoked by *moment*.
+    Return whether a revocation list from its issuer shows *certificate* as revoked at or before *moment*.
 
-    A list counts whatever its age: nothing renews it here, and a revocation must not lapse with it. It is believed as
-    the roots beside it are, so its own signature is not checked.
+    Expired lists still count: nothing renews them here, and a revocation must not lapse. A list is trusted
+    like the root certificates in the same file, so its own signature is not checked.
     """
     entries = (
-        one.get_revoked_certificate_by_serial_number(certificate.serial_number)
-        for one in lists
-        if Name.load(one.issuer.public_bytes()) == certificate.issuer
+        crl.get_revoked_certificate_by_serial_number(certificate.serial_number)
+        for crl in lists
+        if Name.load(crl.issuer.public_bytes()) == certificate.issuer
     )
-    return any(one is not None and one.revocation_date_utc <= moment for one in entries)
+    return any(entry is not None and entry.revocation_date_utc <= moment for entry in entries)

@@ -1,4 +1,4 @@
-"""The door's addresses for files of evidence; the tus protocol under ``/v1/evidence/uploads``."""
+"""HTTP routes for evidence files, including the tus resumable upload protocol under ``/v1/evidence/uploads``."""
 
 from __future__ import annotations
 
@@ -42,79 +42,81 @@ UPLOADS: Final = "/v1/evidence/uploads"
 PROBLEM: Final = "application/problem+json"
 
 Hash = Annotated[str, Path(pattern=r"^[0-9a-f]{64}$")]
-Name = Annotated[str, Path(pattern=r"^[0-9a-f]{32}$")]
+UploadId = Annotated[str, Path(pattern=r"^[0-9a-f]{32}$")]
 Authorization = Annotated[
-    str | None, Header(description="Thidua <JWS>: the unit's statement about the file")
+    str | None, Header(description="Thidua <JWS>: the unit's signed statement about the file")
 ]
 
 
 class TusRoute(APIRoute):
-    """A route whose every answer, a refusal too, has the protocol's headers."""
+    """A route that adds the tus protocol headers to its responses, including errors."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
-        """The handler."""
+        """Return a request handler that converts exceptions to tus error responses."""
         handle = super().get_route_handler()
 
-        async def answer(request: Request) -> Response:
+        async def handle_errors(request: Request) -> Response:
             try:
                 return await handle(request)
             except NotAdmittedError as error:
-                return _refusal(error)
+                return _error_response(error)
             except RequestValidationError:
                 given = request.url.path.rpartition("/")[2][:64]
-                return _refusal(NotAdmittedError(Code.NOT_FOUND, {"given": given}))
+                return _error_response(NotAdmittedError(Code.NOT_FOUND, {"given": given}))
             except StoreFullError:
                 log.warning("evidence_store_full")
-                return _refusal(NotAdmittedError(Code.EVIDENCE_STORE_FULL))
+                return _error_response(NotAdmittedError(Code.EVIDENCE_STORE_FULL))
             except (ClientDisconnect, TimeoutError):
-                # Nobody is there any more to be told; what came is kept.
+                # The client is gone. The bytes received so far are kept.
                 return Response(status_code=408, headers=tus.headers())
 
-        return answer
+        return handle_errors
 
 
 def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
-    """The router of a door that takes evidence; one without any address when no folder is set."""
+    """Build the router for evidence files. It has no routes if no evidence folder is configured."""
     if settings.evidence_folder is None:
         return APIRouter()
     clock = WallClock()
     folder = settings.evidence_folder
     spool = Spool(folder / "uploads", settings.kinds)
-    keeping = Keeping(spool, settings.store(folder), scanner(settings.evidence_scan))
-    signatures = Signatures(keeping.store, spool.folder, settings.roots)
-    announcing = Announcing(door, settings.voice, folder, signatures)
+    worker = Keeping(spool, settings.store(folder), scanner(settings.evidence_scan))
+    signatures = Signatures(worker.store, spool.folder, settings.roots)
+    announcer = Announcing(door, settings.required_key, folder, signatures)
     door.metrics.watch_disk({"evidence": folder})
-    door.metrics.watch_evidence(lambda: keeping.fault is not None, lambda: len(spool.all()))
-    taking = Taking(settings, keeping, announcing)
-    routes = APIRouter(lifespan=_at_work(keeping, announcing, clock))
-    routes.include_router(_uploads(taking, Speaking(door, clock), clock, settings))
-    routes.include_router(_files(keeping, signatures, Speaking(door, clock), settings))
+    door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.all()))
+    uploads = Taking(settings, worker, announcer)
+    routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
+    routes.include_router(_upload_routes(uploads, Speaking(door, clock), clock, settings))
+    routes.include_router(_file_routes(worker, signatures, Speaking(door, clock), settings))
     return routes
 
 
-def _at_work(keeping: Keeping, announcing: Announcing, clock: WallClock) -> Callable[[Any], Any]:
-    """What goes on between requests: whole files are scanned, stored and announced."""
+def _background_tasks(
+    worker: Keeping, announcer: Announcing, clock: WallClock
+) -> Callable[[Any], Any]:
+    """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
     async def store() -> None:
-        await asyncio.to_thread(keeping.tick, clock.now_ms())
+        await asyncio.to_thread(worker.tick, clock.now_ms())
 
     async def announce() -> None:
-        await announcing.tick(sorted(keeping.uses.values()))
+        await announcer.tick(sorted(worker.uses.values()))
 
-    async def again_and_again(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
+    async def repeat(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
         while True:
             try:
                 await step()
             except RedisError as error:
                 log.warning("redis_away", error=type(error).__name__)
             except Exception:
-                # Whatever one file comes to, the others wait no longer than until the next turn.
+                # A failure on one file delays the others only until the next iteration.
                 log.exception("evidence_failed")
             await asyncio.sleep(TICK_SECONDS)
 
     @asynccontextmanager
     async def lifespan(_app: object) -> AsyncIterator[None]:
-        tasks = [asyncio.create_task(again_and_again(step)) for step in (store, announce)]
+        tasks = [asyncio.create_task(repeat(step)) for step in (store, announce)]
         try:
             yield
         finally:
@@ -123,126 +125,139 @@ def _at_work(keeping: Keeping, announcing: Announcing, clock: WallClock) -> Call
     return lifespan
 
 
-def _uploads(
-    taking: Taking, speaking: Speaking, clock: WallClock, settings: EvidenceSettings
+def _upload_routes(
+    uploads: Taking, authorizer: Speaking, clock: WallClock, settings: EvidenceSettings
 ) -> APIRouter:
     routes = APIRouter(prefix=UPLOADS, route_class=TusRoute)
 
-    @routes.options("", summary="Khả năng của kho / what uploads can do", status_code=204)
+    @routes.options("", summary="Khả năng của kho / upload capabilities", status_code=204)
     async def offered() -> Response:
-        """The tus version and extensions, and the largest file that is taken."""
-        return Response(status_code=204, headers=tus.offered(settings.evidence_max_bytes))
+        """Return the supported tus version and extensions and the maximum file size."""
+        return Response(status_code=204, headers=tus.options_headers(settings.evidence_max_bytes))
 
     @routes.post("", summary="Bắt đầu gửi tệp / begin an upload", status_code=201)
     async def begin(request: Request, authorization: Authorization = None) -> Response:
-        """The address of the upload (``Location``); the same file again is the same upload, to go on with."""
-        tus.checked_version(request.headers)
-        statement = await speaking.upload(authorization)
-        if tus.number(request.headers, "Upload-Length") != statement.size:
-            raise tus.fault(
+        """Start an upload and return its URL in ``Location``. Sending the same file again resumes the same upload."""
+        tus.check_version(request.headers)
+        statement = await authorizer.upload(authorization)
+        if tus.integer_header(request.headers, "Upload-Length") != statement.size:
+            raise tus.header_error(
                 "Upload-Length", str(statement.size), request.headers.get("upload-length")
             )
-        name = await asyncio.to_thread(taking.begin, statement, clock.now_ms())
-        _, _, until_ms = taking.stands(name)
-        more = {} if until_ms is None else {"upload_expires": tus.expires(until_ms)}
-        return Response(status_code=201, headers=tus.headers(location=f"{UPLOADS}/{name}", **more))
+        name = await asyncio.to_thread(uploads.begin, statement, clock.now_ms())
+        _, _, until_ms = uploads.progress(name)
+        extra_headers = {} if until_ms is None else {"upload_expires": tus.format_expiry(until_ms)}
+        return Response(
+            status_code=201, headers=tus.headers(location=f"{UPLOADS}/{name}", **extra_headers)
+        )
 
-    async def allowed(request: Request, name: str) -> None:
-        """Return when the request comes from the unit whose upload it is."""
-        statement = await speaking.upload(request.headers.get("authorization"))
+    async def authorize(request: Request, name: str) -> None:
+        """Raise an error unless the request comes from the unit that owns the upload."""
+        statement = await authorizer.upload(request.headers.get("authorization"))
         if upload_id(statement.subject, statement.unit, statement.hash) != name:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
 
-    @routes.head("/{name}", summary="Đã gửi đến đâu / where an upload stands")
-    async def stands(request: Request, name: Name) -> Response:
-        """How many bytes have come (``Upload-Offset``)."""
-        tus.checked_version(request.headers)
-        await allowed(request, name)
-        offset, size, until_ms = taking.stands(name)
-        more = {} if until_ms is None else {"upload_expires": tus.expires(until_ms)}
-        return Response(headers=tus.headers(upload_offset=offset, upload_length=size, **more))
+    @routes.head("/{name}", summary="Đã gửi đến đâu / upload offset")
+    async def stands(request: Request, name: UploadId) -> Response:
+        """Return the number of bytes received so far in ``Upload-Offset``."""
+        tus.check_version(request.headers)
+        await authorize(request, name)
+        offset, size, until_ms = uploads.progress(name)
+        extra_headers = {} if until_ms is None else {"upload_expires": tus.format_expiry(until_ms)}
+        return Response(
+            headers=tus.headers(upload_offset=offset, upload_length=size, **extra_headers)
+        )
 
-    @routes.get("/{name}", summary="Tệp đang ở đâu / what became of an upload")
-    async def told(request: Request, name: Name) -> Response:
-        """``uploading``, ``scanning``, ``stored``, ``recorded``, ``unrecorded`` (the log said no) or ``refused``."""
-        await allowed(request, name)
-        return JSONResponse(taking.told(name), headers=tus.headers())
+    @routes.get("/{name}", summary="Tệp đang ở đâu / upload state")
+    async def told(request: Request, name: UploadId) -> Response:
+        """
+        Return the state of an upload.
 
-    async def go_on(request: Request, name: Name) -> Response:
-        """The next part; after the last one the file's hash and type are checked."""
-        tus.checked_version(request.headers)
+        It is ``uploading``, ``scanning``, ``stored``, ``recorded``, ``unrecorded`` (its event was refused) or
+        ``refused``.
+        """
+        await authorize(request, name)
+        return JSONResponse(uploads.status(name), headers=tus.headers())
+
+    async def go_on(request: Request, name: UploadId) -> Response:
+        """Append the next chunk to an upload. After the last chunk, the file's hash and type are checked."""
+        tus.check_version(request.headers)
         if tus.method_of(request) == "DELETE":
             return await give_up(request, name)
         if tus.method_of(request) != "PATCH":
-            raise tus.fault("X-HTTP-Method-Override", "PATCH or DELETE", request.method)
+            raise tus.header_error("X-HTTP-Method-Override", "PATCH or DELETE", request.method)
         if request.headers.get("content-type") != tus.CHUNK_TYPE:
-            raise tus.fault("Content-Type", tus.CHUNK_TYPE, request.headers.get("content-type"))
-        await allowed(request, name)
-        have = await taking.go_on(
+            raise tus.header_error(
+                "Content-Type", tus.CHUNK_TYPE, request.headers.get("content-type")
+            )
+        await authorize(request, name)
+        offset_after = await uploads.append(
             name,
-            tus.number(request.headers, "Upload-Offset"),
+            tus.integer_header(request.headers, "Upload-Offset"),
             tus.checksum(request.headers),
             request.stream(),
         )
-        return Response(status_code=204, headers=tus.headers(upload_offset=have))
+        return Response(status_code=204, headers=tus.headers(upload_offset=offset_after))
 
-    async def give_up(request: Request, name: Name) -> Response:
-        """Forget an unfinished upload."""
-        tus.checked_version(request.headers)
-        await allowed(request, name)
-        await asyncio.to_thread(taking.give_up, name)
+    async def give_up(request: Request, name: UploadId) -> Response:
+        """Cancel an unfinished upload."""
+        tus.check_version(request.headers)
+        await authorize(request, name)
+        await asyncio.to_thread(uploads.cancel, name)
         return Response(status_code=204, headers=tus.headers())
 
-    routes.patch("/{name}", summary="Gửi tiếp một phần / go on", status_code=204)(go_on)
+    routes.patch("/{name}", summary="Gửi tiếp một phần / append a chunk", status_code=204)(go_on)
     routes.post("/{name}", include_in_schema=False)(go_on)
-    routes.delete("/{name}", summary="Bỏ tệp đang gửi / give up", status_code=204)(give_up)
+    routes.delete("/{name}", summary="Bỏ tệp đang gửi / cancel an upload", status_code=204)(give_up)
     return routes
 
 
-def _files(
-    keeping: Keeping, signatures: Signatures, speaking: Speaking, settings: EvidenceSettings
+def _file_routes(
+    worker: Keeping, signatures: Signatures, authorizer: Speaking, settings: EvidenceSettings
 ) -> APIRouter:
     routes = APIRouter(prefix="/v1/evidence", route_class=TusRoute)
-    one_by_one = asyncio.Lock()
+    signature_lock = asyncio.Lock()
 
     @routes.get("", summary="Kho tài liệu / the evidence store")
     async def limits() -> dict[str, Any]:
-        """What is taken, and whether something keeps files from being stored."""
+        """Return the upload limits, the accepted file types, and anything that currently blocks storage."""
         return {
             "max_file": settings.evidence_max_bytes,
             "quota": settings.evidence_quota,
             "types": list(settings.kinds),
             "scanned": bool(settings.evidence_scan),
-            "waits": keeping.fault,
+            "waits": worker.fault,
         }
 
-    @routes.head("/{sha256}", summary="Kho có tệp này không / whether a file is there")
+    @routes.head("/{sha256}", summary="Kho có tệp này không / check whether a file is stored")
     async def is_there(sha256: Hash) -> Response:
-        """200 when the store holds a clean file of this hash, 404 when not; nothing is told of whose it is."""
-        return Response(status_code=200 if keeping.uses_of(sha256) else 404)
+        """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
+        return Response(status_code=200 if worker.uses_of(sha256) else 404)
 
     async def uses_for(sha256: str, authorization: str | None) -> list[Use]:
-        """The uses of a file that the asker may see."""
-        uses = keeping.uses_of(sha256)
+        """Return a file's usage records after checking that the requester may download it."""
+        uses = worker.uses_of(sha256)
         if not uses:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
-        await speaking.download(authorization, sha256, uses)
+        await authorizer.download(authorization, sha256, uses)
         return uses
 
     @routes.get("/{sha256}/signatures", summary="Chữ ký số trong tệp / its digital signatures")
     async def signed(sha256: Hash, authorization: Authorization = None) -> Response:
-        """What each signature of a PDF is worth and whom it names, for those who may fetch the file."""
+        """Return the validity and signer of each signature in a PDF. Requires permission to download the file."""
         uses = await uses_for(sha256, authorization)
-        async with one_by_one:
-            found = await asyncio.to_thread(signatures.of, uses[0])
-        if found is None:
+        async with signature_lock:
+            results = await asyncio.to_thread(signatures.inspect, uses[0])
+        if results is None:
             raise busy()
         headers = {"cache-control": "private, no-store"}
-        return JSONResponse({"signatures": [one._asdict() for one in found]}, headers=headers)
+        return JSONResponse(
+            {"signatures": [signature._asdict() for signature in results]}, headers=headers
+        )
 
     @routes.get("/{sha256}", summary="Tải một tệp / fetch a file", response_class=StreamingResponse)
     async def fetch(sha256: Hash, authorization: Authorization = None) -> Response:
-        """The file, for its cluster's members and its authority; a damaged one breaks off before its end."""
+        """Download a file as a member or the authority of its cluster. The transfer of a corrupt file is aborted."""
         uses = await uses_for(sha256, authorization)
         headers = {
             "content-length": str(uses[0].size),
@@ -252,20 +267,20 @@ def _files(
             "cache-control": "private, no-store",
         }
         return StreamingResponse(
-            keeping.store.read(sha256), headers=headers, media_type="application/octet-stream"
+            worker.store.read(sha256), headers=headers, media_type="application/octet-stream"
         )
 
     return routes
 
 
-def _refusal(error: NotAdmittedError) -> Response:
+def _error_response(error: NotAdmittedError) -> Response:
     status, document = problem_of(error)
     path = document["path"]
     if path == "Tus-Resumable":
         status = 412
     elif path == "Content-Type":
         status = 415
-    more = {"tus_version": tus.VERSION} if status == 412 else {}  # noqa: PLR2004 - Precondition Failed
+    extra_headers = {"tus_version": tus.VERSION} if status == 412 else {}  # noqa: PLR2004 - Precondition Failed
     return JSONResponse(
-        {**document, "status": status}, status, tus.headers(**more), media_type=PROBLEM
+        {**document, "status": status}, status, tus.headers(**extra_headers), media_type=PROBLEM
     )

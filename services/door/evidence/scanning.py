@@ -1,4 +1,4 @@
-"""The scan hook: a command of the operator's, or a clamd over TCP; what it does not call clean stays away."""
+"""Malware scanning with an operator's command or a clamd server over TCP. Only files reported clean are stored."""
 
 from __future__ import annotations
 
@@ -19,55 +19,63 @@ from urllib.parse import urlsplit
 from thidua.client.evidence import CHUNK, pieces
 from thidua.errors import RejectError, RetryError, SettingsError
 
-SECONDS: Final = 120.0
-FILE: Final = "{file}"
+TIMEOUT_SECONDS: Final = 120.0
+FILE_PLACEHOLDER: Final = "{file}"
 SETTING: Final = "THIDUA_EVIDENCE_SCAN"
 
 Scan = Callable[[Path], bool]
-"""Whether a file is clean; raises :class:`ScannerAwayError` when nobody can say, :class:`UnscannedError` when nobody looks."""
+"""
+A function that returns whether a file is clean.
+
+It raises :class:`ScannerAwayError` if the scanner gives no verdict, and :class:`UnscannedError` if it skips
+the file.
+"""
 
 _TOO_LARGE: Final = re.compile(rb"size limit exceeded|Heuristics\.Limits\.Exceeded")
-"""What clamd says of a file beyond its limits, the second where ``AlertExceedsMax`` is set."""
+"""The pattern of clamd's replies to a file that exceeds its limits. The second form needs ``AlertExceedsMax``."""
 _EICAR: Final = (
     rb"X5O!P%@AP[4\PZX54(P^)7CC)7}",
     rb"$EICAR-STANDARD-ANTIVIRUS-TEST-FILE!",
     rb"$H+H*",
 )
-"""In parts, so that no scanner takes this source for the test file."""
+"""The EICAR antivirus test string, split up so that scanners do not flag this source file."""
 
 
 class ScannerAwayError(RetryError):
-    """The scanner gave no verdict; the file waits."""
+    """The malware scanner is unavailable, so the file stays in quarantine."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"no verdict of the scanner: {reason}")
 
     def diagnostics(self) -> str:
-        """Name the setting."""
-        return f"See that the scanner of {SETTING} runs; files wait in quarantine until it does."
+        """Return advice that names the scanner setting."""
+        return (
+            f"Check that the scanner in {SETTING} is running. Files stay in quarantine until it is."
+        )
 
 
 class NoVerdictError(ScannerAwayError):
-    """The scanner gave no verdict on this file; it may well give one on others."""
+    """The malware scanner gave no verdict on this file, but may still handle others."""
 
 
 class UnscannedError(RejectError):
-    """The scanner does not look into files as large as this one."""
+    """The file is too large for the malware scanner to inspect."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(f"{path.stat().st_size} bytes are beyond the scanner's limits")
 
     def diagnostics(self) -> str:
-        """Name the limits that must fit each other."""
+        """Return advice that names the size limits that must agree."""
         return "Raise MaxFileSize, MaxScanSize and StreamMaxLength of clamd to THIDUA_EVIDENCE_MAX_BYTES at least."
 
 
 def scanner(setting: str) -> Scan | None:
     """
-    The scanner of a setting: ``tcp://host:3310`` is a clamd, anything else a command, empty none.
+    Return the scan function for a setting: clamd for ``tcp://host:3310``, none if empty, otherwise a command.
 
-    A command gets the file's path where it says ``{file}``, else at its end; it answers by its exit
-    status as clamscan does: 0 clean, 1 infected. Raises :class:`SettingsError` when it cannot be read.
+    A command receives the file's path in place of ``{file}``, or else as its last argument. It reports
+    through its exit status, like clamscan: 0 for clean, 1 for infected. Raise :class:`SettingsError` if the
+    setting cannot be parsed.
     """
     if not setting:
         return None
@@ -79,94 +87,95 @@ def scanner(setting: str) -> Scan | None:
             raise SettingsError(SETTING, str(error)) from None
         if host is None:
             raise SettingsError(SETTING, "tcp://host:port is needed")
-        return partial(_clamd, host, port)
+        return partial(_scan_with_clamd, host, port)
     try:
-        words = shlex.split(setting)
+        command = shlex.split(setting)
     except ValueError as error:
         raise SettingsError(SETTING, str(error)) from None
-    if not any(FILE in word for word in words):
-        words.append(FILE)
-    return partial(_command, words)
+    if not any(FILE_PLACEHOLDER in argument for argument in command):
+        command.append(FILE_PLACEHOLDER)
+    return partial(_scan_with_command, command)
 
 
-def _command(words: list[str], path: Path) -> bool:
-    if not _ended(words, path):
+def _scan_with_command(command: list[str], path: Path) -> bool:
+    if not _run_command(command, path):
         return False
-    if "clam" in Path(words[0]).name:
-        with _test_file(path) as test:
-            if _ended(words, test):
+    if "clam" in Path(command[0]).name:
+        with _eicar_archive(path) as test:
+            if _run_command(command, test):
                 raise UnscannedError(path)
     return True
 
 
-def _ended(words: list[str], path: Path) -> bool:
-    """Whether the command's exit status says that the file is clean."""
+def _run_command(command: list[str], path: Path) -> bool:
+    """Run the scan command on a file and return whether its exit status reports the file as clean."""
     try:
-        done = subprocess.run(  # noqa: S603 - the operator's own command, without a shell
-            [word.replace(FILE, str(path)) for word in words],
+        result = subprocess.run(  # noqa: S603 - the operator's own command, without a shell
+            [argument.replace(FILE_PLACEHOLDER, str(path)) for argument in command],
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=SECONDS,
+            timeout=TIMEOUT_SECONDS,
             check=False,
         )
     except subprocess.TimeoutExpired as error:
         raise NoVerdictError(type(error).__name__) from error
     except OSError as error:
         raise ScannerAwayError(type(error).__name__) from error
-    if done.returncode not in (0, 1):
-        raise NoVerdictError(f"exit status {done.returncode}")
-    return done.returncode == 0
+    if result.returncode not in (0, 1):
+        raise NoVerdictError(f"exit status {result.returncode}")
+    return result.returncode == 0
 
 
-def _clamd(host: str, port: int, path: Path) -> bool:
-    told = _streamed(host, port, path)
-    if _TOO_LARGE.search(told):
+def _scan_with_clamd(host: str, port: int, path: Path) -> bool:
+    reply = _send_to_clamd(host, port, path)
+    if _TOO_LARGE.search(reply):
         raise UnscannedError(path)
-    if told.endswith(b" FOUND"):
+    if reply.endswith(b" FOUND"):
         return False
-    if not told.endswith(b": OK"):
-        raise NoVerdictError(ascii(told[:80]))
-    with _test_file(path) as test:
-        if not _streamed(host, port, test).endswith(b" FOUND"):
+    if not reply.endswith(b": OK"):
+        raise NoVerdictError(ascii(reply[:80]))
+    with _eicar_archive(path) as test:
+        if not _send_to_clamd(host, port, test).endswith(b" FOUND"):
             raise UnscannedError(path)
     return True
 
 
-def _streamed(host: str, port: int, path: Path) -> bytes:
-    """What clamd says by INSTREAM: the bytes go over the wire, so it needs no look at our disk."""
+def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
+    """Send a file to clamd with INSTREAM and return the reply. clamd needs no access to the local disk."""
     try:
-        clamd = socket.create_connection((host, port), timeout=SECONDS)
+        clamd = socket.create_connection((host, port), timeout=TIMEOUT_SECONDS)
     except OSError as error:
         raise ScannerAwayError(type(error).__name__) from error
     with clamd:
         try:
-            # It breaks off what is too long for it, and says so.
+            # clamd closes the connection when a stream is too long, and then reports that in its reply.
             with suppress(BrokenPipeError, ConnectionResetError):
                 clamd.sendall(b"zINSTREAM\0")
-                for piece in pieces(path):
-                    clamd.sendall(struct.pack(">I", len(piece)) + piece)
+                for chunk in pieces(path):
+                    clamd.sendall(struct.pack(">I", len(chunk)) + chunk)
                 clamd.sendall(struct.pack(">I", 0))
-            answer = b""
-            while not answer.endswith(b"\0") and (more := clamd.recv(4096)):
-                answer += more
+            reply = b""
+            while not reply.endswith(b"\0") and (received := clamd.recv(4096)):
+                reply += received
         except OSError as error:
             raise NoVerdictError(type(error).__name__) from error
-    return answer.rstrip(b"\0\n ")
+    return reply.rstrip(b"\0\n ")
 
 
 @contextmanager
-def _test_file(path: Path) -> Iterator[Path]:
+def _eicar_archive(path: Path) -> Iterator[Path]:
     """
-    An archive as large as the file at *path*, with the test file in it that every scanner finds (EICAR).
+    Yield a temporary archive as large as the file at *path* that contains the EICAR test virus.
 
-    ClamAV calls a file beyond its limits clean without a look at it; whoever finds nothing in this one does not look.
+    ClamAV reports a file beyond its limits as clean without scanning it. A scanner that finds nothing in this
+    archive therefore skips files of this size.
     """
     size = path.stat().st_size
     with tempfile.NamedTemporaryFile(prefix="thidua-scanner-test-") as file:
         with zipfile.ZipFile(file, "w") as archive:
             archive.writestr("eicar.com", b"".join(_EICAR))
-            with archive.open("room", "w", force_zip64=True) as room:
-                for begin in range(0, size, CHUNK):
-                    room.write(bytes(min(CHUNK, size - begin)))
+            with archive.open("room", "w", force_zip64=True) as padding:
+                for offset in range(0, size, CHUNK):
+                    padding.write(bytes(min(CHUNK, size - offset)))
         file.flush()
         yield Path(file.name)

@@ -1,4 +1,4 @@
-"""What the door is told about files of evidence."""
+"""The gateway's settings for evidence files."""
 
 from __future__ import annotations
 
@@ -15,47 +15,47 @@ from thidua.signing import SigningKey
 
 
 class EvidenceSettings(Settings):
-    """Without a folder no evidence is taken, and the door holds no key."""
+    """The settings for evidence files. Without a folder, the gateway accepts no files and needs no key."""
 
     evidence_folder: Path | None = None
-    """Where uploads arrive and, without a bucket, files are kept; replicas on one machine share it."""
+    """Folder for uploads and, if no bucket is set, for stored files; replicas on one machine share it."""
     evidence_bucket: Annotated[str, Field(pattern=r"^(s3://[a-z0-9.-]{3,63}(/[\w./-]*)?)?$")] = ""
-    """Keep files here instead: ``s3://bucket/prefix``."""
+    """S3 location in which to store files instead of the folder: ``s3://bucket/prefix``."""
     evidence_endpoint: str = ""
-    """Address of an S3-compatible server; empty is the provider's own."""
+    """URL of an S3-compatible server; if empty, the provider's default endpoint is used."""
     evidence_access_key: str = ""
     evidence_secret_key: SecretStr = SecretStr("")
     evidence_max_bytes: Annotated[int, Field(ge=1, le=2**40)] = 50 * 1024 * 1024
-    """Bytes of one file."""
+    """Maximum size of one file in bytes."""
     evidence_quota: Annotated[int, Field(ge=1)] = 5 * 1024**3
-    """Bytes of one unit's files, over all years."""
+    """Maximum total size in bytes of one unit's files, across all years."""
     evidence_types: str = "pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods"
-    """Which types are taken; also known: doc (old Office), mp4."""
+    """Accepted file types; doc (legacy Office) and mp4 are also supported."""
     evidence_scan: str = ""
-    """A command that scans a file, or ``tcp://host:3310`` of a clamd; empty: nothing is scanned."""
+    """Command that scans a file for malware, or ``tcp://host:3310`` for clamd; if empty, files are not scanned."""
     signature_roots: Path | None = None
-    """PEM file with the roots of the certificate authorities whose digital signatures are trusted."""
+    """PEM file with the root certificates that are trusted for digital signatures."""
     evidence_days: Annotated[int, Field(ge=1, le=90)] = 7
-    """How long an unfinished upload is kept."""
+    """Number of days for which an unfinished upload is kept."""
     signing_key: SecretStr | None = None
-    """The door's Ed25519 private key, PEM: it signs receipts and what the store says; without it there is neither."""
+    """The door's Ed25519 private key (PEM), required for signing receipts and the evidence store's events."""
 
     @field_validator("evidence_types")
     @classmethod
-    def _known(cls, given: str) -> str:
-        if not set(given.split(",")) <= ENDINGS.keys():
+    def _check_types(cls, value: str) -> str:
+        if not set(value.split(",")) <= ENDINGS.keys():
             msg = f"some of: {','.join(ENDINGS)}"
             raise ValueError(msg)
-        return given
+        return value
 
     @property
     def roots(self) -> Path | None:
-        """The file of trusted roots when it holds any; raises :class:`SettingsError` when they cannot be read."""
+        """The file of trusted root certificates, if it contains any. Raises :class:`SettingsError` if it is unreadable."""
         try:
             text = b"" if self.signature_roots is None else self.signature_roots.read_bytes()
             if b"BEGIN CERTIFICATE" not in text:
                 return None
-            from cryptography.x509 import load_pem_x509_certificates  # noqa: PLC0415 - few doors have roots to read
+            from cryptography.x509 import load_pem_x509_certificates  # noqa: PLC0415 - rarely needed
 
             from services.door.evidence.revocation import revocation_lists  # noqa: PLC0415 - as above
 
@@ -67,12 +67,12 @@ class EvidenceSettings(Settings):
 
     @property
     def kinds(self) -> tuple[str, ...]:
-        """The types that are taken."""
+        """The accepted file types."""
         return tuple(self.evidence_types.split(","))
 
     @property
     def key(self) -> SigningKey | None:
-        """The door's key, if it was given one; raises :class:`SettingsError` for what is none."""
+        """The gateway's signing key, if one is configured. Raises :class:`SettingsError` if it is malformed."""
         if self.signing_key is None:
             return None
         try:
@@ -81,17 +81,19 @@ class EvidenceSettings(Settings):
             raise SettingsError("THIDUA_SIGNING_KEY", str(error)) from None
 
     @property
-    def voice(self) -> SigningKey:
-        """The key that the store speaks with; raises :class:`SettingsError` when there is none."""
+    def required_key(self) -> SigningKey:
+        """The key that signs the evidence store's events. Raises :class:`SettingsError` if none is configured."""
         if self.key is None:
-            raise SettingsError("THIDUA_SIGNING_KEY", "the store needs a key to speak with")
+            raise SettingsError(
+                "THIDUA_SIGNING_KEY", "the evidence store needs a key to sign its events"
+            )
         return self.key
 
     def store(self, folder: Path) -> EvidenceStore:
-        """Where files are kept."""
+        """Return the evidence store: the bucket if one is configured, otherwise *folder*."""
         if not self.evidence_bucket:
             return FolderStore(folder)
-        from services.door.evidence.bucket import BucketStore  # noqa: PLC0415 - a folder needs none of its libraries
+        from services.door.evidence.bucket import BucketStore  # noqa: PLC0415 - folder storage needs no S3 libraries
 
         return BucketStore(
             self.evidence_bucket,

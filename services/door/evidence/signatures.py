@@ -1,4 +1,4 @@
-"""Digital signatures inside kept PDFs: whether each is intact, and whom it names; nothing is asked of any network."""
+"""Offline validation of the digital signatures in stored PDFs: whether each is intact and who signed it."""
 
 from __future__ import annotations
 
@@ -21,13 +21,18 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 SECONDS: Final = 30.0
-"""So long somebody waits; how much is computed is bounded by the process itself."""
-_MARK: Final = b"/ByteRange"
-"""Stands in clear in every signed PDF: it says which bytes are signed."""
+"""The wall-clock timeout in seconds for reading one PDF. The subprocess limits its own CPU time."""
+_SIGNATURE_MARKER: Final = b"/ByteRange"
+"""The PDF key that lists the signed byte ranges. It appears uncompressed in every signed PDF."""
 
 
 class Signature(NamedTuple):
-    """One signature; *signer* and *issuer* are what the certificate calls them, *signed* is when the signer says it was."""
+    """
+    One digital signature in a PDF.
+
+    *signer* and *issuer* are the names in the certificate. *signed* is the signing time claimed by the
+    signer.
+    """
 
     state: SignatureState
     signer: str = ""
@@ -36,39 +41,41 @@ class Signature(NamedTuple):
 
 
 class Signatures:
-    """Reads those of the files in *store*, one file at a time; issuers under the PEM file *roots* are trusted."""
+    """A reader of the signatures in the PDFs in *store*, which trusts the root certificates in the PEM file *roots*."""
 
     def __init__(self, store: EvidenceStore, folder: Path, roots: Path | None) -> None:
         self._store = store
         self._folder = folder
         self._roots = roots
 
-    def of(self, use: Use) -> tuple[Signature, ...] | None:
-        """The signatures of a file as they stood when it was stored; ``None`` when the machine is too busy to look. Blocks."""
+    def inspect(self, use: Use) -> tuple[Signature, ...] | None:
+        """Return a file's signatures as validated at the time it was stored, or ``None`` on timeout. This call blocks."""
         if use.kind != "pdf":
             return ()
         try:
             with room(self._folder), TemporaryFile(dir=self._folder) as file:
-                return self._read(file, use.at_ms) if self._fetched(use.sha256, file) else ()
+                return (
+                    self._run_validator(file, use.at_ms) if self._download(use.sha256, file) else ()
+                )
         except StoreDamagedError as error:
-            log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - the trace says nothing more
+            log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
             return (Signature("unreadable"),)
 
-    def _fetched(self, sha256: str, file: BinaryIO) -> bool:
-        """Put a kept file into *file*; whether it holds a signature."""
-        is_signed, end = False, b""
-        for piece in self._store.read(sha256):
-            is_signed = is_signed or _MARK in end + piece
-            end = piece[-len(_MARK) :]
-            file.write(piece)
+    def _download(self, sha256: str, file: BinaryIO) -> bool:
+        """Copy a stored file into *file* and return whether it contains a signature."""
+        is_signed, tail = False, b""
+        for chunk in self._store.read(sha256):
+            is_signed = is_signed or _SIGNATURE_MARKER in tail + chunk
+            tail = chunk[-len(_SIGNATURE_MARKER) :]
+            file.write(chunk)
         file.seek(0)
         return is_signed
 
-    def _read(self, file: BinaryIO, moment_ms: int) -> tuple[Signature, ...] | None:
+    def _run_validator(self, file: BinaryIO, moment_ms: int) -> tuple[Signature, ...] | None:
         command = [sys.executable, "-W", "ignore", "-m", "services.door.evidence.pdf_signatures"]
         roots = [] if self._roots is None else [str(self._roots)]
         try:
-            done = subprocess.run(  # noqa: S603 - our own module
+            result = subprocess.run(  # noqa: S603 - our own module
                 [*command, str(moment_ms), *roots],
                 stdin=file,
                 capture_output=True,
@@ -81,4 +88,4 @@ class Signatures:
         except subprocess.CalledProcessError as error:
             log.info("signatures_unreadable", status=error.returncode)
             return (Signature("unreadable"),)
-        return tuple(Signature(**one) for one in json.loads(done.stdout))
+        return tuple(Signature(**fields) for fields in json.loads(result.stdout))

@@ -1,8 +1,9 @@
 """
-Uploads on disk until they are whole and clean: what arrived survives a kill, and is gone on from there.
+On-disk storage for uploads until they are complete and scanned. An upload can be resumed after a crash.
 
-``<id>.json`` says what is to come, ``<id>.part`` is what has come; ``<id>.whole`` is a file whose hash
-and type hold and that waits for the scanner; ``<id>.refused`` says why there is no file any more.
+``<id>.json`` describes the expected file and ``<id>.part`` holds the bytes received. ``<id>.whole`` is a file
+that has passed the hash and type checks and awaits scanning. ``<id>.refused`` records why an upload was
+rejected.
 """
 
 from __future__ import annotations
@@ -26,12 +27,12 @@ if TYPE_CHECKING:
     from thidua.client.evidence import UploadStatement
 
 State = Literal["uploading", "scanning", "stored", "refused"]
-_SHOWN: Final = 16
+_HASH_PREFIX_LENGTH: Final = 16
 
 
 @dataclass(frozen=True, slots=True)
 class Upload:
-    """A file that is on its way: what its unit said of it, and until when it is waited for."""
+    """An upload in progress: the file as the unit declared it, and the time at which the upload expires."""
 
     subject: str
     unit: str
@@ -42,25 +43,25 @@ class Upload:
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """What it is to be a use of."""
+        """The subject, unit and file hash that identify the upload."""
         return self.subject, self.unit, self.sha256
 
     @property
     def id(self) -> str:
-        """Its name in addresses and on disk."""
+        """The upload's id, used in URLs and file names."""
         return upload_id(*self.key)
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
-    """Why an upload came to nothing."""
+class Rejection:
+    """The reason why an upload was rejected."""
 
     code: Code
     facts: dict[str, object]
 
 
 class Spool:
-    """One folder of uploads; any number of processes may share it."""
+    """A folder of uploads in progress, which any number of processes may share."""
 
     def __init__(self, folder: Path, kinds: tuple[str, ...]) -> None:
         self.folder = folder
@@ -68,7 +69,7 @@ class Spool:
         folder.mkdir(parents=True, exist_ok=True)
 
     def open(self, statement: UploadStatement, until_ms: int) -> Upload:
-        """The upload a statement is about, begun when it was not; what was refused begins anew."""
+        """Return the upload that a statement describes, starting it if it is new or was previously rejected."""
         upload = Upload(
             statement.subject,
             statement.unit,
@@ -77,9 +78,9 @@ class Spool:
             statement.name,
             until_ms,
         )
-        before = self.find(upload.id)
-        if before is not None and before.size == upload.size:
-            return before
+        existing = self.find(upload.id)
+        if existing is not None and existing.size == upload.size:
+            return existing
         with self.locked(upload.id):
             self._write(upload.id, "json", asdict(upload))
             for kind in ("part", "whole", "refused"):
@@ -87,19 +88,19 @@ class Spool:
         return upload
 
     def find(self, name: str) -> Upload | None:
-        """An upload that is on its way."""
+        """Return the upload in progress with this id, if any."""
         try:
             return Upload(**json.loads(self._path(name, "json").read_bytes()))
         except FileNotFoundError:
             return None
 
     def all(self) -> list[Upload]:
-        """Every upload that is on its way."""
-        found = (self.find(path.stem) for path in sorted(self.folder.glob("*.json")))
-        return [upload for upload in found if upload is not None]
+        """Return all uploads in progress."""
+        uploads = (self.find(path.stem) for path in sorted(self.folder.glob("*.json")))
+        return [upload for upload in uploads if upload is not None]
 
     def offset(self, upload: Upload) -> int:
-        """How many bytes have come."""
+        """Return the number of bytes received for an upload."""
         for kind in ("part", "whole"):
             try:
                 return self._path(upload.id, kind).stat().st_size
@@ -108,21 +109,21 @@ class Spool:
         return 0
 
     def whole(self, upload: Upload) -> Path | None:
-        """The file that waits for the scanner."""
+        """Return the path of the completed file that awaits scanning, or ``None`` if the upload is incomplete."""
         path = self._path(upload.id, "whole")
         return path if path.exists() else None
 
-    def fault(self, name: str) -> Fault | None:
-        """Why an upload came to nothing, for as long as that is remembered."""
+    def fault(self, name: str) -> Rejection | None:
+        """Return the reason why an upload was rejected, if it is still on record."""
         try:
-            told = json.loads(self._path(name, "refused").read_bytes())
+            record = json.loads(self._path(name, "refused").read_bytes())
         except FileNotFoundError:
             return None
-        return Fault(Code(told["code"]), told["facts"])
+        return Rejection(Code(record["code"]), record["facts"])
 
     @contextmanager
     def locked(self, name: str) -> Iterator[None]:
-        """Nobody else writes to the upload meanwhile; raises ``UPLOAD_BUSY`` when somebody does."""
+        """Hold an exclusive lock on an upload, raising ``UPLOAD_BUSY`` if it is already locked."""
         descriptor = self._lock(name)
         try:
             yield
@@ -138,39 +139,39 @@ class Spool:
             except BlockingIOError:
                 os.close(descriptor)
                 raise NotAdmittedError(Code.UPLOAD_BUSY) from None
-            # Whoever held it before may have taken the file away; then it locks nothing.
+            # The previous holder may have deleted the lock file, in which case this lock protects nothing.
             if path.exists() and os.fstat(descriptor).st_ino == path.stat().st_ino:
                 return descriptor
             os.close(descriptor)
 
     def part(self, upload: Upload) -> BinaryIO:
-        """Where the next bytes of an upload go."""
+        """Open an upload's partial file for appending."""
         return self._path(upload.id, "part").open("ab", buffering=0)
 
-    def settle(self, part: BinaryIO) -> None:
-        """Return when the disk has what was written."""
+    def sync(self, part: BinaryIO) -> None:
+        """Flush a partial file to disk."""
         os.fsync(part.fileno())
 
-    def write(self, part: BinaryIO, piece: bytes) -> None:
-        """Put a piece behind what has come; raises :class:`StoreFullError` when there is no room."""
+    def write(self, part: BinaryIO, chunk: bytes) -> None:
+        """Append a chunk to a partial file, raising :class:`StoreFullError` if the disk is full."""
         with room(self.folder):
-            view = memoryview(piece)
+            view = memoryview(chunk)
             while view:
                 view = view[part.write(view) or 0 :]
 
     def complete(self, upload: Upload) -> None:
         """
-        Take an upload whose last byte has come for a file that may be scanned.
+        Verify a fully received upload and mark it as ready for scanning.
 
-        Raises :class:`NotAdmittedError` when it is not what its unit said, or of no type that is taken;
-        its bytes are then gone, and it is remembered why.
+        Raise :class:`NotAdmittedError` if its hash differs from the declared one or its type is not accepted.
+        Its content is then deleted and the reason is recorded.
         """
         part = self._path(upload.id, "part")
-        if (given := sha256_of(part)) != upload.sha256:
+        if (actual := sha256_of(part)) != upload.sha256:
             facts: dict[str, object] = {
                 "file": upload.name,
-                "expected": upload.sha256[:_SHOWN],
-                "given": given[:_SHOWN],
+                "expected": upload.sha256[:_HASH_PREFIX_LENGTH],
+                "given": actual[:_HASH_PREFIX_LENGTH],
             }
             raise self.refuse(upload, Code.EVIDENCE_HASH_MISMATCH, facts)
         kind = kind_of(part)
@@ -181,18 +182,18 @@ class Spool:
         sync_folder(self.folder)
 
     def refuse(self, upload: Upload, code: Code, facts: dict[str, object]) -> NotAdmittedError:
-        """Forget the bytes of an upload and remember why."""
+        """Delete an upload's content, record the reason, and return the error to raise."""
         self._write(upload.id, "refused", {"code": code, "facts": facts})
         self.forget(upload)
         return NotAdmittedError(code, facts)
 
     def forget(self, upload: Upload) -> None:
-        """An upload is at its end: kept elsewhere, refused, given up or no longer waited for."""
+        """Delete the files of an upload that was stored, rejected, cancelled or has expired."""
         for kind in ("part", "whole", "json", "lock"):
             self._path(upload.id, kind).unlink(missing_ok=True)
 
-    def forget_faults(self, before_ms: int) -> None:
-        """Forget why uploads came to nothing that did so before a moment."""
+    def delete_old_rejections(self, before_ms: int) -> None:
+        """Delete the rejection records that are older than *before_ms*."""
         for path in self.folder.glob("*.refused"):
             if path.stat().st_mtime_ns // 1_000_000 < before_ms:
                 path.unlink(missing_ok=True)
@@ -201,8 +202,8 @@ class Spool:
         return self.folder / f"{name}.{kind}"
 
     def _write(self, name: str, kind: str, content: object) -> None:
-        draft = self.folder / f"{name}.{kind}.{os.getpid()}"
+        temporary = self.folder / f"{name}.{kind}.{os.getpid()}"
         with room(self.folder):
-            write_through(draft, [json.dumps(content, ensure_ascii=False).encode()])
-            draft.replace(self._path(name, kind))
+            write_through(temporary, [json.dumps(content, ensure_ascii=False).encode()])
+            temporary.replace(self._path(name, kind))
             sync_folder(self.folder)

@@ -1,8 +1,9 @@
 """
-Where files of evidence are kept: by the hash of their bytes, written once, never overwritten.
+Content-addressed, write-once storage for evidence files.
 
-Whoever writes here knows nothing of units or years; *uses* stand beside the files and say which unit
-put which file into which cycle, so that a store alone can tell what the log has yet to hear.
+Files are stored without reference to units or years. Separate usage records list which unit submitted which
+file in which cycle, so the store alone is enough to determine which files still have to be announced in the
+log.
 """
 
 from __future__ import annotations
@@ -21,43 +22,44 @@ from thidua.errors import RetryError, StopError
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-NO_ROOM: Final = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
+DISK_FULL_ERRNOS: Final = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 
 
 class StoreFullError(RetryError):
-    """There is no room to write; nothing that was kept is touched."""
+    """The evidence volume is full. Files that are already stored are unaffected."""
 
-    remedy = "Make room on the evidence volume; what is unfinished goes on by itself."
+    remedy = "Free up space on the evidence volume. Unfinished work resumes automatically."
 
     def __init__(self, where: str) -> None:
         super().__init__(f"no room left in {where}")
 
 
 class StoreAwayError(RetryError):
-    """The store does not answer."""
+    """The evidence store is unreachable."""
 
-    remedy = "See THIDUA_EVIDENCE_BUCKET and what follows it; what was uploaded waits."
+    remedy = "Check THIDUA_EVIDENCE_BUCKET and the related settings. Uploaded files wait until the store is reachable."
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"the evidence store does not answer: {reason}")
 
 
 class StoreDamagedError(StopError):
-    """A file's bytes no longer have the hash they are kept under."""
+    """A stored file's content no longer matches its hash."""
 
-    remedy = "Bring this file back from a copy: its name is the SHA-256 of its bytes."
+    remedy = "Restore this file from a backup: its name is the SHA-256 of its bytes."
 
-    def __init__(self, sha256: str, given: str) -> None:
-        super().__init__(f"evidence {sha256} reads as {given}")
+    def __init__(self, sha256: str, actual: str) -> None:
+        super().__init__(f"evidence {sha256} reads as {actual}")
         self.sha256 = sha256
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Use:
     """
-    A unit's file in a cycle: ``at_ms`` is when it was stored, ``kind`` what it is (``pdf``).
+    A record that a unit submitted a file in a cycle.
 
-    ``name`` is what its owner calls it; it never leaves the store.
+    ``at_ms`` is the time it was stored and ``kind`` is its type, such as ``pdf``. ``name`` is the owner's
+    file name, which never leaves the store.
     """
 
     at_ms: int
@@ -70,68 +72,68 @@ class Use:
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """What it is a use of: one event in the log."""
+        """The subject, unit and file hash that identify this record and its event in the log."""
         return self.subject, self.unit, self.sha256
 
     @property
     def id(self) -> str:
-        """The name of its upload."""
+        """The id of the upload that created this record."""
         return upload_id(*self.key)
 
     @property
     def place(self) -> str:
-        """Its name in the store, made of checked codes alone."""
+        """The record's relative path in the store, built only from validated codes."""
         return f"{self.sha256}/{self.subject.replace('/', '.')}.{self.unit}.json"
 
     def text(self) -> bytes:
-        """How it is written down."""
+        """Serialise the record as JSON."""
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
     @classmethod
     def read(cls, raw: bytes) -> Use:
-        """What was written down."""
+        """Parse a record from its stored JSON."""
         return cls(**json.loads(raw))
 
 
 def upload_id(subject: str, unit: str, sha256: str) -> str:
     """
-    The name of an upload: who sends the same file of the same unit and cycle again goes on with it.
+    Derive an upload's id from its cycle, unit and file hash, so that resending a file resumes the same upload.
 
-    It is no secret; every request about an upload carries the unit's statement.
+    The id is not secret; every request for an upload carries the unit's signed statement.
     """
     return hashlib.sha256(f"{subject}\0{unit}\0{sha256}".encode()).hexdigest()[:32]
 
 
 class EvidenceStore(Protocol):
-    """A store of files by hash; its calls block, and any number of processes may use one."""
+    """A content-addressed file store. Its methods block, and any number of processes may share it."""
 
     def put(self, sha256: str, source: Path) -> None:
         """
-        Keep the bytes of *source* under their hash; nothing happens when they are kept already.
+        Store the file *source* under its hash, unless it is already stored.
 
-        They are on disk, and were read back, when it returns. Raises :class:`StoreFullError`, and
-        :class:`StoreDamagedError` when what was read back is something else.
+        On return, the content is on disk and has been read back. Raise :class:`StoreFullError` if there is no
+        space, and :class:`StoreDamagedError` if the content read back differs.
         """
 
     def size(self, sha256: str) -> int | None:
-        """How many bytes a kept file has; ``None`` when it is not kept."""
+        """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """
-        The bytes of a kept file, a piece at a time.
+        Yield the content of a stored file in chunks.
 
-        Raises :class:`StoreDamagedError` before the last piece when they do not have their hash.
+        Raise :class:`StoreDamagedError` before the last chunk if the content does not match its hash.
         """
 
     def note(self, use: Use) -> None:
-        """Write down a use; the first one of a unit's file in a cycle stays."""
+        """Record that a unit uses a file in a cycle. An existing record is left unchanged."""
 
     def uses(self) -> list[Use]:
-        """All that was noted, in order of time."""
+        """Return all usage records in chronological order."""
 
 
 class FolderStore:
-    """A store in a folder of a local disk: each file fsynced under another name and then renamed."""
+    """An evidence store in a local folder. Each file is written under a temporary name, fsynced and then renamed."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -139,32 +141,32 @@ class FolderStore:
             (folder / name).mkdir(parents=True, exist_ok=True)
 
     def put(self, sha256: str, source: Path) -> None:
-        """Keep the bytes of *source*."""
-        place = self._place(sha256)
-        if not place.exists():
-            self._write(place, pieces(source), sha256)
-        if (given := sha256_of(place)) != sha256:
-            raise StoreDamagedError(sha256, given)
+        """Store the file *source* under its hash, then read it back to verify it."""
+        path = self._place(sha256)
+        if not path.exists():
+            self._write(path, pieces(source), sha256)
+        if (actual := sha256_of(path)) != sha256:
+            raise StoreDamagedError(sha256, actual)
 
     def size(self, sha256: str) -> int | None:
-        """How many bytes a kept file has."""
+        """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
         try:
             return self._place(sha256).stat().st_size
         except FileNotFoundError:
             return None
 
     def read(self, sha256: str) -> Iterator[bytes]:
-        """The bytes of a kept file."""
+        """Yield the content of a stored file in chunks, verifying its hash."""
         return checked(sha256, pieces(self._place(sha256)))
 
     def note(self, use: Use) -> None:
-        """Write down a use."""
-        place = self.folder / "uses" / use.place
-        if not place.exists():
-            self._write(place, [use.text()], f"{use.sha256}-use")
+        """Record that a unit uses a file in a cycle."""
+        path = self.folder / "uses" / use.place
+        if not path.exists():
+            self._write(path, [use.text()], f"{use.sha256}-use")
 
     def uses(self) -> list[Use]:
-        """All that was noted."""
+        """Return all usage records in chronological order."""
         return sorted(
             Use.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
         )
@@ -172,43 +174,43 @@ class FolderStore:
     def _place(self, sha256: str) -> Path:
         return self.folder / "files" / sha256[:2] / sha256
 
-    def _write(self, place: Path, content: Iterable[bytes], name: str) -> None:
-        # The process id keeps two writers of the same bytes apart until either has renamed its own.
-        draft = self.folder / "writing" / f"{name}.{os.getpid()}"
+    def _write(self, path: Path, content: Iterable[bytes], name: str) -> None:
+        # The process id keeps the temporary files of concurrent writers of the same content apart.
+        temporary = self.folder / "writing" / f"{name}.{os.getpid()}"
         with room(self.folder):
-            write_through(draft, content)
-            place.parent.mkdir(parents=True, exist_ok=True)
-            draft.replace(place)
-            for folder in (place.parent, place.parent.parent):
+            write_through(temporary, content)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            temporary.replace(path)
+            for folder in (path.parent, path.parent.parent):
                 sync_folder(folder)
 
 
-class room:  # noqa: N801 - reads as a sentence where it is used: with room(...)
-    """A block that writes: a full disk is a :class:`StoreFullError`, everything else what it is."""
+class room:  # noqa: N801 - a context manager, named like a function
+    """A context manager that converts disk-full errors to :class:`StoreFullError` and lets others propagate."""
 
     def __init__(self, where: Path | str) -> None:
         self._where = where
 
     def __enter__(self) -> None:
-        """Nothing is asked beforehand: the disk may fill up meanwhile."""
+        """Enter the block without checking free space, since the disk can fill up at any time."""
 
-    def __exit__(self, kind: type[BaseException] | None, error: object, where: object) -> None:
-        """Name the error."""
-        if isinstance(error, OSError) and error.errno in NO_ROOM:
+    def __exit__(self, kind: type[BaseException] | None, error: object, traceback: object) -> None:
+        """Raise :class:`StoreFullError` if the block failed because the disk is full."""
+        if isinstance(error, OSError) and error.errno in DISK_FULL_ERRNOS:
             raise StoreFullError(str(self._where)) from error
 
 
 def write_through(path: Path, content: Iterable[bytes]) -> None:
-    """Write a file anew and return when the disk has it."""
+    """Create or overwrite a file and fsync it."""
     with path.open("wb") as file:
-        for piece in content:
-            file.write(piece)
+        for chunk in content:
+            file.write(chunk)
         file.flush()
         os.fsync(file.fileno())
 
 
 def sync_folder(folder: Path) -> None:
-    """Return when the disk knows what names stand in a folder."""
+    """Flush a folder's directory entries to disk."""
     descriptor = os.open(folder, os.O_RDONLY)
     try:
         os.fsync(descriptor)
@@ -217,15 +219,15 @@ def sync_folder(folder: Path) -> None:
 
 
 def checked(sha256: str, content: Iterable[bytes]) -> Iterator[bytes]:
-    """*content* with its last piece held back until all of it has its hash."""
+    """Yield the chunks of *content*, withholding the last one until the SHA-256 hash has been verified."""
     digest = hashlib.sha256()
-    held: bytes | None = None
-    for piece in content:
-        digest.update(piece)
-        if held is not None:
-            yield held
-        held = piece
+    previous: bytes | None = None
+    for chunk in content:
+        digest.update(chunk)
+        if previous is not None:
+            yield previous
+        previous = chunk
     if digest.hexdigest() != sha256:
         raise StoreDamagedError(sha256, digest.hexdigest())
-    if held is not None:
-        yield held
+    if previous is not None:
+        yield previous

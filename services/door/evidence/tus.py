@@ -1,4 +1,4 @@
-"""The tus 1.0 protocol's headers: resumable uploads with the extensions creation, checksum, termination, expiration."""
+"""Headers of the tus 1.0 resumable upload protocol, with its creation, checksum, termination and expiration extensions."""
 
 from __future__ import annotations
 
@@ -20,29 +20,29 @@ if TYPE_CHECKING:
 VERSION: Final = "1.0.0"
 CHUNK_TYPE: Final = "application/offset+octet-stream"
 ALGORITHMS: Final = ("sha1", "sha256")
-"""Of a part's checksum; the whole file's hash is always SHA-256."""
-MOST: Final = 2**40
+"""The algorithms accepted for a chunk's checksum. The hash of the whole file is always SHA-256."""
+MAX_HEADER_VALUE: Final = 2**40
 
 
 class Checksum(NamedTuple):
-    """What a part's bytes must hash to."""
+    """The expected checksum of an uploaded chunk."""
 
     algorithm: str
     digest: bytes
 
-    def holds(self, digest: bytes) -> bool:
-        """Whether they do."""
+    def matches(self, digest: bytes) -> bool:
+        """Return whether *digest* equals the expected checksum."""
         return self.digest == digest
 
 
-def headers(**more: object) -> dict[str, str]:
-    """The protocol's headers of every answer, and some more."""
-    told = {name.replace("_", "-"): str(value) for name, value in more.items()}
-    return {"tus-resumable": VERSION, "cache-control": "no-store", **told}
+def headers(**extra: object) -> dict[str, str]:
+    """Return the tus headers that every response carries, plus the given ones."""
+    extra_headers = {name.replace("_", "-"): str(value) for name, value in extra.items()}
+    return {"tus-resumable": VERSION, "cache-control": "no-store", **extra_headers}
 
 
-def offered(max_file: int) -> dict[str, str]:
-    """What ``OPTIONS`` tells."""
+def options_headers(max_file: int) -> dict[str, str]:
+    """Return the headers for an ``OPTIONS`` response, which advertise the server's tus capabilities."""
     return headers(
         tus_version=VERSION,
         tus_extension="creation,checksum,termination,expiration",
@@ -51,33 +51,33 @@ def offered(max_file: int) -> dict[str, str]:
     )
 
 
-def expires(until_ms: int) -> str:
-    """A moment as ``Upload-Expires`` has it."""
+def format_expiry(until_ms: int) -> str:
+    """Format a timestamp for the ``Upload-Expires`` header."""
     return formatdate(until_ms / 1000, usegmt=True)
 
 
 def method_of(request: Request) -> str:
-    """What is asked for: proxies that let only ``POST`` through are told by ``X-HTTP-Method-Override``."""
+    """Return the request's method, honouring ``X-HTTP-Method-Override`` for proxies that only allow ``POST``."""
     return (request.headers.get("x-http-method-override") or request.method).upper()
 
 
-def checked_version(given: Mapping[str, str]) -> None:
-    """Return when the client speaks our version."""
-    if given.get("tus-resumable") != VERSION:
-        raise fault("Tus-Resumable", VERSION, given.get("tus-resumable"))
+def check_version(request_headers: Mapping[str, str]) -> None:
+    """Raise an error unless the client uses the supported tus version."""
+    if request_headers.get("tus-resumable") != VERSION:
+        raise header_error("Tus-Resumable", VERSION, request_headers.get("tus-resumable"))
 
 
-def number(given: Mapping[str, str], name: str) -> int:
-    """A header that is a whole number from 0 on."""
-    text = given.get(name.lower(), "")
-    if not (text.isascii() and text.isdigit() and int(text[:20]) <= MOST):
-        raise fault(name, Shape.WHOLE_NUMBER, text)
+def integer_header(request_headers: Mapping[str, str], name: str) -> int:
+    """Parse a header as a non-negative integer."""
+    text = request_headers.get(name.lower(), "")
+    if not (text.isascii() and text.isdigit() and int(text[:20]) <= MAX_HEADER_VALUE):
+        raise header_error(name, Shape.WHOLE_NUMBER, text)
     return int(text[:20])
 
 
-def checksum(given: Mapping[str, str]) -> Checksum | None:
-    """The checksum of a part, ``None`` when none is given."""
-    text = given.get("upload-checksum")
+def checksum(request_headers: Mapping[str, str]) -> Checksum | None:
+    """Parse the ``Upload-Checksum`` header, returning ``None`` if it is absent."""
+    text = request_headers.get("upload-checksum")
     if text is None:
         return None
     algorithm, _, digest = text.partition(" ")
@@ -86,12 +86,12 @@ def checksum(given: Mapping[str, str]) -> Checksum | None:
     except (ValueError, binascii.Error):
         decoded = b""
     if algorithm not in ALGORITHMS or len(decoded) != hashlib.new(algorithm).digest_size:
-        raise fault("Upload-Checksum", f"{' or '.join(ALGORITHMS)}, then base64", text)
+        raise header_error("Upload-Checksum", f"{' or '.join(ALGORITHMS)}, then base64", text)
     return Checksum(algorithm, decoded)
 
 
-def fault(path: str, expected: str, given: str | None) -> NotAdmittedError:
-    """A header that is not as it must be."""
+def header_error(path: str, expected: str, given: str | None) -> NotAdmittedError:
+    """Return the error for an invalid request header."""
     return NotAdmittedError(
         Code.UPLOAD_INVALID, {"path": path, "expected": expected, "given": ascii(given or "")[:64]}
     )

@@ -1,4 +1,4 @@
-"""What upload requests come to: begun, gone on with, finished, given up, and told of."""
+"""The operations on resumable uploads: start, append, complete, cancel and report status."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 
 DAY_MS: Final = 86_400_000
 IDLE_SECONDS: Final = 30.0
-"""A connection that sends nothing for so long is given up; what came is kept."""
+"""The idle timeout in seconds for an upload connection. The bytes received so far are kept."""
 
 
 class Taking:
-    """Uploads as their units see them."""
+    """The handler for units' upload requests."""
 
     def __init__(
         self, settings: EvidenceSettings, keeping: Keeping, announcing: Announcing
@@ -42,14 +42,15 @@ class Taking:
 
     def begin(self, statement: UploadStatement, now_ms: int) -> str:
         """
-        The name of the upload that a statement is about; begun when it was not.
+        Start the upload that a statement describes, unless it already exists, and return its id.
 
-        Raises :class:`NotAdmittedError` when the file would be too large, too much, or of no type that is taken.
+        Raise :class:`NotAdmittedError` if the file is too large, exceeds the unit's quota, or has a type that
+        is not accepted.
         """
         name = upload_id(statement.subject, statement.unit, statement.hash)
-        kept = self._keeping.uses.get(name)
-        if kept is not None:
-            self._announcing.again(kept.key)
+        stored = self._keeping.uses.get(name)
+        if stored is not None:
+            self._announcing.allow_retry(stored.key)
             return name
         limits = self._settings
         if statement.size > limits.evidence_max_bytes:
@@ -61,117 +62,120 @@ class Taking:
         if not any(ending in ENDINGS[kind] for kind in limits.kinds):
             facts: dict[str, object] = {"given": f".{ending}", "expected": list(limits.kinds)}
             raise NotAdmittedError(Code.EVIDENCE_TYPE, facts)
-        used = self._keeping.room_used(statement.unit, name) + statement.size
+        used = self._keeping.bytes_used(statement.unit, name) + statement.size
         if used > limits.evidence_quota:
             facts = {"unit": statement.unit, "given": used, "expected": limits.evidence_quota}
             raise NotAdmittedError(Code.EVIDENCE_QUOTA, facts)
         self._spool.open(statement, now_ms + limits.evidence_days * DAY_MS)
         return name
 
-    def stands(self, name: str) -> tuple[int, int, int | None]:
-        """How many bytes have come, how many there are to be, and until when an unfinished one is kept."""
-        kept = self._keeping.uses.get(name)
-        if kept is not None:
-            return kept.size, kept.size, None
-        upload = self._upload(name)
+    def progress(self, name: str) -> tuple[int, int, int | None]:
+        """Return an upload's received bytes, its total size and, if it is unfinished, its expiry time."""
+        stored = self._keeping.uses.get(name)
+        if stored is not None:
+            return stored.size, stored.size, None
+        upload = self._require_upload(name)
         return self._spool.offset(upload), upload.size, upload.until_ms
 
-    async def go_on(
+    async def append(
         self, name: str, offset: int, checksum: Checksum | None, body: AsyncIterator[bytes]
     ) -> int:
         """
-        Put a part behind what has come; how many bytes have come then.
+        Append a chunk to an upload and return the new offset.
 
-        What arrives before a connection breaks is kept, but a part with a checksum is kept whole or not
-        at all. After the last byte the file has its hash and a type, or the upload is refused.
+        Bytes received before a connection drops are kept, but a chunk with a checksum is kept only if it is
+        complete. After the last byte, the upload is rejected unless its hash and type are valid.
         """
         if name in self._keeping.uses:
             raise NotAdmittedError(
-                Code.UPLOAD_OFFSET, {"expected": self.stands(name)[0], "given": offset}
+                Code.UPLOAD_OFFSET, {"expected": self.progress(name)[0], "given": offset}
             )
         with self._spool.locked(name):
-            upload = self._upload(name)
-            have = self._spool.offset(upload)
-            if offset != have or self._spool.whole(upload) is not None:
-                raise NotAdmittedError(Code.UPLOAD_OFFSET, {"expected": have, "given": offset})
+            upload = self._require_upload(name)
+            received = self._spool.offset(upload)
+            if offset != received or self._spool.whole(upload) is not None:
+                raise NotAdmittedError(Code.UPLOAD_OFFSET, {"expected": received, "given": offset})
             with self._spool.part(upload) as part:
-                have += await self._write(part, upload, have, checksum, body)
-            if have == upload.size:
+                received += await self._write(part, upload, received, checksum, body)
+            if received == upload.size:
                 await asyncio.to_thread(self._spool.complete, upload)
-            return have
+            return received
 
-    def give_up(self, name: str) -> None:
-        """Forget an unfinished upload."""
+    def cancel(self, name: str) -> None:
+        """Cancel an unfinished upload and delete its files."""
         with self._spool.locked(name):
-            self._spool.forget(self._upload(name))
+            self._spool.forget(self._require_upload(name))
 
-    def told(self, name: str) -> dict[str, Any]:
-        """Where an upload is: on its way, with the scanner, stored, in the log, or refused and why."""
-        kept = self._keeping.uses.get(name)
-        if kept is not None:
-            of = kept.key
-            refused = self._announcing.refused.get(of)
-            position = self._announcing.recorded.get(of)
+    def status(self, name: str) -> dict[str, Any]:
+        """Return an upload's state: uploading, scanning, stored, recorded in the log, or refused with a reason."""
+        stored = self._keeping.uses.get(name)
+        if stored is not None:
+            key = stored.key
+            refused = self._announcing.refused.get(key)
+            position = self._announcing.recorded.get(key)
             state = "recorded" if position else "unrecorded" if refused else "stored"
-            return {"state": state, "position": position, "code": refused, "bytes": kept.size}
-        fault = self._spool.fault(name)
+            return {"state": state, "position": position, "code": refused, "bytes": stored.size}
+        rejection = self._spool.fault(name)
         upload = self._spool.find(name)
-        if upload is None and fault is not None:
-            return {"state": Fact.REFUSED, "problem": problem(fault.code, fault.facts)}
-        upload = self._upload(name)
+        if upload is None and rejection is not None:
+            return {"state": Fact.REFUSED, "problem": problem(rejection.code, rejection.facts)}
+        upload = self._require_upload(name)
         scanning = self._spool.whole(upload) is not None
-        waits = self._keeping.fault if scanning else None
+        blocked_by = self._keeping.fault if scanning else None
         state = "scanning" if scanning else "uploading"
-        return {"state": state, "bytes": self._spool.offset(upload), "waits": waits}
+        return {"state": state, "bytes": self._spool.offset(upload), "waits": blocked_by}
 
     async def _write(
         self,
         part: BinaryIO,
         upload: Upload,
-        have: int,
+        received: int,
         checksum: Checksum | None,
         body: AsyncIterator[bytes],
     ) -> int:
-        """Write a part; how many bytes of it stay."""
+        """Write a chunk to the partial file and return the number of bytes kept."""
         digest = hashlib.new(checksum.algorithm if checksum else "sha1", usedforsecurity=False)
-        came, whole = 0, False
+        written, is_complete = 0, False
         buffer = bytearray()
         try:
-            async for piece in _lively(body):
-                came += len(piece)
-                if have + came > upload.size:
-                    facts: dict[str, object] = {"given": have + came, "expected": upload.size}
+            async for chunk in _with_idle_timeout(body):
+                written += len(chunk)
+                if received + written > upload.size:
+                    facts: dict[str, object] = {
+                        "given": received + written,
+                        "expected": upload.size,
+                    }
                     raise NotAdmittedError(Code.EVIDENCE_TOO_LARGE, facts)
-                digest.update(piece)
-                buffer += piece
+                digest.update(chunk)
+                buffer += chunk
                 if len(buffer) >= CHUNK:
                     full, buffer = bytes(buffer), bytearray()
                     await asyncio.to_thread(self._spool.write, part, full)
-            whole = True
+            is_complete = True
         finally:
-            if checksum is not None and not (whole and checksum.holds(digest.digest())):
-                part.truncate(have)
-                came = 0
+            if checksum is not None and not (is_complete and checksum.matches(digest.digest())):
+                part.truncate(received)
+                written = 0
             elif buffer:
                 self._spool.write(part, bytes(buffer))
-            await asyncio.to_thread(self._spool.settle, part)
-        if checksum is not None and not came and not checksum.holds(digest.digest()):
+            await asyncio.to_thread(self._spool.sync, part)
+        if checksum is not None and not written and not checksum.matches(digest.digest()):
             raise NotAdmittedError(Code.UPLOAD_CHECKSUM)
-        return came
+        return written
 
-    def _upload(self, name: str) -> Upload:
+    def _require_upload(self, name: str) -> Upload:
         upload = self._spool.find(name)
         if upload is None:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name[:64]})
         return upload
 
 
-async def _lively(body: AsyncIterator[bytes]) -> AsyncIterator[bytes]:
-    """*body* until it ends; ``TimeoutError`` when nothing comes for a while."""
-    pieces = aiter(body)
+async def _with_idle_timeout(body: AsyncIterator[bytes]) -> AsyncIterator[bytes]:
+    """Yield the chunks of *body*, raising ``TimeoutError`` if the connection stays idle for too long."""
+    chunks = aiter(body)
     while True:
         try:
-            piece = await asyncio.wait_for(anext(pieces), IDLE_SECONDS)
+            chunk = await asyncio.wait_for(anext(chunks), IDLE_SECONDS)
         except StopAsyncIteration:
             return
-        yield piece
+        yield chunk

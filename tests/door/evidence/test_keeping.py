@@ -198,9 +198,9 @@ def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
     keeping = Keeping(spool, store, None)
     keeping.tick(NOW)
     coming = begun(spool, pdf(700), come=1)
-    assert keeping.room_used("LCA", "") == 5700
-    assert keeping.room_used("LCA", coming.id) == 5000
-    assert keeping.room_used("HGI", "") == 0
+    assert keeping.bytes_used("LCA", "") == 5700
+    assert keeping.bytes_used("LCA", coming.id) == 5000
+    assert keeping.bytes_used("HGI", "") == 0
 
 
 def test_a_second_writer_of_an_upload_is_refused_until_the_first_is_done(spool: Spool) -> None:

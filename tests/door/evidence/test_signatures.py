@@ -64,13 +64,13 @@ def found_in(
     store = FolderStore(folder / "store")
     store.put(sha256, source)
     use = Use(WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf")
-    return Signatures(store, folder, roots).of(use)
+    return Signatures(store, folder, roots).inspect(use)
 
 
 @pytest.mark.parametrize("name", STATES)
 def test_each_signature_is_said_to_be_what_it_is(name: str) -> None:
     content, states = STATES[name]
-    found = pdf_signatures._signatures(BytesIO(content), datetime.now(UTC), [])
+    found = pdf_signatures._validate_signatures(BytesIO(content), datetime.now(UTC), [])
     assert [one["state"] for one in found] == states
 
 
@@ -113,7 +113,9 @@ def test_a_certificate_that_an_installed_list_revokes_is_not_trusted(
     lists, revoked = LISTS[name]
     roots = tmp_path / "roots.pem"
     roots.write_bytes(ROOT + lists)
-    [found] = pdf_signatures._signatures(BytesIO(ONE), datetime.now(UTC), [str(roots_of(roots))])
+    [found] = pdf_signatures._validate_signatures(
+        BytesIO(ONE), datetime.now(UTC), [str(roots_of(roots))]
+    )
     assert found["state"] == ("revoked" if revoked else "trusted")
 
 
