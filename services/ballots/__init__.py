@@ -1,1 +1,1 @@
-"""Ballots: the conference, its votes and elections, the dossier and the decisions."""
+"""The ballots service, which handles conferences, votes, elections, award dossiers and award decisions."""

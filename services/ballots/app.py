@@ -1,4 +1,4 @@
-"""Composition root of the ballots service: its judge behind the inbox, and the page for voting."""
+"""Composition root of the ballots service, which connects its judge (decider) to the inbox and serves the voting page."""
 
 from __future__ import annotations
 
@@ -25,42 +25,42 @@ if TYPE_CHECKING:
 
 
 class BallotsSettings(ServiceSettings):
-    """The settings of every judging service, and where browsers reach the door."""
+    """The settings common to all deciding services, plus the public URL of the door (ingestion gateway)."""
 
     door_url: Annotated[str, Field(pattern=r"^(https?://[A-Za-z0-9.:\[\]-]+)?$")] = ""
-    """Where browsers reach the door; empty: at the voting page's own address, behind one proxy."""
+    """The URL at which browsers reach the door; empty if one proxy serves the door and the voting page at the same origin."""
 
 
 def voting_page(
-    known: Callable[[], Knowledge[Cycle]],
-    answered: Answering = at_once,
+    get_knowledge: Callable[[], Knowledge[Cycle]],
+    respond: Answering = at_once,
     *,
     origin: str,
     sandbox: bool,
     door_url: str = "",
 ) -> list[tuple[str, ASGIApp]]:
-    """The routes of the voting page, which read the service's state of the log."""
+    """Return the routes of the voting page, which read the service's current state."""
 
-    def found(subject: str, ballot: str) -> dict[str, Any] | None:
-        now = known()
-        setup = find_setup(now.fold, moment(now.clock_ms), subject, ballot)
+    def setup_document(subject: str, ballot: str) -> dict[str, Any] | None:
+        knowledge = get_knowledge()
+        setup = find_setup(knowledge.fold, moment(knowledge.clock_ms), subject, ballot)
         if setup is None:
             return None
         return setup.document(origin=origin, sandbox=sandbox, door_url=door_url)
 
-    def looked(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
-        now = known()
-        box = find_vote(now.fold, now.position, subject, ballot, tracker)
-        return None if box is None else box.document()
+    def vote_document(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
+        knowledge = get_knowledge()
+        lookup = find_vote(knowledge.fold, knowledge.position, subject, ballot, tracker)
+        return None if lookup is None else lookup.document()
 
-    def running() -> list[dict[str, Any]]:
-        return [one.document() for one in find_running(known().fold)]
+    def running_documents() -> list[dict[str, Any]]:
+        return [running_ballot.document() for running_ballot in find_running(get_knowledge().fold)]
 
-    return page_routes(found, looked, running, door_url, answered)
+    return page_routes(setup_document, vote_document, running_documents, door_url, respond)
 
 
 def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
-    """The service's app; without *settings* they are read from the environment."""
+    """Create the service's ASGI application, reading *settings* from the environment if they are omitted."""
     settings = settings or BallotsSettings.from_environment()
     door_url, origin, sandbox = settings.door_url, settings.origin, settings.is_sandbox
 

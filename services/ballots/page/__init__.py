@@ -1,1 +1,1 @@
-"""The page to vote by secret ballot: it encrypts in the voter's browser; no vote comes back to this service."""
+"""The secret ballot voting page, which encrypts votes in the browser and never sends a vote to this service."""

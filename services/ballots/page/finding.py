@@ -1,4 +1,4 @@
-"""A secret ballot found in what the service knows of the log, for the page."""
+"""Queries that look up secret ballots and votes in the service's state for the voting page."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key, Registry
     from thidua.deciding.state import Folded
 
-_RUNNING: Final = "open"
-_OFFICES: Final = {
+_OPEN_STATE: Final = "open"
+_OFFICE_LABELS: Final = {
     "chair": ("Bầu Cụm trưởng", "Election of the chair"),
     "deputy": ("Bầu Cụm phó", "Election of the deputy"),
 }
@@ -29,10 +29,10 @@ _OFFICES: Final = {
 
 def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) -> Setup | None:
     """
-    What is public of the ballot *name* of the cycle *subject*; *clock* is the moment of the last entry in *fold*.
+    Return the public data of the secret ballot *name* in the cycle *subject*.
 
-    None where there is no secret ballot of that name, and until its trustees' keys are complete: before that
-    there is no text to vote on.
+    *clock* is the time of the last log entry in *fold*. Return ``None`` if there is no such ballot, or if its
+    trustees' keys are incomplete, because the election's text does not exist until then.
     """
     if subject not in fold.subjects():
         return None
@@ -41,17 +41,17 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
     if election is None or election.fixed is None:
         return None
     fixed, keys, ballot = election.fixed, election.keys, cycle.ballots.get(name)
-    bound = json.loads(fixed.election)
+    parameters = json.loads(fixed.election)
     registry = fold.registry(registry_of(subject))
-    units: Sequence[str] = bound["x_roll"]
+    units: Sequence[str] = parameters["x_roll"]
     return Setup(
         subject=subject,
         ballot=name,
-        matter=_matter(registry, subject, election.draft.about),
-        state="closed" if election.voided else _state(ballot),
+        matter=_question_labels(registry, subject, election.draft.about),
+        state="closed" if election.voided else _page_state(ballot),
         clock=clock,
         closes=None if ballot is None else ballot.closes,
-        repeat=bound["x_revote"],
+        repeat=parameters["x_revote"],
         election=fixed.election,
         trustees=trustees_of(
             BELENIOS_2048, keys.seats, keys.published, keys.sealed, keys.confirmed
@@ -60,74 +60,78 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         roll=[
             Voter(
                 unit,
-                _name(registry, unit, local_day(clock)),
+                _unit_name(registry, unit, local_day(clock)),
                 election.credentials.get(unit),
                 len(election.votes.get(unit, ())),
             )
             for unit in units
         ],
-        keys={unit: _keys(registry, unit) for unit in units},
+        keys={unit: _active_signing_keys(registry, unit) for unit in units},
     )
 
 
 def find_running(fold: Folded[Cycle]) -> list[Running]:
-    """Every secret ballot that has a text and is not closed; nobody votes in a year that is over."""
+    """Return the secret ballots that accept registrations or votes, ignoring closed years."""
     return [
-        Running(subject, name, _matter(registry, subject, election.draft.about), state)
+        Running(subject, name, _question_labels(registry, subject, election.draft.about), state)
         for subject in fold.active()
         if not fold.cycle(subject).frame.closed
         for registry in [fold.registry(registry_of(subject))]
         for name, election in fold.cycle(subject).elections.items()
         if election.fixed is not None and not election.voided
-        if (state := _state(fold.cycle(subject).ballots.get(name))) != "closed"
+        if (state := _page_state(fold.cycle(subject).ballots.get(name))) != "closed"
     ]
 
 
 def find_vote(
     fold: Folded[Cycle], position: int, subject: str, name: str, tracker: str
 ) -> Looked | None:
-    """What stands under *tracker* in the box of the ballot *name*, with *fold* at *position*; None where there is no such box."""
+    """
+    Look up the vote with *tracker* in the secret ballot *name*, or return ``None`` if there is no such ballot.
+
+    *position* is the log position that *fold* has reached.
+    """
     election = fold.cycle(subject).elections.get(name) if subject in fold.subjects() else None
     if election is None or election.fixed is None:
         return None
-    return Looked(election.fixed.fingerprint, position, _boxed(election, tracker))
+    return Looked(election.fixed.fingerprint, position, _find_by_tracker(election, tracker))
 
 
-def _boxed(election: Election, tracker: str) -> BoxedVote | None:
+def _find_by_tracker(election: Election, tracker: str) -> BoxedVote | None:
     for unit, votes in election.votes.items():
         for vote in votes:
             if vote.tracker == tracker:
-                kept: Standing = "counts" if vote is votes[-1] else "replaced"
-                state: Standing = "void" if election.voided else kept
+                state_if_valid: Standing = "counts" if vote is votes[-1] else "replaced"
+                state: Standing = "void" if election.voided else state_if_valid
                 checked = tracker in election.checked
                 return BoxedVote(unit, vote.sequence, state, checked, vote.vote)
     return None
 
 
-def _state(ballot: Ballot | None) -> Literal["registering", "open", "closed"]:
+def _page_state(ballot: Ballot | None) -> Literal["registering", "open", "closed"]:
     if ballot is None:
         return "registering"
-    return "open" if ballot.state == _RUNNING else "closed"
+    return "open" if ballot.state == _OPEN_STATE else "closed"
 
 
-def _matter(registry: Registry, subject: str, about: str) -> tuple[str, str]:
-    """The office or the title in words; the code itself for what the year's regulation does not name."""
+def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str, str]:
+    """Return the Vietnamese and English names of an office or title, or its code if the regulation lacks it."""
     _, cluster, year = subject.split("/")
-    if about in _OFFICES:
-        ours, english = _OFFICES[about]
-        return registry.terms(cluster, int(year)).say(ours), english
+    if about in _OFFICE_LABELS:
+        vietnamese, english = _OFFICE_LABELS[about]
+        return registry.terms(cluster, int(year)).say(vietnamese), english
     regulation = registry.regulations.get(int(year))
     titles = regulation.titles if regulation else ()
-    named = ((title.name_vi, title.name_en) for title in titles if title.code == about)
-    return next(named, (about, about))
+    names = ((title.name_vi, title.name_en) for title in titles if title.code == about)
+    return next(names, (about, about))
 
 
-def _name(registry: Registry, unit: str, day: date) -> str:
-    held = [name for name in registry.units[unit].names if name.valid_from <= day]
-    return held[-1].name_vi if held else unit
+def _unit_name(registry: Registry, unit: str, day: date) -> str:
+    names = [name for name in registry.units[unit].names if name.valid_from <= day]
+    return names[-1].name_vi if names else unit
 
 
-def _keys(registry: Registry, unit: str) -> list[Key]:
+def _active_signing_keys(registry: Registry, unit: str) -> list[Key]:
     source = f"/units/{unit}"
-    held = (key for key in registry.keys.values() if key.owner == source)
-    return [key for key in held if (key.status, key.use) == ("active", "sign")]
+    unit_keys = (key for key in registry.keys.values() if key.owner == source)
+    return [key for key in unit_keys if (key.status, key.use) == ("active", "sign")]

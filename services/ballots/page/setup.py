@@ -1,4 +1,4 @@
-"""What is public of one secret ballot and of a vote in its box, in the shape that the page reads strictly."""
+"""The public data of a secret ballot and its votes, in the JSON structure that the voting page validates strictly."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ if TYPE_CHECKING:
 
 VERSION: Final = 2
 Standing: TypeAlias = Literal["counts", "replaced", "void"]
-"""How a vote stands that is in the box."""
+"""The status of a cast vote: counted, replaced by a later vote, or void."""
 
 
 @dataclass(frozen=True, slots=True)
 class Voter:
-    """A unit of the roll: its name today, its public credential if it has one, and how often it has voted."""
+    """A unit on the voter roll, with its current name, public credential (if any) and number of votes cast."""
 
     unit: str
     name: str
@@ -30,7 +30,7 @@ class Voter:
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    """A ballot that units can register or vote for now."""
+    """A secret ballot that currently accepts registrations or votes."""
 
     subject: str
     ballot: str
@@ -38,7 +38,7 @@ class Running:
     state: Literal["registering", "open"]
 
     def document(self) -> dict[str, Any]:
-        """As the page asks for it."""
+        """Return the JSON object that the voting page reads."""
         return {
             "subject": self.subject,
             "ballot": self.ballot,
@@ -49,7 +49,7 @@ class Running:
 
 @dataclass(frozen=True, slots=True)
 class BoxedVote:
-    """A vote in the box: whose, its *sequence*-th, whether it counts, whether its unit has said that it found it, and its text."""
+    """A cast vote: its unit, sequence number, status, whether the unit confirmed its tracker, and its encrypted text."""
 
     unit: str
     sequence: int
@@ -60,25 +60,25 @@ class BoxedVote:
 
 @dataclass(frozen=True, slots=True)
 class Looked:
-    """What the box of the election *fingerprint* holds under one tracker, as the log stood at *position*."""
+    """The result of looking up a tracker in the election with *fingerprint*, as of log *position*."""
 
     fingerprint: str
     position: int
     vote: BoxedVote | None
 
     def document(self) -> dict[str, Any]:
-        """As the page asks for it."""
+        """Return the JSON object that the voting page reads."""
         return asdict(self)
 
 
 @dataclass(frozen=True, slots=True)
 class Setup:
     """
-    One ballot as the page is told of it.
+    The public data of one secret ballot, as sent to the voting page.
 
-    ``matter`` is what is voted on in words, Vietnamese and English; everything that decides stands in ``election``, the exact text
-    that ``fingerprint`` is the hash of; ``trustees`` is the exact record of who can open the count. ``clock`` is the moment of the log's last entry, ``keys`` are those that
-    units of the roll may sign with now.
+    ``matter`` is the question's label in Vietnamese and English. ``election`` is the exact text that defines
+    the election, and ``fingerprint`` is its hash. ``trustees`` is the exact record of who can decrypt the
+    tally. ``clock`` is the time of the log's last entry.
     """
 
     subject: str
@@ -93,10 +93,10 @@ class Setup:
     fingerprint: str
     roll: Sequence[Voter]
     keys: Mapping[str, Sequence[Key]]
-    """By unit."""
+    """The active signing keys of each unit on the voter roll."""
 
     def document(self, *, origin: str, sandbox: bool, door_url: str) -> dict[str, Any]:
-        """As the page asks for it."""
+        """Return the JSON object that the voting page reads."""
         return {
             "version": VERSION,
             "origin": origin,
@@ -105,7 +105,7 @@ class Setup:
             "ballot": self.ballot,
             "matter": {"vi": self.matter[0], "en": self.matter[1]},
             "state": self.state,
-            # In a sandbox it is no later than that, whatever the browser's own clock says.
+            # A sandbox has a simulated time, which the page must use instead of the browser's clock.
             "clock": format_instant(self.clock) if sandbox else None,
             "closes": None if self.closes is None else format_instant(self.closes),
             "repeat": self.repeat,

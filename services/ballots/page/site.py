@@ -1,4 +1,4 @@
-"""The page over HTTP: its files, what is public of a ballot and of a vote in its box, and a tracker as QR. No vote comes in here."""
+"""HTTP routes of the voting page: static files, public ballot and vote data, and QR codes. No route accepts a vote."""
 
 from __future__ import annotations
 
@@ -23,24 +23,24 @@ if TYPE_CHECKING:
 
 STATIC: Final = Path(__file__).parent / "static"
 ROOT: Final = "/bo-phieu"
-Finding: TypeAlias = Callable[[str, str], dict[str, Any] | None]
-"""What is public of a ballot, by the cycle's subject and the ballot's name; nothing for one that is not there."""
-Listing: TypeAlias = Callable[[], list[dict[str, Any]]]
-"""Every ballot that somebody can register or vote for now."""
+SetupFinder: TypeAlias = Callable[[str, str], dict[str, Any] | None]
+"""A function that returns a ballot's public data by cycle subject and ballot name, or ``None`` if not found."""
+BallotLister: TypeAlias = Callable[[], list[dict[str, Any]]]
+"""A function that lists the ballots that currently accept registrations or votes."""
 
-Looking: TypeAlias = Callable[[str, str, str], dict[str, Any] | None]
-"""What the box holds, by the cycle's subject, the ballot's name and a tracker; nothing where there is no such box."""
+VoteFinder: TypeAlias = Callable[[str, str, str], dict[str, Any] | None]
+"""A function that looks up a vote by cycle subject, ballot name and tracker; it returns ``None`` for an unknown ballot."""
 
 Answering: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[AsgiResponse]]
-"""Has an answer made, for which a year that is over may have to be read first."""
+"""A function that runs a response builder, first loading a closed year's state if the builder needs it."""
 
 
 async def at_once(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
-    """For who has every year at hand."""
+    """Build the response immediately, for callers that keep every year's state in memory."""
     return answer()
 
 
-_KINDS: Final = {
+_MEDIA_TYPES: Final = {
     ".html": "text/html; charset=utf-8",
     ".css": "text/css; charset=utf-8",
     ".js": "text/javascript; charset=utf-8",
@@ -48,39 +48,41 @@ _KINDS: Final = {
 }
 _METHODS: Final = ("GET", "HEAD")
 _TRACKER: Final = re.compile(r"[A-Za-z0-9+/]{43}")
-_SHOWN: Final = 64
+_MAX_ECHOED_LENGTH: Final = 64
 
 
 def page_routes(
-    find: Finding,
-    look: Looking,
-    running: Listing,
+    find: SetupFinder,
+    find_vote: VoteFinder,
+    running: BallotLister,
     door_url: str,
-    answered: Answering = at_once,
+    respond: Answering = at_once,
 ) -> list[tuple[str, ASGIApp]]:
     """
-    The page's routes; *door_url* is where browsers reach the door, empty where that is the page's own address.
+    Return the voting page's routes.
 
-    The files are read once and are the same bytes for every voter, so that anybody can compare them.
+    *door_url* is the URL at which browsers reach the door, or empty for the page's own origin. The files are
+    read once and are identical for every voter, so that anybody can compare them.
     """
-    headers = _headers(door_url)
+    headers = _security_headers(door_url)
     routes: list[tuple[str, ASGIApp]] = [
-        (f"{ROOT}/{name}", _file(name, content, headers)) for name, content in files().items()
+        (f"{ROOT}/{name}", _static_file_endpoint(name, content, headers))
+        for name, content in files().items()
     ]
-    routes.append((ROOT, _file("index.html", files()["index.html"], headers)))
-    routes.append((f"{ROOT}/cuoc.json", _setup(find, headers, answered)))
-    routes.append((f"{ROOT}/hom.json", _box(look, headers, answered)))
-    routes.append((f"{ROOT}/cac-cuoc.json", _listing(running, headers)))
-    routes.append((f"{ROOT}/ma-theo-doi.svg", _qr(headers)))
+    routes.append((ROOT, _static_file_endpoint("index.html", files()["index.html"], headers)))
+    routes.append((f"{ROOT}/cuoc.json", _setup_endpoint(find, headers, respond)))
+    routes.append((f"{ROOT}/hom.json", _vote_lookup_endpoint(find_vote, headers, respond)))
+    routes.append((f"{ROOT}/cac-cuoc.json", _listing_endpoint(running, headers)))
+    routes.append((f"{ROOT}/ma-theo-doi.svg", _qr_code_endpoint(headers)))
     return routes
 
 
-def _headers(door_url: str) -> dict[str, str]:
-    reached = f"'self' {door_url}".strip()
+def _security_headers(door_url: str) -> dict[str, str]:
+    connect_sources = f"'self' {door_url}".strip()
     return {
         "content-security-policy": (
             "default-src 'none'; script-src 'self'; worker-src 'self'; style-src 'self'; "
-            f"img-src 'self'; connect-src {reached}; "
+            f"img-src 'self'; connect-src {connect_sources}; "
             "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
         ),
         "cross-origin-opener-policy": "same-origin",
@@ -93,94 +95,104 @@ def _headers(door_url: str) -> dict[str, str]:
 
 
 def files() -> dict[str, bytes]:
-    """Every file of the page by its name: its own, and the scripts that all pages share."""
-    own = {path.name: path.read_bytes() for path in sorted(STATIC.iterdir())}
-    return own | {name: browser.script(name) for name in browser.FILES}
+    """Return the content of the voting page's static files and the shared browser scripts, keyed by file name."""
+    page_files = {path.name: path.read_bytes() for path in sorted(STATIC.iterdir())}
+    return page_files | {name: browser.script(name) for name in browser.FILES}
 
 
-def _file(name: str, content: bytes, headers: Mapping[str, str]) -> ASGIApp:
-    answer = AsgiResponse(content, 200, {**headers, "content-type": _KINDS[Path(name).suffix]})
-    return _getting(lambda _scope: answer, headers)
+def _static_file_endpoint(name: str, content: bytes, headers: Mapping[str, str]) -> ASGIApp:
+    response = AsgiResponse(
+        content, 200, {**headers, "content-type": _MEDIA_TYPES[Path(name).suffix]}
+    )
+    return _get_endpoint(lambda _scope: response, headers)
 
 
-def _setup(find: Finding, headers: Mapping[str, str], answered: Answering) -> ASGIApp:
+def _setup_endpoint(find: SetupFinder, headers: Mapping[str, str], respond: Answering) -> ASGIApp:
     def setup(scope: Scope) -> AsgiResponse:
-        subject, ballot = _asked(scope, "nam"), _asked(scope, "phieu")
-        return _found(find(subject, ballot), subject, ballot, headers)
+        subject, ballot = _query_parameter(scope, "nam"), _query_parameter(scope, "phieu")
+        return _json_or_not_found(find(subject, ballot), subject, ballot, headers)
 
-    return _getting(setup, headers, answered)
+    return _get_endpoint(setup, headers, respond)
 
 
-def _box(look: Looking, headers: Mapping[str, str], answered: Answering) -> ASGIApp:
+def _vote_lookup_endpoint(
+    find_vote: VoteFinder, headers: Mapping[str, str], respond: Answering
+) -> ASGIApp:
     def box(scope: Scope) -> AsgiResponse:
-        subject, ballot, tracker = (_asked(scope, name) for name in ("nam", "phieu", "ma"))
-        if not _TRACKER.fullmatch(tracker):
-            return _no_tracker(tracker, headers)
-        return _found(look(subject, ballot, tracker), subject, ballot, headers)
-
-    return _getting(box, headers, answered)
-
-
-def _listing(running: Listing, headers: Mapping[str, str]) -> ASGIApp:
-    return _getting(lambda _scope: _json(200, {"running": running()}, headers), headers)
-
-
-def _qr(headers: Mapping[str, str]) -> ASGIApp:
-    def qr(scope: Scope) -> AsgiResponse:
-        tracker = _asked(scope, "ma")
-        if not _TRACKER.fullmatch(tracker):
-            return _no_tracker(tracker, headers)
-        import segno  # noqa: PLC0415 - a start draws no picture
-
-        drawn = BytesIO()
-        segno.make(tracker, error="m", micro=False).save(
-            drawn, kind="svg", scale=4, border=4, light="#fff", svgclass=None, lineclass=None
+        subject, ballot, tracker = (
+            _query_parameter(scope, name) for name in ("nam", "phieu", "ma")
         )
-        return AsgiResponse(drawn.getvalue(), 200, {**headers, "content-type": _KINDS[".svg"]})
+        if not _TRACKER.fullmatch(tracker):
+            return _invalid_tracker_response(tracker, headers)
+        return _json_or_not_found(find_vote(subject, ballot, tracker), subject, ballot, headers)
 
-    return _getting(qr, headers)
+    return _get_endpoint(box, headers, respond)
 
 
-def _found(
+def _listing_endpoint(running: BallotLister, headers: Mapping[str, str]) -> ASGIApp:
+    return _get_endpoint(
+        lambda _scope: _json_response(200, {"running": running()}, headers), headers
+    )
+
+
+def _qr_code_endpoint(headers: Mapping[str, str]) -> ASGIApp:
+    def qr(scope: Scope) -> AsgiResponse:
+        tracker = _query_parameter(scope, "ma")
+        if not _TRACKER.fullmatch(tracker):
+            return _invalid_tracker_response(tracker, headers)
+        import segno  # noqa: PLC0415 - imported lazily to keep startup fast
+
+        svg = BytesIO()
+        segno.make(tracker, error="m", micro=False).save(
+            svg, kind="svg", scale=4, border=4, light="#fff", svgclass=None, lineclass=None
+        )
+        return AsgiResponse(svg.getvalue(), 200, {**headers, "content-type": _MEDIA_TYPES[".svg"]})
+
+    return _get_endpoint(qr, headers)
+
+
+def _json_or_not_found(
     document: Mapping[str, Any] | None, subject: str, ballot: str, headers: Mapping[str, str]
 ) -> AsgiResponse:
     if document is None:
-        facts = {"given": f"{subject}/{ballot}"[:_SHOWN]}
-        return _json(404, problem(Code.NOT_FOUND, facts), headers)
-    return _json(200, document, headers)
+        facts = {"given": f"{subject}/{ballot}"[:_MAX_ECHOED_LENGTH]}
+        return _json_response(404, problem(Code.NOT_FOUND, facts), headers)
+    return _json_response(200, document, headers)
 
 
-def _no_tracker(given: str, headers: Mapping[str, str]) -> AsgiResponse:
-    facts = {"path": "ma", "given": given[:_SHOWN], "expected": _TRACKER.pattern}
-    return _json(400, problem(Code.REQUEST_INVALID, facts), headers)
+def _invalid_tracker_response(tracker: str, headers: Mapping[str, str]) -> AsgiResponse:
+    facts = {"path": "ma", "given": tracker[:_MAX_ECHOED_LENGTH], "expected": _TRACKER.pattern}
+    return _json_response(400, problem(Code.REQUEST_INVALID, facts), headers)
 
 
-def _getting(
+def _get_endpoint(
     answer: Callable[[Scope], AsgiResponse],
     headers: Mapping[str, str],
-    answered: Answering = at_once,
+    respond: Answering = at_once,
 ) -> ASGIApp:
-    """Answers to GET and HEAD; what goes wrong in one is the server's to log."""
+    """Wrap *answer* as an ASGI application for GET and HEAD; exceptions propagate for the server to log."""
 
     async def get(scope: Scope, receive: Receive, send: Send) -> None:
         if scope["method"] in _METHODS:
-            given = await answered(partial(answer, scope))
+            response = await respond(partial(answer, scope))
         else:
             facts = {"given": scope["method"], "expected": ", ".join(_METHODS)}
             refusal = problem(Code.METHOD_UNKNOWN, facts)
-            given = _json(405, refusal, {**headers, "allow": ", ".join(_METHODS)})
-        await given(scope, receive, send)
+            response = _json_response(405, refusal, {**headers, "allow": ", ".join(_METHODS)})
+        await response(scope, receive, send)
 
     return get
 
 
-def _json(status: int, document: Mapping[str, Any], headers: Mapping[str, str]) -> AsgiResponse:
+def _json_response(
+    status: int, document: Mapping[str, Any], headers: Mapping[str, str]
+) -> AsgiResponse:
     body = json.dumps(document, ensure_ascii=False, separators=(",", ":")).encode()
-    media = "application/json" if status < 400 else "application/problem+json"  # noqa: PLR2004 - the first error
+    media = "application/json" if status < 400 else "application/problem+json"  # noqa: PLR2004 - the lowest HTTP error status
     return AsgiResponse(body, status, {**headers, "content-type": media})
 
 
-def _asked(scope: Scope, name: str) -> str:
-    """The one value of a parameter; empty when it is missing, not UTF-8, or there twice."""
-    found = parse_qs(scope["query_string"].decode("latin-1")).get(name, [])
-    return found[0] if len(found) == 1 else ""
+def _query_parameter(scope: Scope, name: str) -> str:
+    """Return a query parameter's value, or an empty string if it is missing or repeated."""
+    values = parse_qs(scope["query_string"].decode("latin-1")).get(name, [])
+    return values[0] if len(values) == 1 else ""

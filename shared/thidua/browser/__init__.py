@@ -1,4 +1,4 @@
-"""Scripts that every page of ours shares: keys, signing and sending in the browser, the same bytes for every visitor."""
+"""JavaScript modules shared by all pages for key handling, signing and sending; identical for every visitor."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from typing import Final
 
 FOLDER: Final = Path(__file__).parent
 FILES: Final = tuple(sorted(path.name for path in FOLDER.glob("*.js")))
-"""The scripts by name; they load each other from the address at which they stand together."""
+"""The scripts' file names. The scripts import each other by relative URL, so they must be served from one directory."""
 MEDIA_TYPE: Final = "text/javascript; charset=utf-8"
 
 
 def script(name: str) -> bytes:
-    """The bytes of one of :data:`FILES`; raises ``KeyError`` for any other name."""
+    """Return the content of a script listed in :data:`FILES`, or raise ``KeyError`` for any other name."""
     if name not in FILES:
         raise KeyError(name)
     return (FOLDER / name).read_bytes()

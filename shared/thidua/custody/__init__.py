@@ -1,6 +1,6 @@
 """
-What voters and trustees of a secret ballot keep on their own disk, and what they refuse to do with it.
+Local storage and safety checks for the secrets of a secret ballot's voters and trustees.
 
-Secrets lie under a passphrase (:mod:`thidua.custody.sealing`); what was done with them stands in a journal that is
-written first, so that a killed process never does a second thing that excludes the first.
+Secrets are encrypted with a passphrase (:mod:`thidua.custody.sealing`). Each use is recorded in a write-ahead
+journal, so that a process restarted after a crash never performs a second, conflicting action.
 """

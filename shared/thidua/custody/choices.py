@@ -1,4 +1,4 @@
-"""From what a voter says about nominees to the numbers that are encrypted, and back into words."""
+"""Conversion between a voter's marks for nominees and the numbers that are encrypted."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ WORDS: Final[dict[Mark, str]] = {
     "no": "không đồng ý / no",
     "none": "không có ý kiến / none",
 }
-_ANSWERS: Final = 2
-"""Agree and disagree: what each nominee is asked with in the form ``each``."""
+_ANSWERS_PER_NOMINEE: Final = 2
+"""The number of answers per nominee (agree and disagree) in the ballot form ``each``."""
 
 
 class MarksError(RejectError):
-    """What was said about the nominees makes no vote; the message does not repeat it."""
+    """The voter's marks do not form a valid vote; the message does not reveal them."""
 
     remedy = "Chưa lập phiếu nào; hãy chọn lại. / No ballot was made; choose again."
 
@@ -39,20 +39,23 @@ def choices_of(
     draft: s.ElectionDrafted, election: Election, marks: Mapping[str, str]
 ) -> tuple[Choice, ...]:
     """
-    The numbers for *marks* by nominee's code; who is not named has ``none``.
+    Convert *marks*, keyed by nominee code, to the numbers to encrypt; an omitted nominee counts as ``none``.
 
-    Raises :class:`MarksError` for a stranger, another word, ``no`` in a list, and more names than may be marked.
+    Raise :class:`MarksError` for an unknown nominee, an unknown mark, ``no`` in a list ballot, or too many
+    marked names.
     """
     if set(marks) - set(draft.nominees):
         raise MarksError(" | ".join(draft.nominees))
-    said = [marks.get(nominee, "none") for nominee in draft.nominees]
-    words = ("yes", "no", "none") if draft.form == "each" else ("yes", "none")
-    if not set(said) <= set(words):
-        raise MarksError(" | ".join(words))
+    answers = [marks.get(nominee, "none") for nominee in draft.nominees]
+    allowed_marks = ("yes", "no", "none") if draft.form == "each" else ("yes", "none")
+    if not set(answers) <= set(allowed_marks):
+        raise MarksError(" | ".join(allowed_marks))
     if draft.form == "each":
-        return tuple((int(one == "none"), int(one == "yes"), int(one == "no")) for one in said)
+        return tuple(
+            (int(answer == "none"), int(answer == "yes"), int(answer == "no")) for answer in answers
+        )
     [question] = election.questions
-    marked = tuple(int(one == "yes") for one in said)
+    marked = tuple(int(answer == "yes") for answer in answers)
     choice = (int(not any(marked)), *marked) if question.blank else marked
     if not question.allows(choice):
         raise MarksError(f"{question.least} … {question.most}")
@@ -60,19 +63,21 @@ def choices_of(
 
 
 def secrecy_of(election: Election) -> str:
-    """What the election's own text tells its voters of the secrecy."""
+    """Return the notice about vote secrecy that is embedded in the election's text."""
     return string(parse(election.text, "election")["description"], "election/description")
 
 
 def marks_in(draft: s.ElectionDrafted, choices: Sequence[Choice]) -> dict[str, Mark]:
-    """By nominee's code what the numbers of a ballot say. Raises :class:`MarksError` for other numbers."""
-    said: list[Mark]
+    """Convert a ballot's numbers back to marks keyed by nominee code, or raise :class:`MarksError` if they do not fit."""
+    answers: list[Mark]
     if draft.form == "each":
-        if len(choices) != len(draft.nominees) or any(len(one) != _ANSWERS + 1 for one in choices):
-            raise MarksError(f"{len(draft.nominees)} x {_ANSWERS + 1}")
-        said = ["yes" if yes else "no" if no else "none" for _, yes, no in choices]
+        if len(choices) != len(draft.nominees) or any(
+            len(answer) != _ANSWERS_PER_NOMINEE + 1 for answer in choices
+        ):
+            raise MarksError(f"{len(draft.nominees)} x {_ANSWERS_PER_NOMINEE + 1}")
+        answers = ["yes" if yes else "no" if no else "none" for _, yes, no in choices]
     else:
         if len(choices) != 1 or len(choices[0]) < len(draft.nominees):
             raise MarksError(f"1 x {len(draft.nominees)}")
-        said = ["yes" if one else "none" for one in choices[0][-len(draft.nominees) :]]
-    return dict(zip(draft.nominees, said, strict=True))
+        answers = ["yes" if answer else "none" for answer in choices[0][-len(draft.nominees) :]]
+    return dict(zip(draft.nominees, answers, strict=True))

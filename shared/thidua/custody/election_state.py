@@ -1,4 +1,4 @@
-"""What the log says of the secret ballots of one cycle, folded from its recorded events by who must not trust a server."""
+"""The state of a cycle's secret ballots, rebuilt from logged events by clients that must not trust the server."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from thidua.contracts import Event
 
 T = TypeVar("T")
-_UNITS: Final = "/units/"
+_UNIT_SOURCE_PREFIX: Final = "/units/"
 
 
 class Vote(NamedTuple):
-    """One accepted vote: of which unit, its text, and where it stands."""
+    """An accepted vote, with its unit, encrypted text, tracker, sequence number and event hash."""
 
     unit: str
     text: str
@@ -34,7 +34,7 @@ class Vote(NamedTuple):
 
 
 class NoSecretBallotError(RejectError):
-    """The cycle has no secret ballot of that name by the log that was read."""
+    """The log that was read has no secret ballot of that name in the cycle."""
 
     remedy = "Kiểm tra tên, hoặc lấy bản kho lưu mới hơn. / Check the name, or get a newer copy of the archive."
 
@@ -46,66 +46,66 @@ class NoSecretBallotError(RejectError):
 
 @dataclass(slots=True)
 class Told:
-    """One secret ballot as the log has it; nothing in it was checked against anything else."""
+    """The events of one secret ballot as recorded in the log, without cross-checks between them."""
 
     subject: str
     draft: s.ElectionDrafted
     drafted: str
-    """Hash of the draft's event: the election's text repeats it."""
+    """The hash of the draft event, which the election's text also contains."""
     committed: dict[int, s.TrusteeCommitted] = field(default_factory=dict)
     published: dict[int, s.TrusteePublished] = field(default_factory=dict)
     sealed: dict[int, s.TrusteeSharesSealed] = field(default_factory=dict)
     confirmed: dict[int, s.TrusteeKeyConfirmed] = field(default_factory=dict)
     drilled: dict[int, str] = field(default_factory=dict)
-    """By owner the fingerprint that the trustee says it computed."""
+    """The election fingerprint that each trustee reported computing, keyed by trustee number."""
     fixed: s.ElectionFixed | None = None
     registered: dict[str, s.CredentialRegistered] = field(default_factory=dict)
-    """By unit the credential that stands; after the opening none is taken in."""
+    """Each unit's current credential; registrations after the opening are ignored."""
     opened: s.ElectionOpened | None = None
     closes: datetime | None = None
     votes: list[Vote] = field(default_factory=list)
     late: int = 0
-    """Votes that stand behind the closing: an honest log has none."""
+    """The number of votes logged after the ballot closed; zero in an honest log."""
     closed: bool = False
     tally: s.TallyEncrypted | None = None
     decryptions: dict[int, str] = field(default_factory=dict)
     result: s.ResultPublished | None = None
     void: str | None = None
     destroyed: dict[int, str] = field(default_factory=dict)
-    """By owner its statement."""
+    """Each trustee's statement that it destroyed its key share, keyed by trustee number."""
 
     @property
     def places(self) -> tuple[Place, ...]:
-        """The trustees' places, by owner number from 1."""
+        """The trustees' positions, ordered by trustee number starting at 1."""
         return places(self.draft.trustees)
 
     def take(self, event: Event) -> None:
         """
-        Take in the next event that names this ballot.
+        Apply the next event that refers to this ballot.
 
-        Raises BallotFaultError where an honest service records nothing: a trustee's word by somebody else, a second
-        set-up, opening or sum, and a service's word by another source.
+        Raise BallotFaultError for an event that an honest service would not record: a trustee's or the
+        service's event from the wrong source, or a second setup, opening or tally.
         """
         data = event.data
         match data:
             case s.TrusteeCommitted():
-                self._keep(self.committed, event, data.owner, data)
+                self._store_trustee_message(self.committed, event, data.owner, data)
             case s.TrusteePublished():
-                self._keep(self.published, event, data.owner, data)
+                self._store_trustee_message(self.published, event, data.owner, data)
             case s.TrusteeSharesSealed():
-                self._keep(self.sealed, event, data.owner, data)
+                self._store_trustee_message(self.sealed, event, data.owner, data)
             case s.TrusteeKeyConfirmed():
-                self._keep(self.confirmed, event, data.owner, data)
+                self._store_trustee_message(self.confirmed, event, data.owner, data)
             case s.TrusteeDrillPassed():
-                self._keep(self.drilled, event, data.owner, data.fingerprint)
+                self._store_trustee_message(self.drilled, event, data.owner, data.fingerprint)
             case s.PartiallyDecrypted():
-                self._keep(self.decryptions, event, data.owner, data.decryption)
+                self._store_trustee_message(self.decryptions, event, data.owner, data.decryption)
             case s.KeyShareDestroyed():
-                self._keep(self.destroyed, event, data.owner, data.statement)
+                self._store_trustee_message(self.destroyed, event, data.owner, data.statement)
             case s.CredentialRegistered() if self.opened is None:
-                self.registered[event.source.removeprefix(_UNITS)] = data
+                self.registered[event.source.removeprefix(_UNIT_SOURCE_PREFIX)] = data
             case s.SecretVoteCast():
-                unit = event.source.removeprefix(_UNITS)
+                unit = event.source.removeprefix(_UNIT_SOURCE_PREFIX)
                 self.late += self.closed
                 self.votes.append(Vote(unit, data.vote, data.tracker, data.sequence, event.hash))
             case b.BallotOpened() | b.BallotExtended():
@@ -113,74 +113,78 @@ class Told:
             case b.BallotVoided():
                 self.void = data.reason
             case _:
-                self._of_service(event)
+                self._apply_service_event(event)
 
-    def _of_service(self, event: Event) -> None:
+    def _apply_service_event(self, event: Event) -> None:
         data = event.data
         match data:
             case s.ElectionFixed():
-                self.fixed = self._first(self.fixed, event, data)
+                self.fixed = self._check_first_from_service(self.fixed, event, data)
             case s.ElectionOpened():
-                self.opened = self._first(self.opened, event, data)
+                self.opened = self._check_first_from_service(self.opened, event, data)
             case b.BallotClosed():
-                self.closed = self._first(self.closed or None, event, True) is True
+                self.closed = (
+                    self._check_first_from_service(self.closed or None, event, True) is True
+                )
             case s.TallyEncrypted():
-                self.tally = self._first(self.tally, event, data)
+                self.tally = self._check_first_from_service(self.tally, event, data)
             case s.ResultPublished():
-                self.result = self._first(self.result, event, data)
+                self.result = self._check_first_from_service(self.result, event, data)
             case _:
                 pass
 
-    def _keep(self, kept: dict[int, T], event: Event, owner: int, said: T) -> None:
-        """A trustee says each thing once, from the source that its draft names."""
+    def _store_trustee_message(
+        self, messages: dict[int, T], event: Event, owner: int, message: T
+    ) -> None:
+        """Store a trustee's message, checking that it is the first of its type and from the source named in the draft."""
         path = f"trustee {owner}/{event.data.TYPE}"
         if owner > len(self.places) or self.places[owner - 1].source != event.source:
             raise BallotFaultError(path, Shape.SOURCE_THAT_THE_DRAFT_NAMES, event.source)
-        if owner in kept:
+        if owner in messages:
             raise BallotFaultError(path, Shape.SAID_ONCE, Shape.SAID_AGAIN)
-        kept[owner] = said
+        messages[owner] = message
 
-    def _first(self, before: T | None, event: Event, said: T) -> T:
-        """The deciding service says each thing once."""
+    def _check_first_from_service(self, previous: T | None, event: Event, value: T) -> T:
+        """Return *value* after checking that the ballots service published the event and has not done so before."""
         path = f"{self.draft.ballot}/{event.data.TYPE}"
         if event.source != own_source("ballots"):
             raise BallotFaultError(path, own_source("ballots"), event.source)
-        if before is not None:
+        if previous is not None:
             raise BallotFaultError(path, Shape.SAID_ONCE, Shape.SAID_AGAIN)
-        return said
+        return value
 
 
 class SecretBallots:
-    """The secret ballots of the cycle *subject*, by name."""
+    """The secret ballots of the cycle *subject*, keyed by name."""
 
     def __init__(self, subject: str) -> None:
         self.subject = subject
-        self._told: dict[str, Told] = {}
+        self._ballots: dict[str, Told] = {}
 
     def take(self, event: Event) -> None:
-        """Take in a recorded event of any subject. Raises BallotFaultError as :meth:`Told.take` does."""
+        """Apply a recorded event, ignoring other subjects; raise BallotFaultError as :meth:`Told.take` does."""
         if event.subject != self.subject:
             return
         data = event.data
         name = getattr(data, "ballot", None)
         if isinstance(data, s.ElectionDrafted):
-            if name in self._told:
+            if name in self._ballots:
                 raise BallotFaultError(
                     f"{data.ballot}/{data.TYPE}", Shape.SAID_ONCE, Shape.SAID_AGAIN
                 )
-            self._told[data.ballot] = Told(self.subject, data, event.hash)
-        elif name in self._told:
-            self._told[name].take(event)
+            self._ballots[data.ballot] = Told(self.subject, data, event.hash)
+        elif name in self._ballots:
+            self._ballots[name].take(event)
 
     def named(self, ballot: str) -> Told:
-        """One ballot. Raises :class:`NoSecretBallotError`."""
+        """Return the secret ballot with the given name, or raise :class:`NoSecretBallotError`."""
         try:
-            return self._told[ballot]
+            return self._ballots[ballot]
         except KeyError:
             raise NoSecretBallotError(self.subject, ballot) from None
 
     def keys_for(self, told: Told) -> Told:
-        """The ballot for which the trustees' keys of *told* were made: itself, or an earlier one of the cycle."""
+        """Return the ballot for which the trustee keys of *told* were generated: itself or an earlier ballot of the cycle."""
         seen: list[str] = []
         while told.draft.keys_of is not None:
             if told.draft.ballot in seen:
@@ -190,17 +194,17 @@ class SecretBallots:
         return told
 
     def open_with(self, keys: Told) -> list[str]:
-        """The ballots that use the keys made for *keys* and have neither a result nor been voided."""
+        """Return the names of the ballots that use the keys generated for *keys* and are neither counted nor voided."""
         return [
             name
-            for name, told in self._told.items()
+            for name, told in self._ballots.items()
             if self.keys_for(told) is keys and told.result is None and told.void is None
         ]
 
 
 def told_of(subject: str, events: Iterable[Event]) -> SecretBallots:
-    """The secret ballots of the cycle *subject* after *events*."""
-    found = SecretBallots(subject)
+    """Rebuild the secret ballots of the cycle *subject* from *events*."""
+    ballots = SecretBallots(subject)
     for event in events:
-        found.take(event)
-    return found
+        ballots.take(event)
+    return ballots

@@ -1,4 +1,4 @@
-"""Files that their owner alone reads: written whole or not at all, removed for good."""
+"""Atomic writing, reading and secure deletion of files that only their owner can read."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ from thidua.operating_system import sync_folder
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-_PRIVATE_FOLDER: Final = 0o700
+_PRIVATE_FOLDER_MODE: Final = 0o700
 MOST_BYTES: Final = 1024 * 1024
 
 
 class PrivateFileError(RetryError):
-    """A file of the folder cannot be written or read: no room, no right, a broken disk."""
+    """A private file cannot be written or read, for example because of a full disk, missing permission or an I/O error."""
 
     def __init__(self, path: Path, reason: str) -> None:
         super().__init__(f"{path}: không ghi hoặc đọc được / cannot be written or read: {reason}")
 
 
 class FileMissingError(RejectError):
-    """A file that was written once is no longer there."""
+    """A file that was written earlier no longer exists."""
 
     remedy = "Khôi phục cả thư mục từ bản sao lưu. / Restore the whole folder from its backup."
 
@@ -36,25 +36,25 @@ class FileMissingError(RejectError):
 
 def write_private(path: Path, data: bytes) -> None:
     """
-    Put *data* in *path*, mode 0600: after a crash the old bytes are there or the new ones.
+    Write *data* to *path* atomically with mode 0600, so that a crash leaves either the old or the new content.
 
-    Raises :class:`PrivateFileError`.
+    Raise :class:`PrivateFileError` on failure.
     """
     try:
-        path.parent.mkdir(parents=True, exist_ok=True, mode=_PRIVATE_FOLDER)
-        descriptor, beside = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+        path.parent.mkdir(parents=True, exist_ok=True, mode=_PRIVATE_FOLDER_MODE)
+        descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
         with os.fdopen(descriptor, "wb") as file:
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
-        Path(beside).replace(path)
+        Path(temporary).replace(path)
         sync_folder(path.parent)
     except OSError as error:
         raise PrivateFileError(path, error.strerror or str(error)) from None
 
 
 def read_private(path: Path) -> bytes:
-    """The bytes of *path*. Raises :class:`FileMissingError` and :class:`PrivateFileError`."""
+    """Return the content of *path*, or raise :class:`FileMissingError` or :class:`PrivateFileError`."""
     try:
         with path.open("rb") as file:
             return file.read(MOST_BYTES + 1)
@@ -66,14 +66,15 @@ def read_private(path: Path) -> bytes:
 
 def remove_private(path: Path) -> bool:
     """
-    Remove *path*, and what a killed write left beside it; whether it was there.
+    Overwrite and delete *path* and any temporary files of interrupted writes; return whether *path* existed.
 
-    Its blocks are written over first. A disk that moves blocks (SSD) may keep them: the passphrase guards those.
+    A disk that relocates blocks, such as an SSD, may retain the old data, which the passphrase still
+    protects.
     """
     existed = False
     try:
-        for each in (path, *_leftovers(path)):
-            existed |= _overwrite(each) and each == path
+        for target in (path, *_temporary_files(path)):
+            existed |= _overwrite_and_delete(target) and target == path
         if path.parent.is_dir():
             sync_folder(path.parent)
     except OSError as error:
@@ -81,11 +82,11 @@ def remove_private(path: Path) -> bool:
     return existed
 
 
-def _leftovers(path: Path) -> Iterator[Path]:
+def _temporary_files(path: Path) -> Iterator[Path]:
     return path.parent.glob(f".{path.name}.*")
 
 
-def _overwrite(path: Path) -> bool:
+def _overwrite_and_delete(path: Path) -> bool:
     try:
         with path.open("r+b") as file:
             file.write(bytes(path.stat().st_size))

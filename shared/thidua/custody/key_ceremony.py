@@ -1,4 +1,4 @@
-"""A trustee's next word in the generation of the keys, as far as the log has everybody else's."""
+"""A trustee's side of distributed key generation: choosing the next message from the messages already in the log."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
     from thidua.voting.trustees import Trustees
 
 
-_TEXTS: Final = ("certificate", "coefexps")
+_PUBLIC_TEXT_NAMES: Final = ("certificate", "coefexps")
 
 
 class OtherKeysError(StopError):
-    """The log holds other words of this trustee than were made here: somebody else speaks with its signing key."""
+    """The log has a message from this trustee that was not created here, so its signing key may be compromised."""
 
     remedy = (
         "Khóa ký có thể đã lộ, hoặc khóa được tạo ở máy khác. Báo chủ trì; hủy cuộc bầu và làm lại. / "
@@ -43,7 +43,7 @@ class OtherKeysError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """What comes next: *says* something to publish, or *waits* for these owners; neither when all is done."""
+    """A trustee's next step: the event to publish (*says*) or the trustees to wait for (*waits*); neither when done."""
 
     says: EventData | None = None
     waits: tuple[int, ...] = ()
@@ -51,26 +51,26 @@ class Step:
 
 def next_step(keys: Told, place: Place, desk: TrusteeDesk, passphrase: str, chance: Chance) -> Step:
     """
-    The next step of the trustee at *place* in the generation of the *keys*.
+    Return the next key generation step for the trustee at *place*.
 
-    Raises BallotFaultError naming the trustee whose word or share is wrong, :class:`OtherKeysError`, and
+    Raise BallotFaultError naming a trustee whose message or share is invalid, :class:`OtherKeysError`, or
     ``WrongPassphraseError``.
     """
     shape = (place.size, place.threshold, place.index)
     desk.make(GROUP, keys.draft.uuid, shape, passphrase, chance)
-    speaker = _Speaker(keys, place, desk, passphrase, chance)
-    for said, speak in (
-        (keys.committed, speaker.commit),
-        (keys.published, speaker.publish),
-        (keys.sealed, speaker.seal),
-        (keys.confirmed, speaker.confirm),
+    builder = _MessageBuilder(keys, place, desk, passphrase, chance)
+    for messages, build_message in (
+        (keys.committed, builder.commit),
+        (keys.published, builder.publish),
+        (keys.sealed, builder.seal),
+        (keys.confirmed, builder.confirm),
     ):
-        own = said.get(place.owner)
-        if own is None:
-            return Step(says=speak())
-        if own != speak():
-            raise OtherKeysError(place.owner, own.TYPE)
-        missing = tuple(each.owner for each in keys.places if each.owner not in said)
+        own_message = messages.get(place.owner)
+        if own_message is None:
+            return Step(says=build_message())
+        if own_message != build_message():
+            raise OtherKeysError(place.owner, own_message.TYPE)
+        missing = tuple(trustee.owner for trustee in keys.places if trustee.owner not in messages)
         if missing:
             return Step(waits=missing)
     return Step()
@@ -85,9 +85,9 @@ def drilled(
     chance: Chance,
 ) -> s.TrusteeDrillPassed:
     """
-    What the trustee at *place* publishes once it has confirmed the election: its share was used, on what is no vote.
+    Build the ``TrusteeDrillPassed`` event, which proves that the trustee's key share can decrypt a test value.
 
-    Raises ``NotConfirmedError`` before that, ``WrongPassphraseError``.
+    Raise ``NotConfirmedError`` if the trustee has not confirmed the election, or ``WrongPassphraseError``.
     """
     uuid = told.draft.uuid
     fingerprint = desk.record.confirmed(uuid)
@@ -99,14 +99,14 @@ def drilled(
             owner=place.owner,
             fingerprint=fingerprint,
             factor=str(passed.factor),
-            proof=_proof(passed.proof),
+            proof=_to_event_proof(passed.proof),
         ).model_dump_json()
 
     return s.TrusteeDrillPassed.model_validate_json(desk.say(f"drill:{uuid}", make))
 
 
 @dataclass(frozen=True, slots=True)
-class _Speaker:
+class _MessageBuilder:
     keys: Told
     place: Place
     desk: TrusteeDesk
@@ -114,34 +114,36 @@ class _Speaker:
     chance: Chance
 
     @property
-    def _named(self) -> dict[str, Any]:
+    def _common_fields(self) -> dict[str, Any]:
         return {"ballot": self.keys.draft.ballot, "owner": self.place.owner}
 
     def commit(self) -> s.TrusteeCommitted:
-        certificate, coefexps = (hex_hash(self.desk.text(name)) for name in _TEXTS)
-        return s.TrusteeCommitted(**self._named, certificate=certificate, coefexps=coefexps)
+        certificate, coefexps = (hex_hash(self.desk.text(name)) for name in _PUBLIC_TEXT_NAMES)
+        return s.TrusteeCommitted(**self._common_fields, certificate=certificate, coefexps=coefexps)
 
     def publish(self) -> s.TrusteePublished:
-        certificate, coefexps = (self.desk.text(name) for name in _TEXTS)
-        return s.TrusteePublished(**self._named, certificate=certificate, coefexps=coefexps)
+        certificate, coefexps = (self.desk.text(name) for name in _PUBLIC_TEXT_NAMES)
+        return s.TrusteePublished(**self._common_fields, certificate=certificate, coefexps=coefexps)
 
     def seal(self) -> s.TrusteeSharesSealed:
-        return s.TrusteeSharesSealed.model_validate_json(self.desk.say("sealed", self._sealed))
+        return s.TrusteeSharesSealed.model_validate_json(
+            self.desk.say("sealed", self._build_sealed_shares)
+        )
 
     def confirm(self) -> s.TrusteeKeyConfirmed:
         return s.TrusteeKeyConfirmed.model_validate_json(
-            self.desk.say("confirmed", self._confirmed)
+            self.desk.say("confirmed", self._build_key_confirmation)
         )
 
-    def _peers(self) -> list[Published]:
-        """What the members of the group published, checked against what all had committed to."""
-        for each in self.keys.places:
-            owner = each.owner
-            check_published(GROUP, each, self.keys.committed[owner], self.keys.published[owner])
+    def _verified_peers(self) -> list[Published]:
+        """Return the public data of this trustee's group, after checking every trustee's data against its commitment."""
+        for place in self.keys.places:
+            owner = place.owner
+            check_published(GROUP, place, self.keys.committed[owner], self.keys.published[owner])
         return [published(self.keys.published[owner], GROUP) for owner in self.place.peers]
 
-    def _sealed(self) -> str:
-        peers, party = self._peers(), self._party()
+    def _build_sealed_shares(self) -> str:
+        peers, party = self._verified_peers(), self._load_party()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = [
             seal_share(
@@ -149,17 +151,19 @@ class _Speaker:
             )
             for index, (to, peer) in enumerate(zip(self.place.peers, peers, strict=True), 1)
         ]
-        said = s.TrusteeSharesSealed(
-            **self._named,
-            approval=_proof(party.approval([each.certificate for each in peers], self.chance)),
+        message = s.TrusteeSharesSealed(
+            **self._common_fields,
+            approval=_to_event_proof(
+                party.approval([each.certificate for each in peers], self.chance)
+            ),
             shares=tuple(
                 s.SealedShare(ephemeral=str(each.ephemeral), box=each.box) for each in shares
             ),
         )
-        return said.model_dump_json()
+        return message.model_dump_json()
 
-    def _confirmed(self) -> str:
-        peers, party = self._peers(), self._party()
+    def _build_key_confirmation(self) -> str:
+        peers, party = self._verified_peers(), self._load_party()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = []
         for sender in self.place.peers:
@@ -170,18 +174,18 @@ class _Speaker:
             shares.append(open_share(GROUP, uuid, (sender, owner), party.reading_secret, sealed))
         secret = party.secret_key(shares, [each.coefficients for each in peers])
         self.desk.keep_share(secret, self.passphrase)
-        made = party.member_key(secret, self.chance)
-        said = s.TrusteeKeyConfirmed(
-            **self._named,
-            public_key=str(made.key.public),
-            proof=_proof(made.key.proof),
-            signature=_proof(made.signature),
+        member_key = party.member_key(secret, self.chance)
+        message = s.TrusteeKeyConfirmed(
+            **self._common_fields,
+            public_key=str(member_key.key.public),
+            proof=_to_event_proof(member_key.key.proof),
+            signature=_to_event_proof(member_key.signature),
         )
-        return said.model_dump_json()
+        return message.model_dump_json()
 
-    def _party(self) -> Party:
+    def _load_party(self) -> Party:
         return self.desk.party(self.passphrase)
 
 
-def _proof(proof: Proof) -> s.Proof:
+def _to_event_proof(proof: Proof) -> s.Proof:
     return s.Proof(**proof.document())

@@ -1,4 +1,4 @@
-"""The machine's own key store (Keychain, Windows Credential Manager, Secret Service), for a passphrase nobody types."""
+"""Storage of generated passphrases in the system key store (Keychain, Windows Credential Manager or Secret Service)."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ if TYPE_CHECKING:
     from keyring.backend import KeyringBackend
 
 SERVICE: Final = "thidua"
-"""Under which the entries stand in the key store."""
-_BYTES: Final = 32
-_SAFE: Final = 1
-"""keyring gives stores that keep their entries encrypted a priority of one or more."""
+"""The service name under which entries are saved in the system key store."""
+_PASSPHRASE_BYTES: Final = 32
+_MIN_SECURE_PRIORITY: Final = 1
+"""The lowest priority that ``keyring`` gives to backends that encrypt their entries."""
 
 
 class NoKeyStoreError(RejectError):
-    """No key store of this machine can be used: none is there, it is locked, or it keeps nothing safe."""
+    """The system key store is missing, locked or insecure."""
 
     remedy = (
         "Cài thidua[keystore] và mở khóa kho khóa (đăng nhập màn hình); trên máy chủ không có kho khóa, dùng "
@@ -35,7 +35,7 @@ class NoKeyStoreError(RejectError):
 
 
 class NotInKeyStoreError(RejectError):
-    """The key store has no passphrase for what was sealed in this folder."""
+    """The system key store has no passphrase for the secrets in this folder."""
 
     remedy = (
         "Đã tạo bằng câu mật khẩu, hoặc ở máy hay tài khoản khác: dùng --key-store none, hoặc bản giấy. / "
@@ -48,47 +48,48 @@ class NotInKeyStoreError(RejectError):
 
 def passphrase_in_store(name: str, draw: Callable[[int], bytes], *, new: bool) -> str:
     """
-    The passphrase that the key store holds for *name*; drawn (*draw*: ``secrets.token_bytes``) and kept for a *new* one.
+    Return the passphrase for *name* from the system key store, generating and saving one if absent and *new* is true.
 
-    Raises :class:`NoKeyStoreError`, and :class:`NotInKeyStoreError` when it should be there.
+    *draw* returns random bytes (``secrets.token_bytes``). Raise :class:`NoKeyStoreError`, or
+    :class:`NotInKeyStoreError` if the passphrase is absent and *new* is false.
     """
-    with _store() as store:
-        kept = store.get_password(SERVICE, name)
-        if kept is not None:
-            return kept
+    with _open_key_store() as store:
+        stored = store.get_password(SERVICE, name)
+        if stored is not None:
+            return stored
         if not new:
             raise NotInKeyStoreError(name)
-        drawn = draw(_BYTES).hex()
-        store.set_password(SERVICE, name, drawn)
-        if store.get_password(SERVICE, name) != drawn:
+        generated = draw(_PASSPHRASE_BYTES).hex()
+        store.set_password(SERVICE, name, generated)
+        if store.get_password(SERVICE, name) != generated:
             raise NoKeyStoreError("nó không giữ những gì được giao / it does not keep what it gets")
-        return drawn
+        return generated
 
 
 def forget_in_store(name: str) -> None:
-    """Take *name* out of the key store, where it is in it. Raises :class:`NoKeyStoreError`."""
-    with _store() as store:
+    """Delete *name* from the system key store if present; raise :class:`NoKeyStoreError` if the store is unusable."""
+    with _open_key_store() as store:
         if store.get_password(SERVICE, name) is not None:
             store.delete_password(SERVICE, name)
 
 
 @contextmanager
-def _store() -> Iterator[KeyringBackend]:
+def _open_key_store() -> Iterator[KeyringBackend]:
     try:
-        yield _safe()
+        yield _secure_backend()
     except RejectError:
         raise
-    except Exception as error:  # noqa: BLE001 - every backend has errors of its own; their text may name a secret
+    except Exception as error:  # noqa: BLE001 - each backend has its own exceptions, and their messages may contain a secret
         raise NoKeyStoreError(type(error).__name__) from None
 
 
-def _safe() -> KeyringBackend:
-    """The machine's key store, if it has one that keeps its entries encrypted."""
+def _secure_backend() -> KeyringBackend:
+    """Return the system key store, or raise :class:`NoKeyStoreError` if there is none that encrypts its entries."""
     try:
         import keyring  # noqa: PLC0415 - part of thidua[keystore]
     except ImportError:
         raise NoKeyStoreError("chưa cài / not installed: thidua[keystore]") from None
     store = keyring.get_keyring()
-    if store.priority < _SAFE:
+    if store.priority < _MIN_SECURE_PRIORITY:
         raise NoKeyStoreError(f"máy không có kho khóa an toàn / no safe one: {store.name}")
     return store

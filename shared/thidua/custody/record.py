@@ -1,4 +1,4 @@
-"""What a trustee did, in the order in which it did it: what it may do next follows from that, and from nothing else."""
+"""The history of a trustee's actions, rebuilt from its journal, which alone determines what the trustee may do next."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class Seen(NamedTuple):
-    """The newest checkpoint of the log that was held to its policy: how long the log was, and its root."""
+    """The size and root hash of the latest log checkpoint that the trustee has verified."""
 
     size: int
     root: str
@@ -20,7 +20,7 @@ class Seen(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A trustee's part in one election: the fingerprint it confirmed, the one sum it decrypts, and its text for it."""
+    """A trustee's progress in one election: the confirmed fingerprint, the one tally it decrypts, and its decryption."""
 
     fingerprint: str | None = None
     tally: str | None = None
@@ -30,9 +30,10 @@ class Part:
 @dataclass(frozen=True, slots=True)
 class Record:
     """
-    One trustee's keys, as its journal says: the election they were made for, and its part in each that uses them.
+    The state of a trustee's keys according to its journal, with its progress in each election that uses them.
 
-    *texts* were made once to be published, by name: they are published again as they are.
+    *uuid* is the election for which the keys were generated. *texts* holds the messages generated for
+    publication, by name, so that a retry publishes identical text.
     """
 
     uuid: str = ""
@@ -43,15 +44,15 @@ class Record:
 
     @property
     def is_made(self) -> bool:
-        """Whether the keys were drawn."""
+        """Whether the trustee's keys have been generated."""
         return bool(self.uuid)
 
     def part(self, uuid: str) -> Part:
-        """The part in the election *uuid*."""
+        """Return the trustee's progress in the election *uuid*."""
         return self.parts.get(uuid, Part())
 
     def after(self, said: Mapping[str, Any]) -> Record:
-        """The record with one line of the journal more."""
+        """Return the record updated with one more journal entry."""
         match said["op"]:
             case "made":
                 return replace(self, uuid=said["uuid"], texts=dict(said["texts"]))
@@ -60,27 +61,27 @@ class Record:
             case "seen":
                 return replace(self, seen=Seen(said["size"], said["root"]))
             case "confirmed":
-                return self._with(said, fingerprint=said["fingerprint"])
+                return self._with_updated_part(said, fingerprint=said["fingerprint"])
             case "decrypting":
-                return self._with(said, tally=said["tally"])
+                return self._with_updated_part(said, tally=said["tally"])
             case "decrypted":
-                return self._with(said, decryption=said["text"])
+                return self._with_updated_part(said, decryption=said["text"])
             case "destroyed":
                 return replace(self, destroyed=True)
             case other:
                 raise NewerRecordError(str(other))
 
     def may_confirm(self, uuid: str, fingerprint: str) -> None:
-        """Raise unless the election *uuid* may be confirmed with this *fingerprint*: the same again, or the first."""
-        part = self._usable(uuid)
+        """Raise an error if the election *uuid* was confirmed with a different fingerprint or the share was destroyed."""
+        part = self._part_unless_destroyed(uuid)
         if part.fingerprint not in (None, fingerprint):
             raise OtherElectionError(part.fingerprint or "", fingerprint)
 
     def may_decrypt(self, uuid: str, fingerprint: str, tally: str) -> None:
         """
-        Raise unless *tally* of the election *uuid* may be decrypted: the same again, or the first.
+        Raise an error unless the election is confirmed and *tally* is the only tally ever decrypted for it.
 
-        Two sums that differ by one ballot would open that ballot (I5).
+        Decrypting two tallies that differ by one vote would reveal that vote (invariant I5).
         """
         confirmed = self.confirmed(uuid)
         if confirmed != fingerprint:
@@ -90,25 +91,25 @@ class Record:
             raise SecondTallyError(uuid, part.tally or "", tally)
 
     def confirmed(self, uuid: str) -> str:
-        """The fingerprint that was confirmed of the election *uuid*. Raises unless there is one."""
-        part = self._usable(uuid)
+        """Return the confirmed fingerprint of the election *uuid*, or raise an error if there is none."""
+        part = self._part_unless_destroyed(uuid)
         if part.fingerprint is None:
             raise NotConfirmedError(uuid)
         return part.fingerprint
 
-    def _usable(self, uuid: str) -> Part:
+    def _part_unless_destroyed(self, uuid: str) -> Part:
         if self.destroyed:
             raise ShareDestroyedError(uuid)
         return self.part(uuid)
 
-    def _with(self, said: Mapping[str, Any], **changed: str) -> Record:
-        uuid = said["uuid"]
+    def _with_updated_part(self, entry: Mapping[str, Any], **changed: str) -> Record:
+        uuid = entry["uuid"]
         part = replace(self.part(uuid), **changed)
         return replace(self, parts={**self.parts, uuid: part})
 
 
 class NewerRecordError(StopError):
-    """The journal holds a line that this program does not know: a newer one wrote it."""
+    """The journal has an unknown entry, written by a newer version of the program."""
 
     remedy = "Dùng bản thidua mới hơn, chính bản đã ghi nhật ký này. / Use the newer thidua that wrote it."
 
@@ -117,7 +118,7 @@ class NewerRecordError(StopError):
 
 
 class ShareDestroyedError(RejectError):
-    """The share was destroyed; nothing can be decrypted with it again."""
+    """The trustee's key share was destroyed and can no longer decrypt anything."""
 
     remedy = "Những người giữ khóa còn lại của nhóm mở kết quả. / The other trustees of the group can still open the count."
 
@@ -128,7 +129,7 @@ class ShareDestroyedError(RejectError):
 
 
 class NotConfirmedError(RejectError):
-    """Nobody at this machine has confirmed the election before it opened."""
+    """The election was not confirmed on this machine before it opened."""
 
     remedy = "Đối chiếu mã băm với các người giữ khóa khác rồi chạy: thidua trustee confirm / Compare the fingerprint with the other trustees, then confirm it."
 
@@ -139,7 +140,7 @@ class NotConfirmedError(RejectError):
 
 
 class OtherElectionError(StopError):
-    """The log shows another election than the one that was confirmed."""
+    """The election in the log differs from the one that was confirmed."""
 
     remedy = (
         "KHÔNG giải mã. Gọi điện cho các người giữ khóa khác và so mã băm. / "
@@ -156,7 +157,7 @@ class OtherElectionError(StopError):
 
 
 class SecondTallyError(RejectError):
-    """Another sum of the same election was decrypted before: the difference would open single ballots."""
+    """A different tally of this election was already decrypted, and a second one would reveal individual votes."""
 
     remedy = (
         "Hai tổng khác nhau của một cuộc bầu làm lộ phiếu. Báo ngay cho các người giữ khóa khác. / "
@@ -173,7 +174,7 @@ class SecondTallyError(RejectError):
 
 
 class OtherHistoryError(StopError):
-    """The log is no continuation of the one that was seen before."""
+    """The log does not extend the log that was seen earlier."""
 
     remedy = (
         "Bản cũ hơn thì lấy bản mới. Nếu không, giữ cả hai: hai mã xác nhận này cùng nhau là bằng chứng. / "

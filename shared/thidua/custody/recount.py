@@ -1,8 +1,9 @@
 """
-An election worked out again from the log alone: its trustees, its roll, its box, and the one sum that is opened.
+Independent verification of an election's trustees, voter roll, votes and encrypted tally from the log alone.
 
-Everything here raises ``BallotFaultError`` at the first thing that does not hold, with the place in its path, and
-:class:`NotYetError` for what is still to come; nothing that a service says of the election is believed.
+Nothing that a service reports about the election is trusted. Each function raises ``BallotFaultError``, with
+the location in its path, at the first failed check, and :class:`NotYetError` for a stage that has not been
+reached.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
 
 
 class NotYetError(RetryError):
-    """The election is not as far as this by the log that was read."""
+    """The election has not yet reached the required stage in the log that was read."""
 
     remedy = "Chưa có gì thay đổi; chạy lại sau, với bản kho lưu mới hơn. / Nothing was done; run it again later."
 
@@ -46,7 +47,7 @@ class NotYetError(RetryError):
 
 
 class VoidedError(RejectError):
-    """The election came to nothing, and stays sealed."""
+    """The election was voided, so its votes stay encrypted."""
 
     remedy = "Phiếu giữ nguyên niêm; bỏ phiếu lại bằng khóa mới. / The votes stay sealed; it is held again with new keys."
 
@@ -56,7 +57,7 @@ class VoidedError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Counted:
-    """The box of a closed election: the ballots that count, by unit, and their encrypted sum."""
+    """A verified, closed election with each unit's counted vote and the encrypted tally."""
 
     election: Election
     trustees: Trustees
@@ -65,11 +66,11 @@ class Counted:
 
 
 def check_keys(keys: Told) -> Trustees:
-    """The trustees that the messages in *keys* add up to, each message and all of them together checked."""
+    """Verify the key generation messages in *keys*, individually and together, and return the resulting trustees."""
     for place in keys.places:
         if not all(
-            place.owner in said
-            for said in (keys.committed, keys.published, keys.sealed, keys.confirmed)
+            place.owner in messages
+            for messages in (keys.committed, keys.published, keys.sealed, keys.confirmed)
         ):
             raise NotYetError(f"người giữ khóa {place.owner}", f"trustee {place.owner} has no key")
     for place in keys.places:
@@ -80,22 +81,23 @@ def check_keys(keys: Told) -> Trustees:
         peers = [published(keys.published[peer], GROUP) for peer in place.peers]
         check_shares(GROUP, place, peers, keys.sealed[owner])
         check_confirmed(GROUP, place, peers, keys.confirmed[owner])
-    found = trustees_of(GROUP, keys.places, keys.published, keys.sealed, keys.confirmed)
-    return read_trustees(GROUP, found.text)
+    trustees = trustees_of(GROUP, keys.places, keys.published, keys.sealed, keys.confirmed)
+    return read_trustees(GROUP, trustees.text)
 
 
 def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
     """
-    The election as it was fixed, held to its draft and to its trustees' *keys*.
+    Verify the fixed election against its draft and its trustees' *keys*, and return it with its trustees.
 
-    What it asks, of whom and by which rule a person reads in it before confirming its fingerprint.
+    The questions, voter roll and decision rule are not checked: a person must review them before confirming
+    the fingerprint.
     """
     fixed = told.fixed
     if fixed is None:
         raise NotYetError("chưa đủ phần khóa", "the keys are not complete")
     election, trustees = read_election(fixed.election), check_keys(keys)
     document = parse(fixed.election, "election")
-    for name, expected, given in (
+    for name, expected, actual in (
         ("fingerprint", election.fingerprint, fixed.fingerprint),
         ("uuid", told.draft.uuid, election.uuid),
         ("trustees", hex_hash(trustees.text), fixed.trustees),
@@ -104,7 +106,7 @@ def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
         ("x_min_ballots", told.draft.min_ballots, document.get("x_min_ballots")),
         ("x_log", told.drafted, document.get("x_log")),
     ):
-        if expected != given:
+        if expected != actual:
             raise BallotFaultError(f"election/{name}", f"{expected}"[:80], Shape.ANOTHER_VALUE)
     if election.key != trustees.election_key(GROUP):
         raise BallotFaultError(
@@ -119,7 +121,7 @@ def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
 
 
 def check_roll(told: Told, election: Election) -> dict[str, int]:
-    """By unit the public credential of the roll, each proven by its unit; as the opening says them."""
+    """Verify the registered credentials against their proofs and the opening event, and return them keyed by unit."""
     opened = told.opened
     if opened is None:
         raise NotYetError("chưa mở bỏ phiếu", "the ballot is not open")
@@ -127,12 +129,16 @@ def check_roll(told: Told, election: Election) -> dict[str, int]:
         raise BallotFaultError("opened/fingerprint", election.fingerprint, Shape.ANOTHER_VALUE)
     members = parse(election.text, "election").get("x_roll", [])
     roll: dict[str, int] = {}
-    for unit, said in told.registered.items():
-        if unit not in members:  # a member without a vote may register; nothing of it counts
+    for unit, registration in told.registered.items():
+        if (
+            unit not in members
+        ):  # a unit that is not on the roll may register, but its credential is ignored
             continue
         path = f"credentials/{unit}"
-        public = GROUP.element(said.credential, path)
-        check_registration(GROUP, election.uuid, unit, public, proof_in(GROUP, said.proof, path))
+        public = GROUP.element(registration.credential, path)
+        check_registration(
+            GROUP, election.uuid, unit, public, proof_in(GROUP, registration.proof, path)
+        )
         roll[unit] = public
     if len(set(roll.values())) != len(roll) or len(roll) != opened.registered:
         raise BallotFaultError(
@@ -145,9 +151,9 @@ def check_roll(told: Told, election: Election) -> dict[str, int]:
 
 def check_box(told: Told, election: Election, roll: dict[str, int]) -> dict[str, Ballot]:
     """
-    By unit the ballot that counts: every vote of the box checked, under its unit's credential, none twice.
+    Verify every cast vote and return each unit's counted vote.
 
-    Votes behind the closing are a fault.
+    Each vote must be unique, use its unit's credential and precede the closing of the ballot.
     """
     if told.late:
         raise BallotFaultError("box", Shape.NO_VOTE_AFTER_THE_CLOSING, f"{told.late}")
@@ -158,31 +164,31 @@ def check_box(told: Told, election: Election, roll: dict[str, int]) -> dict[str,
         raise BallotFaultError("box", Shape.DIFFERENT_VOTES, Shape.ONE_OF_THEM_TWICE)
     only_first = parse(election.text, "election").get("x_revote") == "first"
     votes: dict[str, int] = {}
-    found: list[tuple[str, Ballot]] = []
+    unit_ballots: list[tuple[str, Ballot]] = []
     for number, vote in enumerate(told.votes, 1):
         path = f"vote {number} ({vote.tracker})"
-        ballot = checked.get(vote.text) or _read(election, vote, path)
+        ballot = checked.get(vote.text) or _read_verified_ballot(election, vote, path)
         votes[vote.unit] = votes.get(vote.unit, 0) + 1
-        for name, expected, given in (
+        for name, expected, actual in (
             ("tracker", ballot.tracker, vote.tracker),
             ("credential", roll.get(vote.unit), ballot.credential),
             ("sequence", votes[vote.unit], vote.sequence),
             ("repeat", True, not only_first or vote.sequence == 1),
         ):
-            if expected != given:
+            if expected != actual:
                 raise BallotFaultError(
                     f"{path}/{name}", Shape.UNITS_OWN_NEXT_VOTE, Shape.ANOTHER_VALUE
                 )
-        found.append((vote.unit, ballot))
-    return dict(found)
+        unit_ballots.append((vote.unit, ballot))
+    return dict(unit_ballots)
 
 
 def recount(told: Told, keys: Told) -> Counted:
     """
-    The sum that may be opened, worked out from the box; the one that the service published must be the same.
+    Recompute the encrypted tally from the cast votes and check that it equals the published tally.
 
-    Raises :class:`NotYetError` for a box that is not closed, :class:`VoidedError`, and BallotFaultError also for fewer
-    ballots than the election's own minimum (I6).
+    Raise :class:`NotYetError` if the ballot is not closed and :class:`VoidedError` if it is void. Raise
+    BallotFaultError if a check fails or there are fewer votes than the election's minimum (invariant I6).
     """
     election, trustees = check_fixed(told, keys)
     election = election.prepared()
@@ -201,7 +207,7 @@ def recount(told: Told, keys: Told) -> Counted:
     return Counted(election, trustees, ballots, tally)
 
 
-def _read(election: Election, vote: Vote, path: str) -> Ballot:
+def _read_verified_ballot(election: Election, vote: Vote, path: str) -> Ballot:
     ballot = read_ballot(election, vote.text, path)
     check_ballot(election, ballot, path)
     return ballot

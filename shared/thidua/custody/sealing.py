@@ -1,4 +1,4 @@
-"""A secret under a passphrase: Argon2id (RFC 9106) gives the key, ChaCha20-Poly1305 (RFC 8439) seals the text."""
+"""Passphrase encryption of secrets, with Argon2id (RFC 9106) for key derivation and ChaCha20-Poly1305 (RFC 8439)."""
 
 from __future__ import annotations
 
@@ -20,17 +20,27 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 SHORTEST: Final = 12
-"""Characters of a passphrase: four words of a sentence nobody else says."""
-_KEY: Final = 32
-_SALT: Final = 16
-_NONCE: Final = 12
-_MOST_MEMORY_KIB: Final = 1024 * 1024
-_MOST_ROUNDS: Final = 64
-_MEMBERS: Final = ("v", "what", "kdf", "memory_kib", "rounds", "lanes", "salt", "nonce", "sealed")
+"""The minimum length of a passphrase in characters, about four words."""
+_KEY_BYTES: Final = 32
+_SALT_BYTES: Final = 16
+_NONCE_BYTES: Final = 12
+_MAX_MEMORY_KIB: Final = 1024 * 1024
+_MAX_ROUNDS: Final = 64
+_FILE_FIELDS: Final = (
+    "v",
+    "what",
+    "kdf",
+    "memory_kib",
+    "rounds",
+    "lanes",
+    "salt",
+    "nonce",
+    "sealed",
+)
 
 
 class WrongPassphraseError(RejectError):
-    """The passphrase does not open the file, or the file was changed: nothing tells the two apart."""
+    """The passphrase is wrong or the encrypted file was modified; the two cases cannot be distinguished."""
 
     remedy = (
         "Gõ lại câu mật khẩu; không ai lấy lại được nó. Nếu đã mất, dùng bản giấy trong phong bì niêm. / "
@@ -44,7 +54,7 @@ class WrongPassphraseError(RejectError):
 
 
 class ShortPassphraseError(RejectError):
-    """A new passphrase is too short to keep a secret for years."""
+    """A new passphrase is too short to protect a secret for years."""
 
     remedy = "Nên dùng bốn từ trở lên, không phải tên hay ngày sinh. / Four words or more, no name or birthday."
 
@@ -55,7 +65,7 @@ class ShortPassphraseError(RejectError):
 
 
 class SealedFormError(RejectError):
-    """The bytes are no sealed secret, or one of another kind than was asked for."""
+    """The data is not an encrypted secret of the expected kind."""
 
     remedy = "Tệp này không do lệnh thidua tạo ra, hoặc đã hỏng. / Not a file of this program, or a damaged one."
 
@@ -67,10 +77,10 @@ class SealedFormError(RejectError):
 @dataclass(frozen=True, slots=True)
 class Cost:
     """
-    How much work one guess of the passphrase takes.
+    The key derivation parameters, which set the cost of guessing a passphrase.
 
-    ``argon2id`` with 64 MiB and three passes is the second recommendation of RFC 9106 section 4; ``scrypt`` (RFC
-    7914), with as much memory, stands in where the machine's OpenSSL is older than 3.2 and has no Argon2.
+    ``argon2id`` with 64 MiB and three passes is the second recommendation of RFC 9106 section 4. ``scrypt``
+    (RFC 7914), with the same memory, is the fallback where OpenSSL is older than 3.2 and lacks Argon2.
     """
 
     kdf: Literal["argon2id", "scrypt"] = "argon2id"
@@ -79,19 +89,21 @@ class Cost:
     lanes: int = 4
 
     def key(self, passphrase: str, salt: bytes) -> bytes:
-        """The key that *passphrase* gives. Raises ``UnsupportedAlgorithm`` where the machine has no Argon2id."""
+        """Derive the encryption key from *passphrase*; raise ``UnsupportedAlgorithm`` if Argon2id is unavailable."""
         raw = unicodedata.normalize("NFC", passphrase).encode()
         if self.kdf == "argon2id":
             argon = Argon2id(
                 salt=salt,
-                length=_KEY,
+                length=_KEY_BYTES,
                 iterations=self.rounds,
                 lanes=self.lanes,
                 memory_cost=self.memory_kib,
             )
             return argon.derive(raw)
-        # scrypt with r = 8 works on n KiB.
-        return Scrypt(salt=salt, length=_KEY, n=self.memory_kib, r=8, p=self.rounds).derive(raw)
+        # With r = 8, scrypt uses n KiB of memory.
+        return Scrypt(salt=salt, length=_KEY_BYTES, n=self.memory_kib, r=8, p=self.rounds).derive(
+            raw
+        )
 
 
 STRONG: Final = Cost()
@@ -105,19 +117,20 @@ def seal(
     cost: Cost = STRONG,
 ) -> bytes:
     """
-    *secret* as the bytes of a file that only *passphrase* opens; *what* says what it is, and is not secret.
+    Encrypt *secret* with *passphrase* and return the file content; *what* is a public label for the kind of secret.
 
-    *draw* gives that many random bytes (``secrets.token_bytes``). Raises :class:`ShortPassphraseError`.
+    *draw* returns the requested number of random bytes (``secrets.token_bytes``). Raise
+    :class:`ShortPassphraseError` if the passphrase is too short.
     """
     if len(unicodedata.normalize("NFC", passphrase)) < SHORTEST:
         raise ShortPassphraseError
-    salt, nonce = draw(_SALT), draw(_NONCE)
+    salt, nonce = draw(_SALT_BYTES), draw(_NONCE_BYTES)
     try:
         key = cost.key(passphrase, salt)
     except UnsupportedAlgorithm:
         cost = Cost("scrypt", cost.memory_kib, 1, 1)
         key = cost.key(passphrase, salt)
-    head = {
+    header = {
         "v": 1,
         "what": what,
         "kdf": cost.kdf,
@@ -127,27 +140,27 @@ def seal(
         "salt": encode_base64url(salt),
         "nonce": encode_base64url(nonce),
     }
-    sealed = ChaCha20Poly1305(key).encrypt(nonce, secret, _written(head))
-    return _written({**head, "sealed": encode_base64url(sealed)}) + b"\n"
+    sealed = ChaCha20Poly1305(key).encrypt(nonce, secret, _compact_json(header))
+    return _compact_json({**header, "sealed": encode_base64url(sealed)}) + b"\n"
 
 
 def unseal(raw: bytes, passphrase: str, what: str) -> bytes:
     """
-    The secret in the bytes of a file that :func:`seal` made of the kind *what*.
+    Decrypt file content that :func:`seal` produced with the label *what*.
 
-    Raises :class:`SealedFormError` for other bytes, and :class:`WrongPassphraseError`.
+    Raise :class:`SealedFormError` for any other content, or :class:`WrongPassphraseError`.
     """
-    head, sealed = _read(raw, what)
+    header, sealed = _parse_sealed_file(raw, what)
     cost = Cost(
-        cast("Literal['argon2id', 'scrypt']", head["kdf"]),
-        head["memory_kib"],
-        head["rounds"],
-        head["lanes"],
+        cast("Literal['argon2id', 'scrypt']", header["kdf"]),
+        header["memory_kib"],
+        header["rounds"],
+        header["lanes"],
     )
     try:
-        key = cost.key(passphrase, decode_base64url(head["salt"]))
-        nonce = decode_base64url(head["nonce"])
-        return ChaCha20Poly1305(key).decrypt(nonce, sealed, _written(head))
+        key = cost.key(passphrase, decode_base64url(header["salt"]))
+        nonce = decode_base64url(header["nonce"])
+        return ChaCha20Poly1305(key).decrypt(nonce, sealed, _compact_json(header))
     except InvalidTag:
         raise WrongPassphraseError(what) from None
     except UnsupportedAlgorithm:
@@ -156,42 +169,44 @@ def unseal(raw: bytes, passphrase: str, what: str) -> bytes:
         ) from None
 
 
-def _read(raw: bytes, what: str) -> tuple[dict[str, Any], bytes]:
+def _parse_sealed_file(raw: bytes, what: str) -> tuple[dict[str, Any], bytes]:
     try:
         document = parse_payload(raw.strip())
     except MalformedError as error:
         raise SealedFormError(what, f"JSON; {error.expected}") from None
-    if tuple(document) != _MEMBERS or document["v"] != 1:
-        raise SealedFormError(what, f"v = 1, {', '.join(_MEMBERS[1:])}")
+    if tuple(document) != _FILE_FIELDS or document["v"] != 1:
+        raise SealedFormError(what, f"v = 1, {', '.join(_FILE_FIELDS[1:])}")
     if document["what"] != what:
         raise SealedFormError("what", what)
     if document["kdf"] not in ("argon2id", "scrypt"):
         raise SealedFormError("kdf", "argon2id | scrypt")
-    lanes = _bounded(document, "lanes", 1, _MOST_ROUNDS)
-    _bounded(document, "rounds", 1, _MOST_ROUNDS)
-    memory = _bounded(document, "memory_kib", 8 * lanes, _MOST_MEMORY_KIB)
+    lanes = _integer_in_range(document, "lanes", 1, _MAX_ROUNDS)
+    _integer_in_range(document, "rounds", 1, _MAX_ROUNDS)
+    memory = _integer_in_range(document, "memory_kib", 8 * lanes, _MAX_MEMORY_KIB)
     if document["kdf"] == "scrypt" and memory & (memory - 1):
         raise SealedFormError("memory_kib", "a power of two")
-    for name, length in (("salt", _SALT), ("nonce", _NONCE), ("sealed", None)):
-        _sized(document, name, length)
-    return {name: document[name] for name in _MEMBERS[:-1]}, decode_base64url(document["sealed"])
+    for name, length in (("salt", _SALT_BYTES), ("nonce", _NONCE_BYTES), ("sealed", None)):
+        _check_base64url_field(document, name, length)
+    return {name: document[name] for name in _FILE_FIELDS[:-1]}, decode_base64url(
+        document["sealed"]
+    )
 
 
-def _bounded(document: dict[str, Any], name: str, least: int, most: int) -> int:
+def _integer_in_range(document: dict[str, Any], name: str, minimum: int, maximum: int) -> int:
     value = document[name]
-    if type(value) is not int or not least <= value <= most:
-        raise SealedFormError(name, f"{least} to {most}")
+    if type(value) is not int or not minimum <= value <= maximum:
+        raise SealedFormError(name, f"{minimum} to {maximum}")
     return value
 
 
-def _sized(document: dict[str, Any], name: str, length: int | None) -> None:
+def _check_base64url_field(document: dict[str, Any], name: str, length: int | None) -> None:
     try:
-        found = decode_base64url(document[name])
+        decoded = decode_base64url(document[name])
     except (ValueError, TypeError, AttributeError):
         raise SealedFormError(name, "base64url") from None
-    if length is not None and len(found) != length:
+    if length is not None and len(decoded) != length:
         raise SealedFormError(name, f"{length} bytes")
 
 
-def _written(document: dict[str, Any]) -> bytes:
+def _compact_json(document: dict[str, Any]) -> bytes:
     return json.dumps(document, ensure_ascii=False, separators=(",", ":")).encode()

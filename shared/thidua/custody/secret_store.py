@@ -1,4 +1,4 @@
-"""The secrets of one desk: small documents under a passphrase, each a file of its own."""
+"""A folder of passphrase-encrypted JSON documents, one per file, that holds a voter's or trustee's secrets."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Keeping:
     """
-    Sealed documents in *folder*, each bound to its name and to the election it is for.
+    A store of encrypted documents in *folder*, each cryptographically bound to its name and election.
 
-    *draw* gives random bytes (``secrets.token_bytes``), *cost* says what one guess of the passphrase takes.
+    *draw* returns random bytes (``secrets.token_bytes``), and *cost* sets the key derivation parameters.
     """
 
     folder: Path
@@ -27,29 +27,30 @@ class Keeping:
     cost: Cost = STRONG
 
     def keep(self, name: str, uuid: str, document: dict[str, Any], passphrase: str) -> None:
-        """Write *document* as *name*. Raises ``ShortPassphraseError`` and ``PrivateFileError``."""
+        """Encrypt *document* and save it as *name*; may raise ``ShortPassphraseError`` or ``PrivateFileError``."""
         raw = json.dumps(document, separators=(",", ":")).encode()
-        sealed = seal(raw, passphrase, _what(name, uuid), self.draw, self.cost)
+        sealed = seal(raw, passphrase, _secret_label(name, uuid), self.draw, self.cost)
         write_private(self.folder / name, sealed)
 
     def kept(self, name: str, uuid: str, passphrase: str) -> dict[str, Any]:
         """
-        The document *name*.
+        Decrypt and return the document *name*.
 
-        Raises ``FileMissingError``, ``SealedFormError`` for one of another election, ``WrongPassphraseError``.
+        Raise ``FileMissingError``, ``WrongPassphraseError``, or ``SealedFormError`` if it belongs to another
+        election.
         """
-        raw = unseal(read_private(self.folder / name), passphrase, _what(name, uuid))
+        raw = unseal(read_private(self.folder / name), passphrase, _secret_label(name, uuid))
         document: dict[str, Any] = json.loads(raw)
         return document
 
     def has(self, name: str) -> bool:
-        """Whether a document *name* is there."""
+        """Return whether the document *name* exists."""
         return (self.folder / name).exists()
 
     def forget(self, name: str) -> None:
-        """Remove the document *name*, if it is there."""
+        """Delete the document *name* if it exists."""
         remove_private(self.folder / name)
 
 
-def _what(name: str, uuid: str) -> str:
+def _secret_label(name: str, uuid: str) -> str:
     return f"thidua/{name}/{uuid}"

@@ -1,8 +1,8 @@
 """
-The trustee's desk: its secrets under a passphrase, its journal, and the one partial decryption it ever makes.
+A trustee's desk (local workspace): its encrypted secrets, its journal, and its one partial decryption per election.
 
-The journal says what is about to be done before it is done. A process that is killed between computing and
-publishing finds its text there and gives the same one again, or computes it for the same sum; never for another.
+The journal records each action before it is performed. After a crash between computing and publishing, the
+trustee returns the same text again or recomputes it for the same tally, never for a different one.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ SHARE: Final = "share.sealed"
 
 
 class NoTrusteeError(RejectError):
-    """Nothing was made in this folder yet."""
+    """No trustee key has been generated in this folder."""
 
     remedy = "Chạy trước: thidua trustee init / Make the key first."
 
@@ -45,7 +45,7 @@ class NoTrusteeError(RejectError):
 
 
 class TrusteeTakenError(RejectError):
-    """The folder holds the keys of another election or seat."""
+    """The folder already holds the keys of another election or trustee position."""
 
     remedy = "Mỗi cuộc bầu một khóa mới, một thư mục riêng. / Every election has new keys in a folder of its own."
 
@@ -57,10 +57,10 @@ class TrusteeTakenError(RejectError):
 
 class TrusteeDesk:
     """
-    One trustee's keys in *folder*, for the election they were made for and those of the cycle that use them again.
+    A trustee's keys stored in *folder*, for their original election and any in the cycle that reuse them.
 
-    One process at a time acts (:meth:`alone`).
-    *draw* gives random bytes for sealing, *cost* what one guess of the passphrase takes.
+    Only one process may act at a time (:meth:`alone`). *draw* returns random bytes for encryption, and *cost*
+    sets the key derivation parameters.
     """
 
     def __init__(self, folder: Path, draw: Callable[[int], bytes], cost: Cost = STRONG) -> None:
@@ -72,14 +72,14 @@ class TrusteeDesk:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Be the one process that acts; raises ``LockedError`` when another does."""
+        """Hold an exclusive lock on the journal, or raise ``LockedError`` if another process holds it."""
         with self._journal.alone():
             self._refresh()
             yield
 
     def text(self, name: str) -> str:
-        """What was made here to be published, by *name*. Raises :class:`NoTrusteeError` before anything was."""
-        self._made()
+        """Return the stored public message *name*, or raise :class:`NoTrusteeError` if no key has been generated."""
+        self._require_keys()
         return self.record.texts[name]
 
     def make(
@@ -91,28 +91,28 @@ class TrusteeDesk:
         chance: Chance,
     ) -> None:
         """
-        Draw the secrets of a *seat* (size, threshold, index) and keep them, with the texts that are published.
+        Generate and store the secrets and public messages for the trustee position *seat* (size, threshold, index).
 
-        Again for the same seat: nothing happens. Raises :class:`TrusteeTakenError` for another one, and
-        ``ShortPassphraseError``.
+        A repeated call for the same position does nothing. Raise :class:`TrusteeTakenError` for a different
+        position, or ``ShortPassphraseError``.
         """
-        where = json.dumps(list(seat))
+        seat_json = json.dumps(list(seat))
         if self.record.is_made:
-            if (self.record.uuid, self.record.texts["seat"]) != (uuid, where):
+            if (self.record.uuid, self.record.texts["seat"]) != (uuid, seat_json):
                 raise TrusteeTakenError(self.folder, self.record.uuid)
             return
         party = draw_party(group, *seat, chance)
         self._secrets.keep(PARTY, uuid, _party_document(party), passphrase)
         texts = {
-            "seat": where,
+            "seat": seat_json,
             "certificate": written(party.certificate(chance).document()),
             "coefexps": written(party.commitment(chance).document()),
         }
         self._append({"op": "made", "uuid": uuid, "texts": texts})
 
     def party(self, passphrase: str) -> Party:
-        """The secrets that were drawn. Raises ``WrongPassphraseError``."""
-        document = self._kept(PARTY, passphrase)
+        """Decrypt and return the trustee's key generation secrets; may raise ``WrongPassphraseError``."""
+        document = self._load_secret(PARTY, passphrase)
         return Party(
             group_named(document["group"], "party/group"),
             document["size"],
@@ -123,113 +123,118 @@ class TrusteeDesk:
         )
 
     def keep_share(self, share: int, passphrase: str) -> None:
-        """Keep the trustee's key, got from all members' shares."""
-        self._secrets.keep(SHARE, self._made(), {"share": str(share)}, passphrase)
+        """Encrypt and store the trustee's decryption key, which combines the shares from all group members."""
+        self._secrets.keep(SHARE, self._require_keys(), {"share": str(share)}, passphrase)
 
     def share(self, passphrase: str) -> int:
-        """The trustee's key. Raises ``WrongPassphraseError``, ``FileMissingError`` before it was kept."""
-        return int(self._kept(SHARE, passphrase)["share"])
+        """Return the trustee's decryption key; raise ``WrongPassphraseError``, or ``FileMissingError`` if not yet stored."""
+        return int(self._load_secret(SHARE, passphrase)["share"])
 
     @property
     def has_share(self) -> bool:
-        """Whether the trustee's key is there."""
+        """Whether the trustee's decryption key is stored."""
         return self._secrets.has(SHARE)
 
     def say(self, name: str, make: Callable[[], str]) -> str:
-        """The text *name* as it was first made: proofs hold chance, and one text only is ever published."""
+        """
+        Return the message *name*, calling *make* and journalling its result on first use.
+
+        Proofs are randomised, so the message is stored to ensure that only one version is ever published.
+        """
         if name not in self.record.texts:
-            self._made()
+            self._require_keys()
             self._append({"op": "said", "texts": {name: make()}})
         return self.record.texts[name]
 
     def continues(self, size: int, root_then: Callable[[int], str]) -> None:
         """
-        Raise ``OtherHistoryError`` unless a log of *size* entries continues the one that was seen before.
+        Raise ``OtherHistoryError`` unless a log of *size* entries extends the log that was seen earlier.
 
-        *root_then* gives its root at an earlier size.
+        *root_then* returns the log's root hash at an earlier size.
         """
         seen = self.record.seen
         if seen is not None and (size < seen.size or root_then(seen.size) != seen.root):
             raise OtherHistoryError(seen, size)
 
     def see(self, size: int, root: str) -> None:
-        """Note the log that was read, once what it says has held: only logs that go on from it are taken from now on."""
+        """Record the size and root hash of a verified log, so that only logs extending it are accepted from now on."""
         if self.record.seen != (size, root):
             self._append({"op": "seen", **Seen(size, root)._asdict()})
 
     def confirm(self, election: Election) -> None:
         """
-        Note that the fingerprint of *election* was compared with the other trustees'.
+        Record that the fingerprint of *election* was compared with the other trustees' fingerprints.
 
-        Raises ``OtherElectionError`` when another was confirmed before.
+        Raise ``OtherElectionError`` if a different fingerprint was confirmed earlier.
         """
-        self._made()
+        self._require_keys()
         uuid, fingerprint = election.uuid, election.fingerprint
         self.record.may_confirm(uuid, fingerprint)
         if self.record.part(uuid).fingerprint is None:
-            said = {"op": "confirmed", "uuid": uuid, "fingerprint": fingerprint}
-            self._append(said, lambda record: record.may_confirm(uuid, fingerprint))
+            entry = {"op": "confirmed", "uuid": uuid, "fingerprint": fingerprint}
+            self._append(entry, lambda record: record.may_confirm(uuid, fingerprint))
 
     def confirmed(self, election: Election) -> None:
-        """Raise unless exactly this *election* was confirmed."""
-        given = self.record.confirmed(election.uuid)
-        if given != election.fingerprint:
-            raise OtherElectionError(given, election.fingerprint)
+        """Raise an error unless exactly this *election* was confirmed."""
+        fingerprint = self.record.confirmed(election.uuid)
+        if fingerprint != election.fingerprint:
+            raise OtherElectionError(fingerprint, election.fingerprint)
 
     def decrypt(
         self, election: Election, tally: EncryptedTally, passphrase: str, chance: Chance
     ) -> str:
         """
-        The text of this trustee's partial decryption of *tally*, which the caller recomputed from the box.
+        Return this trustee's partial decryption of *tally*, which the caller must have recomputed from the votes.
 
-        The same text each time. Raises ``SecondTallyError`` for another sum, ``OtherElectionError`` and
-        ``NotConfirmedError`` for another election than was confirmed, ``WrongPassphraseError``.
+        Repeated calls return the same text. Raise ``SecondTallyError`` for a different tally,
+        ``OtherElectionError`` or ``NotConfirmedError`` unless this election was confirmed, or
+        ``WrongPassphraseError``.
         """
-        self._made()
+        self._require_keys()
         uuid, digest = election.uuid, hex_hash(tally.sized_text)
 
-        def allowed(record: Record) -> None:
+        def check_allowed(record: Record) -> None:
             record.may_decrypt(uuid, election.fingerprint, digest)
 
-        allowed(self.record)
+        check_allowed(self.record)
         part = self.record.part(uuid)
         if part.decryption is not None:
             return part.decryption
         secret = self.share(passphrase)
         if part.tally is None:
-            self._append({"op": "decrypting", "uuid": uuid, "tally": digest}, allowed)
+            self._append({"op": "decrypting", "uuid": uuid, "tally": digest}, check_allowed)
         text = decrypt_partially(election, tally, secret, chance).text
-        self._append({"op": "decrypted", "uuid": uuid, "text": text}, allowed)
+        self._append({"op": "decrypted", "uuid": uuid, "text": text}, check_allowed)
         return text
 
     def destroy(self) -> None:
-        """Remove every secret, after the journal says so; the journal stays and refuses everything after."""
-        self._made()
+        """Record the destruction in the journal and delete all secrets; the journal remains and blocks further use."""
+        self._require_keys()
         if not self.record.destroyed:
             self._append({"op": "destroyed"})
         for name in (PARTY, SHARE):
             self._secrets.forget(name)
 
-    def _made(self) -> str:
+    def _require_keys(self) -> str:
         if not self.record.is_made:
             raise NoTrusteeError(self.folder)
         return self.record.uuid
 
-    def _kept(self, name: str, passphrase: str) -> dict[str, Any]:
-        return self._secrets.kept(name, self._made(), passphrase)
+    def _load_secret(self, name: str, passphrase: str) -> dict[str, Any]:
+        return self._secrets.kept(name, self._require_keys(), passphrase)
 
     def _append(
-        self, said: dict[str, Any], allowed: Callable[[Record], None] = lambda _: None
+        self, entry: dict[str, Any], check_allowed: Callable[[Record], None] = lambda _: None
     ) -> None:
         with self._journal.locked():
             self._refresh()
-            allowed(self.record)
-            self._journal.append([said])
-            self.record = self.record.after(said)
+            check_allowed(self.record)
+            self._journal.append([entry])
+            self.record = self.record.after(entry)
 
     def _refresh(self) -> None:
-        for said in self._journal.read():
-            self.record = self.record.after(said)
+        for entry in self._journal.read():
+            self.record = self.record.after(entry)
         if not self.record.is_made and self._secrets.has(SHARE):
             raise FileMissingError(self.folder / JOURNAL)
 

@@ -1,4 +1,4 @@
-"""The log as a voter or trustee reads it: a folder or an address, held to a policy, every entry authentic."""
+"""Log access for voters and trustees, which verifies an archive against a trust policy and authenticates each entry."""
 
 from __future__ import annotations
 
@@ -25,33 +25,34 @@ COPY: Final = "log"
 
 def held_log(archive: str, policy: Path, copies: Path) -> HeldFolder:
     """
-    The archive in a folder or at an address, held to the *policy* file; a copy of a fetched one stays in *copies*.
+    Open the archive at a path or URL and verify it against the *policy* file.
 
-    Raises ``ArchiveFaultError`` when a proof says no, also for a policy without the root key: events would be
-    believed then. ``ArchiveUnreadableError`` and ``ArchiveAwayError`` when it cannot be read.
+    A downloaded archive is cached in *copies*. Raise ``ArchiveFaultError`` if a proof fails or the policy
+    lacks the root key, without which events cannot be authenticated. Raise ``ArchiveUnreadableError`` or
+    ``ArchiveAwayError`` if the archive cannot be read.
     """
     folder = copies / COPY if "://" in archive else Path(archive)
-    known = policy_in(policy, folder)
-    if known.root_spki is None:
+    trust_policy = policy_in(policy, folder)
+    if trust_policy.root_spki is None:
         raise ArchiveFaultError(str(policy), "the root key (#root …)", "none")
-    return fetch(archive, folder, known) if "://" in archive else hold(folder, known)
+    return fetch(archive, folder, trust_policy) if "://" in archive else hold(folder, trust_policy)
 
 
 def events_in(held: HeldFolder, judges: Sequence[Judge[Any]] = ()) -> Iterator[Event]:
     """
-    The recorded events of a held log, in order; with *judges* every judgement is made again.
+    Yield the recorded events of a verified log in order; if *judges* are given, also recheck every decision.
 
-    Raises ``NotAuthenticError`` at the first entry that was not said by whom it names, ``NotFollowingError`` at the
-    first that does not follow from what stands before it.
+    Raise ``NotAuthenticError`` at the first entry that its stated publisher did not sign, and
+    ``NotFollowingError`` at the first that does not follow from the preceding entries.
     """
     origin, root = held.policy.log.name, held.policy.root_spki
     rejudging = (
         Rejudging(judges, origin=origin, root_spki=root, one_reading=True) if judges else None
     )
-    taking = rejudging or Authenticity(origin, root, one_reading=True)
+    verifier = rejudging or Authenticity(origin, root, one_reading=True)
     for position, raw in held.entries():
         entry = read_entry(position, raw)
-        opened = taking.take(entry)
+        opened = verifier.take(entry)
         if opened is not None and entry.is_recorded:
             yield opened.event
     if rejudging is not None:
@@ -59,5 +60,5 @@ def events_in(held: HeldFolder, judges: Sequence[Judge[Any]] = ()) -> Iterator[E
 
 
 def root_at(held: HeldFolder, size: int) -> str:
-    """The root of the log when it had *size* entries, as a journal keeps it."""
+    """Return the log's root hash at *size* entries, in the base64url form that journals store."""
     return encode_base64url(held.files.root(size))

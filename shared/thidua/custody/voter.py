@@ -1,8 +1,8 @@
 """
-The voter's desk: its credential under a passphrase, and each prepared ballot until it is cast or opened.
+A voter's desk (local workspace): its encrypted credential, and its prepared vote until it is cast or challenged.
 
-A ballot whose randomness was shown must never be cast, or everybody could read it; one that is cast must never be
-opened. The journal says which of the two a ballot is for before either is done.
+A vote whose randomness was revealed must never be cast, because anybody could read it, and a cast vote must
+never be revealed. The journal records which of the two applies before either is done.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ Fate: TypeAlias = Literal["open", "opened", "cast"]
 
 
 class NoCredentialError(RejectError):
-    """No credential was made in this folder yet."""
+    """No voting credential has been generated in this folder."""
 
     remedy = "Chạy trước, khi chưa mở bỏ phiếu: thidua ballot credential / Make one before the ballot opens."
 
@@ -45,7 +45,7 @@ class NoCredentialError(RejectError):
 
 
 class NothingPreparedError(RejectError):
-    """No ballot waits for its voter's decision."""
+    """There is no prepared vote to cast or challenge."""
 
     remedy = "Lập phiếu: thidua ballot cast --prepare / Prepare one first."
 
@@ -54,7 +54,7 @@ class NothingPreparedError(RejectError):
 
 
 class BallotOpenedError(RejectError):
-    """The ballot's randomness was shown: whoever saw it could read the vote, so it is never cast."""
+    """The prepared vote cannot be cast, because its randomness was revealed and would let others read it."""
 
     remedy = "Lập phiếu mới: thidua ballot cast / Prepare a new ballot."
 
@@ -65,7 +65,7 @@ class BallotOpenedError(RejectError):
 
 
 class BallotCastError(RejectError):
-    """The ballot is in the box, or on its way: its randomness is never shown."""
+    """The vote was already cast or is being sent, so its randomness cannot be revealed."""
 
     remedy = "Muốn kiểm tra máy, lập một phiếu khác. / To test the client, prepare another ballot."
 
@@ -76,7 +76,7 @@ class BallotCastError(RejectError):
 
 
 class OtherCredentialError(RejectError):
-    """The roll does not hold the credential of this desk: nothing that is prepared here would be taken."""
+    """This folder's credential is not on the voter roll, so votes prepared here would be refused."""
 
     remedy = (
         "Mã được tạo ở máy khác, đăng ký sau khi mở, hoặc có người dùng khóa ký của đơn vị. / "
@@ -91,7 +91,7 @@ class OtherCredentialError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class VoterRecord:
-    """What the journal says: the election, the public credential, and the newest prepared ballot with its fate."""
+    """A voter's state according to its journal: the election, the public credential, and the latest prepared vote."""
 
     uuid: str = ""
     member: str = ""
@@ -101,10 +101,10 @@ class VoterRecord:
     ballot: str = ""
     fate: Fate = "open"
     cast: tuple[str, ...] = ()
-    """Trackers of the ballots that were cast, in order."""
+    """The trackers of the votes that were cast, in order."""
 
     def after(self, said: Mapping[str, Any]) -> VoterRecord:
-        """The record with one line of the journal more."""
+        """Return the record updated with one more journal entry."""
         match said["op"]:
             case "made":
                 texts = dict(said["registration"])
@@ -125,25 +125,25 @@ class VoterRecord:
                 raise NewerRecordError(str(other))
 
     def may_cast(self, tracker: str) -> None:
-        """Raise unless the ballot *tracker* may be cast: it waits, or was cast before."""
-        self._present(tracker)
+        """Raise an error unless *tracker* identifies the latest prepared vote and its randomness was not revealed."""
+        self._require_prepared(tracker)
         if self.fate == "opened":
             raise BallotOpenedError(tracker)
 
     def may_open(self, tracker: str) -> None:
-        """Raise unless the randomness of the ballot *tracker* may be shown: it waits, or was shown before."""
-        self._present(tracker)
+        """Raise an error unless *tracker* identifies the latest prepared vote and that vote was not cast."""
+        self._require_prepared(tracker)
         if self.fate == "cast":
             raise BallotCastError(tracker)
 
-    def _present(self, tracker: str) -> None:
+    def _require_prepared(self, tracker: str) -> None:
         if self.tracker is None or tracker != self.tracker:
             raise NothingPreparedError
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """A ballot that was opened: for another device, which works out the same text from choices and seed."""
+    """A challenged vote with its choices and random seed, from which another device can reproduce its encryption."""
 
     ballot: str
     choices: tuple[Choice, ...]
@@ -152,9 +152,10 @@ class Shown:
 
 class VoterDesk:
     """
-    One voter of one election in *folder*; one process at a time acts (:meth:`alone`).
+    One voter's credential and prepared vote for one election, stored in *folder*.
 
-    *draw* gives random bytes for sealing, *cost* what one guess of the passphrase takes.
+    Only one process may act at a time (:meth:`alone`). *draw* returns random bytes for encryption, and *cost*
+    sets the key derivation parameters.
     """
 
     def __init__(self, folder: Path, draw: Callable[[int], bytes], cost: Cost = STRONG) -> None:
@@ -166,7 +167,7 @@ class VoterDesk:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Be the one process that acts; raises ``LockedError`` when another does."""
+        """Hold an exclusive lock on the journal, or raise ``LockedError`` if another process holds it."""
         with self._journal.alone():
             self._refresh()
             yield
@@ -175,9 +176,10 @@ class VoterDesk:
         self, group: Group, uuid: str, member: str, passphrase: str, chance: Chance
     ) -> Mapping[str, str]:
         """
-        The public credential of *member* in the election *uuid* and its proof, made once; texts to be registered.
+        Return the public credential and proof that *member* registers for the election *uuid*, generating them once.
 
-        The secret one lies under *passphrase*. Raises :class:`OtherElectionError` in a folder of another election.
+        The secret credential is stored encrypted with *passphrase*. Raise :class:`OtherElectionError` if the
+        folder belongs to another election.
         """
         if self.record.registration is not None:
             if (self.record.uuid, self.record.member) != (uuid, member):
@@ -192,28 +194,28 @@ class VoterDesk:
         return registration
 
     def of_roll(self, public: int | None) -> None:
-        """Raise unless *public*, the unit's credential in the roll, is this desk's."""
+        """Raise an error unless *public*, the unit's credential on the voter roll, is the one stored in this folder."""
         if self.record.registration is None:
             raise NoCredentialError(self.folder)
         if str(public) != self.record.registration["credential"]:
             raise OtherCredentialError
 
     def credential_text(self, passphrase: str) -> str:
-        """The secret credential as it goes onto paper. Raises ``WrongPassphraseError``."""
-        text: str = self._kept(CREDENTIAL, passphrase)["credential"]
+        """Return the secret credential in printable form; may raise ``WrongPassphraseError``."""
+        text: str = self._load_secret(CREDENTIAL, passphrase)["credential"]
         return text
 
     def credential(self, group: Group, passphrase: str) -> Credential:
-        """The credential. Raises ``WrongPassphraseError``."""
+        """Decrypt and return the voter's credential; may raise ``WrongPassphraseError``."""
         return open_credential(group, self.record.uuid, self.credential_text(passphrase))
 
     def prepare(
         self, election: Election, choices: Sequence[Choice], passphrase: str, chance: Chance
     ) -> str:
         """
-        The tracker of a new ballot with *choices*; one that waited before is forgotten.
+        Encrypt *choices* as a new prepared vote, replacing any earlier one, and return its tracker.
 
-        Raises ``BallotFaultError``, without the choices, when a question does not allow them.
+        Raise ``BallotFaultError``, without revealing the choices, if a question does not allow them.
         """
         if self.record.registration is None:
             raise NoCredentialError(self.folder)
@@ -225,7 +227,7 @@ class VoterDesk:
         prepared = prepare_ballot(election, credential, choices, chance)
         self._secrets.forget(PREPARED)
         tracker = prepared.ballot.tracker
-        hidden = {
+        vote_secrets = {
             "tracker": tracker,
             "choices": [list(choice) for choice in choices],
             "seed": prepared.seed.hex(),
@@ -238,14 +240,15 @@ class VoterDesk:
                 "ballot": prepared.ballot.text,
             }
         )
-        self._secrets.keep(PREPARED, self.record.uuid, hidden, passphrase)
+        self._secrets.keep(PREPARED, self.record.uuid, vote_secrets, passphrase)
         return tracker
 
     def cast(self, tracker: str) -> str:
         """
-        The text of the prepared ballot *tracker*, which is from now on to be cast; its randomness is thrown away.
+        Mark the prepared vote *tracker* as cast, delete its randomness and return its encrypted text.
 
-        Again: the same text. Raises :class:`BallotOpenedError`, :class:`NothingPreparedError`.
+        Repeated calls return the same text. Raise :class:`BallotOpenedError` or :class:`NothingPreparedError`
+        if the vote cannot be cast.
         """
         self.record.may_cast(tracker)
         if self.record.fate != "cast":
@@ -255,33 +258,34 @@ class VoterDesk:
 
     def open(self, tracker: str, passphrase: str) -> Shown:
         """
-        What the prepared ballot *tracker* holds, which is from now on never cast.
+        Reveal the choices and random seed of the prepared vote *tracker*, which can then never be cast.
 
-        Again, until another ballot is prepared: the same. Raises :class:`BallotCastError`, ``WrongPassphraseError``.
+        Repeated calls return the same result until another vote is prepared. Raise :class:`BallotCastError`
+        or ``WrongPassphraseError`` if the vote cannot be revealed.
         """
         self.record.may_open(tracker)
-        hidden = self._kept(PREPARED, passphrase)
-        if hidden["tracker"] != tracker:
+        vote_secrets = self._load_secret(PREPARED, passphrase)
+        if vote_secrets["tracker"] != tracker:
             raise FileMissingError(self.folder / PREPARED)
         if self.record.fate != "opened":
             self._append({"op": "opened"}, lambda record: record.may_open(tracker))
-        choices = tuple(tuple(choice) for choice in hidden["choices"])
-        return Shown(self.record.ballot, choices, bytes.fromhex(hidden["seed"]))
+        choices = tuple(tuple(choice) for choice in vote_secrets["choices"])
+        return Shown(self.record.ballot, choices, bytes.fromhex(vote_secrets["seed"]))
 
-    def _kept(self, name: str, passphrase: str) -> dict[str, Any]:
+    def _load_secret(self, name: str, passphrase: str) -> dict[str, Any]:
         if self.record.registration is None:
             raise NoCredentialError(self.folder)
         return self._secrets.kept(name, self.record.uuid, passphrase)
 
     def _append(
-        self, said: dict[str, Any], allowed: Callable[[VoterRecord], None] = lambda _: None
+        self, entry: dict[str, Any], check_allowed: Callable[[VoterRecord], None] = lambda _: None
     ) -> None:
         with self._journal.locked():
             self._refresh()
-            allowed(self.record)
-            self._journal.append([said])
-            self.record = self.record.after(said)
+            check_allowed(self.record)
+            self._journal.append([entry])
+            self.record = self.record.after(entry)
 
     def _refresh(self) -> None:
-        for said in self._journal.read():
-            self.record = self.record.after(said)
+        for entry in self._journal.read():
+            self.record = self.record.after(entry)

@@ -1,6 +1,6 @@
 """
-The secret ballot's cryptography: what voters, trustees and auditors compute, without broker or database.
+Cryptography of secret ballots for voters, trustees and auditors; it needs no message broker or database.
 
-Formats and formulas are those of the Belenios specification 2.0, so that `belenios-tool` reads the same
-archives. Chance enters as one function (``chance(n)`` is uniform in [0, n)); nothing here keeps a secret.
+Formats and formulas follow the Belenios specification 2.0, so `belenios-tool` can read the same archives.
+Callers supply randomness as a function: ``chance(n)`` is uniform in [0, n). This package stores no secrets.
 """

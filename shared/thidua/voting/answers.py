@@ -1,4 +1,4 @@
-"""One encrypted answer of a ballot, with the proofs that it keeps its question's rule (specification 4.11, 4.12)."""
+"""An encrypted answer to one question, with proofs that it obeys the question's limits (Belenios specification 4.11, 4.12)."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """Ciphertexts of the choices; a proof of 0 or 1 for each; one of their sum; two where blank is allowed."""
+    """An encrypted answer: a ciphertext and 0-or-1 proof per choice, a proof for their sum, and an optional blank proof."""
 
     choices: tuple[Ciphertext, ...]
     individual: tuple[tuple[Proof, ...], ...]
@@ -36,50 +36,50 @@ class Answer:
     blank: tuple[Proof, ...] | None
 
     def document(self) -> dict[str, object]:
-        """As it is written in the ballot."""
+        """Return the answer's JSON object as it appears in a ballot."""
         document: dict[str, object] = {
             "choices": [choice.document() for choice in self.choices],
-            "individual_proofs": [_documents(proofs) for proofs in self.individual],
-            "overall_proof": _documents(self.overall),
+            "individual_proofs": [_proofs_to_json(proofs) for proofs in self.individual],
+            "overall_proof": _proofs_to_json(self.overall),
         }
         if self.blank is not None:
-            document["blank_proof"] = _documents(self.blank)
+            document["blank_proof"] = _proofs_to_json(self.blank)
         return document
 
 
 @dataclass(frozen=True, slots=True)
 class Statements:
-    """What an answer's proofs say: prefix and branches of each, the same for prover and verifier."""
+    """The statements that an answer's proofs establish, with the hash prefixes that prover and verifier share."""
 
     group: Group
     key: int
     question: Question
     bound: str
-    """Fingerprint and public credential: no proof can be carried to another ballot."""
+    """The election fingerprint and public credential, which prevent reusing a proof in another ballot."""
     choices: tuple[Ciphertext, ...]
 
     def individual_prefix(self, at: int) -> str:
-        """Of the proof that choice *at* is 0 or 1."""
+        """Return the hash prefix of the proof that choice *at* is 0 or 1."""
         return f"prove|{self.bound}|{self.choices[at]}|"
 
     @property
     def overall_prefix(self) -> str:
-        """Of the proof about the sum."""
+        """The hash prefix of the proof that the sum of the choices is within the allowed range."""
         if self.question.blank:
-            return f"bproof1|{self._all}|"
-        return f"prove|{self._all}|{added(self.group, self.choices)}|"
+            return f"bproof1|{self._binding_and_choices}|"
+        return f"prove|{self._binding_and_choices}|{added(self.group, self.choices)}|"
 
     @property
     def blank_prefix(self) -> str:
-        """Of the proof that blank and answers exclude each other."""
-        return f"bproof0|{self._all}|"
+        """The hash prefix of the proof that a blank answer has no other choice selected."""
+        return f"bproof0|{self._binding_and_choices}|"
 
     @property
-    def _all(self) -> str:
+    def _binding_and_choices(self) -> str:
         return f"{self.bound}|{','.join(map(str, self.choices))}"
 
     def sums(self) -> range:
-        """The sums that the question allows."""
+        """Return the range of the number of choices that the question allows a voter to select."""
         return range(self.question.least, self.question.most + 1)
 
 
@@ -87,75 +87,76 @@ def make_answer(
     group: Group, key: int, question: Question, bound: str, choice: Choice, chance: Chance
 ) -> Answer:
     """
-    *choice* encrypted under *key*, with its proofs.
+    Encrypt *choice* with the public *key* and prove that it is a valid answer.
 
-    Raises BallotFaultError, without saying the choice, when the question does not allow it.
+    Raise BallotFaultError, without revealing the choice, if the question does not allow it.
     """
     if not question.allows(choice):
         raise BallotFaultError("choice", Shape.WHAT_THE_QUESTION_ALLOWS, Shape.ANOTHER_CHOICE)
     openings = [Opening(number, chance(group.q)) for number in choice]
     ciphertexts = tuple(encrypt(group, key, opening) for opening in openings)
-    said = Statements(group, key, question, bound, ciphertexts)
+    statements = Statements(group, key, question, bound, ciphertexts)
 
     def prove(prefix: str, branches: Sequence[tuple[Opening, int]]) -> tuple[Proof, ...]:
         return prove_one_of(group, key, prefix, branches, chance)
 
     individual = tuple(
-        prove(said.individual_prefix(at), [(opening, 0), (opening, 1)])
-        for at, opening in enumerate(openings)
+        prove(statements.individual_prefix(index), [(opening, 0), (opening, 1)])
+        for index, opening in enumerate(openings)
     )
     counted = openings[1:] if question.blank else openings
     total = Opening(
         sum(each.number for each in counted), sum(each.randomness for each in counted) % group.q
     )
-    overall = [(total, number) for number in said.sums()]
+    overall = [(total, number) for number in statements.sums()]
     if not question.blank:
-        return Answer(ciphertexts, individual, prove(said.overall_prefix, overall), None)
+        return Answer(ciphertexts, individual, prove(statements.overall_prefix, overall), None)
     return Answer(
         ciphertexts,
         individual,
-        prove(said.overall_prefix, [(openings[0], 1), *overall]),
-        prove(said.blank_prefix, [(openings[0], 0), (total, 0)]),
+        prove(statements.overall_prefix, [(openings[0], 1), *overall]),
+        prove(statements.blank_prefix, [(openings[0], 0), (total, 0)]),
     )
 
 
 def read_answer(group: Group, question: Question, value: Any, path: str) -> Answer:
-    """The answer in *value*, in the shape its question asks for. Raises BallotFaultError."""
+    """Parse *value* as an encrypted answer to *question*, or raise BallotFaultError."""
     names = ["choices", "individual_proofs", "overall_proof"]
-    read = members(value, path, *names, *(["blank_proof"] if question.blank else []))
+    fields = members(value, path, *names, *(["blank_proof"] if question.blank else []))
     width = question.width
     choices = tuple(
-        read_ciphertext(group, each, f"{path}/choices/{at}")
-        for at, each in enumerate(items(read["choices"], f"{path}/choices", width))
+        read_ciphertext(group, item, f"{path}/choices/{index}")
+        for index, item in enumerate(items(fields["choices"], f"{path}/choices", width))
     )
-    here = f"{path}/individual_proofs"
+    proofs_path = f"{path}/individual_proofs"
     individual = tuple(
-        read_proofs(group, each, f"{here}/{at}", 2)
-        for at, each in enumerate(items(read["individual_proofs"], here, width))
+        read_proofs(group, item, f"{proofs_path}/{index}", 2)
+        for index, item in enumerate(items(fields["individual_proofs"], proofs_path, width))
     )
     branches = question.most - question.least + 1 + question.blank
-    overall = read_proofs(group, read["overall_proof"], f"{path}/overall_proof", branches)
+    overall = read_proofs(group, fields["overall_proof"], f"{path}/overall_proof", branches)
     if not question.blank:
         return Answer(choices, individual, overall, None)
-    blank = read_proofs(group, read["blank_proof"], f"{path}/blank_proof", 2)
+    blank = read_proofs(group, fields["blank_proof"], f"{path}/blank_proof", 2)
     return Answer(choices, individual, overall, blank)
 
 
 def read_ciphertext(group: Group, value: Any, path: str) -> Ciphertext:
-    """The ciphertext in *value*, both halves in the group. Raises BallotFaultError."""
-    read = members(value, path, "alpha", "beta")
+    """Parse *value* as a ciphertext of two group elements, or raise BallotFaultError."""
+    fields = members(value, path, "alpha", "beta")
     return Ciphertext(
-        group.element(read["alpha"], f"{path}/alpha"), group.element(read["beta"], f"{path}/beta")
+        group.element(fields["alpha"], f"{path}/alpha"),
+        group.element(fields["beta"], f"{path}/beta"),
     )
 
 
 def check_answer(
     group: Group, key: int, question: Question, bound: str, answer: Answer, path: str
 ) -> None:
-    """Raise BallotFaultError, naming the proof, unless all proofs of *answer* hold."""
-    said = Statements(group, key, question, bound, answer.choices)
+    """Verify all proofs of *answer*, and raise BallotFaultError naming the first invalid one."""
+    statements = Statements(group, key, question, bound, answer.choices)
 
-    def need(
+    def verify(
         prefix: str, branches: Sequence[tuple[Ciphertext, int]], proofs: Sequence[Proof], name: str
     ) -> None:
         if not one_of_holds(group, key, prefix, branches, proofs):
@@ -163,19 +164,19 @@ def check_answer(
                 f"{path}/{name}", Shape.PROOF_THAT_HOLDS, Shape.ONE_THAT_DOES_NOT
             )
 
-    for at, (cipher, proofs) in enumerate(zip(answer.choices, answer.individual, strict=True)):
+    for index, (cipher, proofs) in enumerate(zip(answer.choices, answer.individual, strict=True)):
         branches = [(cipher, 0), (cipher, 1)]
-        need(said.individual_prefix(at), branches, proofs, f"individual_proofs/{at}")
+        verify(statements.individual_prefix(index), branches, proofs, f"individual_proofs/{index}")
     counted = answer.choices[1:] if question.blank else answer.choices
     total = added(group, counted)
-    overall = [(total, number) for number in said.sums()]
+    overall = [(total, number) for number in statements.sums()]
     if question.blank:
         blank = answer.choices[0]
         overall = [(blank, 1), *overall]
-        both = [(blank, 0), (total, 0)]
-        need(said.blank_prefix, both, answer.blank or (), "blank_proof")
-    need(said.overall_prefix, overall, answer.overall, "overall_proof")
+        blank_branches = [(blank, 0), (total, 0)]
+        verify(statements.blank_prefix, blank_branches, answer.blank or (), "blank_proof")
+    verify(statements.overall_prefix, overall, answer.overall, "overall_proof")
 
 
-def _documents(proofs: Sequence[Proof]) -> list[dict[str, str]]:
+def _proofs_to_json(proofs: Sequence[Proof]) -> list[dict[str, str]]:
     return [proof.document() for proof in proofs]

@@ -1,4 +1,4 @@
-"""Powers modulo a large prime: by gmpy2 where it can be imported, else by Python alone, with the same results."""
+"""Modular exponentiation with gmpy2 if it is installed, or in pure Python with identical results."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ _WINDOW: Final = 256
 @dataclass(frozen=True, slots=True)
 class Arithmetic:
     """
-    One way to compute; what enters and leaves is always ``int``.
+    A backend for modular exponentiation, whose power functions take and return ``int``.
 
-    ``secret_power`` takes a time that does not depend on the exponent, as far as the backend can: Python's
-    own numbers promise nothing of the kind, so trustees should install gmpy2 (``thidua[voting]``).
+    ``secret_power`` runs in time independent of the exponent if the backend supports that. Python's integers
+    do not, so trustees should install gmpy2 (``thidua[voting]``).
     """
 
     name: str
@@ -43,7 +43,7 @@ else:
         return int(gmpy2.powmod(base, exponent, modulus))
 
     def _fast_secret_power(base: int, exponent: int, modulus: int) -> int:
-        # powmod_sec takes positive exponents only; zero is no secret anybody draws.
+        # powmod_sec accepts only positive exponents; a random secret is practically never zero.
         power = gmpy2.powmod_sec if exponent > 0 else gmpy2.powmod
         return int(power(base, exponent, modulus))
 
@@ -53,7 +53,7 @@ BEST: Final = FAST or PURE
 
 
 class Table:
-    """Powers ``base^(digit * 256^row)``: a power becomes one look-up and one product per byte of the exponent."""
+    """Precomputed powers ``base^(digit * 256^row)``, which reduce exponentiation to one multiplication per exponent byte."""
 
     __slots__ = ("_modulus", "_one", "_rows")
 
@@ -70,10 +70,10 @@ class Table:
         self._rows = rows
 
     def power(self, exponent: int) -> int:
-        """The base to *exponent*, which is at least 0 and has at most the table's bits."""
-        found, modulus = self._one, self._modulus
+        """Raise the base to *exponent*, which must be non-negative and fit the table's bit length."""
+        result, modulus = self._one, self._modulus
         digits = exponent.to_bytes(len(self._rows), "little")
         for row, digit in zip(self._rows, digits, strict=True):
             if digit:
-                found = found * row[digit] % modulus
-        return int(found)
+                result = result * row[digit] % modulus
+        return int(result)

@@ -1,4 +1,4 @@
-"""A ballot: encrypted answers, signed with the voter's credential (specification 4.13 to 4.15)."""
+"""An encrypted vote (a Belenios ballot), signed with the voter's credential (Belenios specification 4.13 to 4.15)."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ if TYPE_CHECKING:
     from thidua.voting.questions import Choice, Question
 
 MOST_BYTES: Final = 45_000
-"""Of a ballot's text: what fits an entry of the log beside its envelope."""
-_ELEMENT: Final = 617
-_SCALAR: Final = 77
-_NAMES: Final = 420
-"""Members, hashes and punctuation of a ballot besides answers and credential."""
+"""The maximum size of an encrypted vote's text, so that it fits in one log entry with its envelope."""
+_MAX_ELEMENT_DIGITS: Final = 617
+_MAX_SCALAR_DIGITS: Final = 77
+_OVERHEAD_BYTES: Final = 420
+"""The bytes that field names, hashes and punctuation add to an encrypted vote, beyond its answers and credential."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ballot:
-    """A ballot of *election* that was read; *text* is the one text it can have."""
+    """A parsed encrypted vote; *text* is its canonical serialisation."""
 
     text: str
     credential: int
@@ -48,7 +48,7 @@ class Ballot:
 
     @property
     def tracker(self) -> str:
-        """What the voter keeps, to find the ballot in the box."""
+        """The hash of the encrypted vote, which the voter keeps to find it among the cast votes."""
         return short_hash(self.text)
 
 
@@ -56,9 +56,9 @@ def make_ballot(
     election: Election, credential: Credential, choices: Sequence[Choice], chance: Chance
 ) -> Ballot:
     """
-    The ballot with one choice per question, encrypted, proven and signed.
+    Encrypt one choice per question, add the validity proofs and sign the vote.
 
-    Raises BallotFaultError when a question does not allow its choice; the message does not say the choice.
+    Raise BallotFaultError, without revealing the choice, if a question does not allow it.
     """
     answers = make_answers(election, credential.public, choices, chance)
     return sign_ballot(election, credential, answers, chance)
@@ -67,7 +67,7 @@ def make_ballot(
 def make_answers(
     election: Election, credential: int, choices: Sequence[Choice], chance: Chance
 ) -> tuple[Answer, ...]:
-    """The answers of a ballot under the public *credential*; a function of *chance* and the rest alone."""
+    """Encrypt and prove a vote's answers for the public *credential*; the result is deterministic given *chance*."""
     if len(choices) != len(election.questions):
         raise BallotFaultError("choices", f"{len(election.questions)} choices", f"{len(choices)}")
     bound = f"{election.fingerprint}|{credential}"
@@ -81,60 +81,63 @@ def sign_ballot(
     election: Election, credential: Credential, answers: tuple[Answer, ...], chance: Chance
 ) -> Ballot:
     """
-    The ballot with *answers*, signed.
+    Sign *answers* with the voter's credential and return the complete encrypted vote.
 
-    *chance* must never be shown to anybody, not even of a ballot that is thrown away: it gives the credential.
+    Never reveal the randomness from *chance*, even for a discarded vote: it would expose the secret
+    credential.
     """
     group = election.group
-    unsigned = _unsigned(election, credential.public, answers)
+    unsigned = _unsigned_json(election, credential.public, answers)
     digest = short_hash(written(unsigned))
     signature = prove_knowledge(group, f"sig|{digest}|", [group.g], credential.secret, chance)
-    text = written(_signed(unsigned, digest, signature))
+    text = written(_signed_json(unsigned, digest, signature))
     return Ballot(text, credential.public, answers, digest, signature)
 
 
 def read_ballot(election: Election, text: str, path: str = "ballot") -> Ballot:
     """
-    The ballot in *text*, every number in its place and in the group; the proofs are `check_ballot`'s.
+    Parse an encrypted vote and check its structure and group elements; `check_ballot` verifies the proofs.
 
-    Raises BallotFaultError for a ballot of another election, of another shape, too long, or not canonical.
+    Raise BallotFaultError if the vote is for another election, malformed, too long or not canonical.
     """
     if len(text.encode(errors="replace")) > MOST_BYTES:
         raise BallotFaultError(path, Shape.AT_MOST_BYTES(MOST_BYTES), Shape.MORE)
     names = ("election_uuid", "election_hash", "credential", "answers", "signature")
-    read = members(parse(text, path), path, *names)
+    fields = members(parse(text, path), path, *names)
     for name, expected in (
         ("election_uuid", election.uuid),
         ("election_hash", election.fingerprint),
     ):
-        if (given := string(read[name], f"{path}/{name}")) != expected:
-            raise BallotFaultError(f"{path}/{name}", expected, shown(given))
-    signature = members(read["signature"], f"{path}/signature", "hash", "proof")
-    listed = items(read["answers"], f"{path}/answers", len(election.questions))
+        if (actual := string(fields[name], f"{path}/{name}")) != expected:
+            raise BallotFaultError(f"{path}/{name}", expected, shown(actual))
+    signature = members(fields["signature"], f"{path}/signature", "hash", "proof")
+    raw_answers = items(fields["answers"], f"{path}/answers", len(election.questions))
     group = election.group
     ballot = Ballot(
         text=text,
-        credential=group.element(read["credential"], f"{path}/credential"),
+        credential=group.element(fields["credential"], f"{path}/credential"),
         answers=tuple(
-            read_answer(group, question, each, f"{path}/answers/{at}")
-            for at, (question, each) in enumerate(zip(election.questions, listed, strict=True))
+            read_answer(group, question, raw_answer, f"{path}/answers/{index}")
+            for index, (question, raw_answer) in enumerate(
+                zip(election.questions, raw_answers, strict=True)
+            )
         ),
         digest=string(signature["hash"], f"{path}/signature/hash"),
         signature=read_proof(group, signature["proof"], f"{path}/signature/proof"),
     )
-    unsigned = _unsigned(election, ballot.credential, ballot.answers)
-    require_canonical(text, _signed(unsigned, ballot.digest, ballot.signature), path)
+    unsigned = _unsigned_json(election, ballot.credential, ballot.answers)
+    require_canonical(text, _signed_json(unsigned, ballot.digest, ballot.signature), path)
     return ballot
 
 
 def check_ballot(election: Election, ballot: Ballot, path: str = "ballot") -> None:
     """
-    Raise BallotFaultError unless the signature and all proofs of *ballot* hold.
+    Raise BallotFaultError unless the signature and all proofs of *ballot* are valid.
 
-    Whether the credential is on the roll, and the ballot the first of its text, is for the caller to ask.
+    The caller must check that the credential is on the voter roll and that the vote is not a duplicate.
     """
     group = election.group
-    digest = short_hash(written(_unsigned(election, ballot.credential, ballot.answers)))
+    digest = short_hash(written(_unsigned_json(election, ballot.credential, ballot.answers)))
     if ballot.digest != digest:
         raise BallotFaultError(f"{path}/signature/hash", digest, shown(ballot.digest))
     powers = [(group.g, ballot.credential)]
@@ -143,22 +146,26 @@ def check_ballot(election: Election, ballot: Ballot, path: str = "ballot") -> No
             f"{path}/signature/proof", Shape.SIGNATURE_WITH_THE_CREDENTIAL, Shape.ANOTHER_VALUE
         )
     bound = f"{election.fingerprint}|{ballot.credential}"
-    for at, (question, answer) in enumerate(zip(election.questions, ballot.answers, strict=True)):
-        check_answer(group, election.key, question, bound, answer, f"{path}/answers/{at}")
+    for index, (question, answer) in enumerate(
+        zip(election.questions, ballot.answers, strict=True)
+    ):
+        check_answer(group, election.key, question, bound, answer, f"{path}/answers/{index}")
 
 
 def largest_ballot(questions: Sequence[Question]) -> int:
-    """The most bytes a ballot on *questions* can take; more than MOST_BYTES cannot be voted on."""
-    proof = len('{"challenge":"","response":""},') + 2 * _SCALAR
-    choice = len('{"alpha":"","beta":""},') + 2 * _ELEMENT + 2 * proof + len("[],")
-    size = _NAMES + _ELEMENT + 2 * _SCALAR
+    """Return the maximum size in bytes of an encrypted vote on *questions*, which must not exceed ``MOST_BYTES``."""
+    proof = len('{"challenge":"","response":""},') + 2 * _MAX_SCALAR_DIGITS
+    choice = len('{"alpha":"","beta":""},') + 2 * _MAX_ELEMENT_DIGITS + 2 * proof + len("[],")
+    size = _OVERHEAD_BYTES + _MAX_ELEMENT_DIGITS + 2 * _MAX_SCALAR_DIGITS
     for question in questions:
         sums = question.most - question.least + 1 + (3 if question.blank else 0)
         size += question.width * choice + sums * proof + 100
     return size
 
 
-def _unsigned(election: Election, credential: int, answers: Sequence[Answer]) -> dict[str, object]:
+def _unsigned_json(
+    election: Election, credential: int, answers: Sequence[Answer]
+) -> dict[str, object]:
     return {
         "election_uuid": election.uuid,
         "election_hash": election.fingerprint,
@@ -167,5 +174,5 @@ def _unsigned(election: Election, credential: int, answers: Sequence[Answer]) ->
     }
 
 
-def _signed(unsigned: dict[str, object], digest: str, signature: Proof) -> dict[str, object]:
+def _signed_json(unsigned: dict[str, object], digest: str, signature: Proof) -> dict[str, object]:
     return {**unsigned, "signature": {"hash": digest, "proof": signature.document()}}

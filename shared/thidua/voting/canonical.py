@@ -1,4 +1,4 @@
-"""Canonical JSON, decimal numbers and hashes of Belenios 2.0 (specification 4.1, 4.2, 4.15), read strictly."""
+"""Strict parsing and writing of canonical JSON, decimal numbers and hashes (Belenios 2.0 specification 4.1, 4.2, 4.15)."""
 
 from __future__ import annotations
 
@@ -14,64 +14,67 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 MOST_DIGITS: Final = 617
-"""Of the largest number that is written: an element of a 2048-bit group."""
+"""The maximum number of decimal digits in a serialised number, that of an element of a 2048-bit group."""
 MOST_TEXT: Final = 64 * 1024 * 1024
-_SHOWN: Final = 40
-_INTEGER_DIGITS: Final = 10
+_MAX_QUOTED_LENGTH: Final = 40
+_MAX_INTEGER_DIGITS: Final = 10
 
 
 def written(document: object) -> str:
-    """*document* without spaces, in the order of its members, letters as they are."""
+    """Serialise *document* as compact JSON, keeping the field order and leaving non-ASCII characters unescaped."""
     return json.dumps(document, separators=(",", ":"), ensure_ascii=False)
 
 
 def hex_hash(text: str | bytes) -> str:
-    """SHA-256 in 64 lower-case hexadecimal digits."""
+    """Return the SHA-256 hash as 64 lower-case hexadecimal digits."""
     return sha256(text.encode() if isinstance(text, str) else text).hexdigest()
 
 
 def short_hash(text: str) -> str:
-    """SHA-256 in 43 characters of standard base64 without padding: fingerprints and trackers."""
+    """Return the SHA-256 hash as 43 characters of unpadded standard base64, the format of fingerprints and trackers."""
     return b64encode(sha256(text.encode()).digest()).decode().rstrip("=")
 
 
 def parse(text: str, path: str) -> Any:
     """
-    The JSON value in *text*.
+    Parse *text* as JSON.
 
-    Raises BallotFaultError for other text, a member named twice, fractions, and numbers beyond ten digits.
+    Raise BallotFaultError for invalid JSON, duplicate field names, non-integer numbers and integers of more
+    than ten digits.
     """
     if len(string(text, path)) > MOST_TEXT:
         raise BallotFaultError(path, Shape.AT_MOST_CHARACTERS(MOST_TEXT), f"{len(text)}")
 
-    def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-        members = dict(pairs)
-        if len(members) != len(pairs):
+    def reject_duplicate_fields(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+        fields = dict(pairs)
+        if len(fields) != len(pairs):
             raise BallotFaultError(path, Shape.UNIQUE_MEMBER_NAMES, Shape.NAME_TWICE)
-        return members
+        return fields
 
-    def whole(digits: str) -> int:
-        if len(digits) > _INTEGER_DIGITS:
-            raise BallotFaultError(path, Shape.AT_MOST_DIGITS(_INTEGER_DIGITS), f"{len(digits)}")
+    def parse_integer(digits: str) -> int:
+        if len(digits) > _MAX_INTEGER_DIGITS:
+            raise BallotFaultError(
+                path, Shape.AT_MOST_DIGITS(_MAX_INTEGER_DIGITS), f"{len(digits)}"
+            )
         return int(digits)
 
-    def no_fraction(_: str) -> NoReturn:
+    def reject_non_integer(_: str) -> NoReturn:
         raise BallotFaultError(path, Shape.WHOLE_NUMBERS, Shape.FRACTION_OR_INFINITY)
 
     try:
         return json.loads(
             text,
-            object_pairs_hook=unique,
-            parse_int=whole,
-            parse_float=no_fraction,
-            parse_constant=no_fraction,
+            object_pairs_hook=reject_duplicate_fields,
+            parse_int=parse_integer,
+            parse_float=reject_non_integer,
+            parse_constant=reject_non_integer,
         )
     except (json.JSONDecodeError, RecursionError):
         raise BallotFaultError(path, "JSON", shown(text)) from None
 
 
 def require_canonical(text: str, document: object, path: str) -> None:
-    """Raise BallotFaultError unless *text* is exactly how *document* is written."""
+    """Raise BallotFaultError unless *text* is exactly the canonical serialisation of *document*."""
     if text != written(document):
         raise BallotFaultError(path, Shape.CANONICAL_TEXT, Shape.SAME_CONTENT_WRITTEN_OTHERWISE)
 
@@ -79,7 +82,7 @@ def require_canonical(text: str, document: object, path: str) -> None:
 def members(
     value: object, path: str, *required: str, optional: Sequence[str] = ()
 ) -> dict[str, Any]:
-    """*value* when it is an object with the *required* members and none but the *optional* besides."""
+    """Return *value* after checking that it is a JSON object with all *required* fields and otherwise only *optional* ones."""
     if not isinstance(value, dict):
         raise BallotFaultError(path, Shape.OBJECT, kind_of(value))
     for name in required:
@@ -92,7 +95,7 @@ def members(
 
 
 def items(value: object, path: str, count: int | None = None) -> list[Any]:
-    """*value* when it is a list, of *count* items where that is said."""
+    """Return *value* after checking that it is a list, with exactly *count* items if *count* is given."""
     if not isinstance(value, list):
         raise BallotFaultError(path, Shape.LIST, kind_of(value))
     if count is not None and len(value) != count:
@@ -101,7 +104,7 @@ def items(value: object, path: str, count: int | None = None) -> list[Any]:
 
 
 def string(value: object, path: str) -> str:
-    """*value* when it is text that UTF-8 can hold."""
+    """Return *value* after checking that it is a string that can be encoded as UTF-8."""
     if not isinstance(value, str):
         raise BallotFaultError(path, Shape.TEXT, kind_of(value))
     try:
@@ -112,14 +115,14 @@ def string(value: object, path: str) -> str:
 
 
 def integer(value: object, path: str, least: int, most: int) -> int:
-    """*value* when it is a whole JSON number from *least* to *most*."""
+    """Return *value* after checking that it is an integer from *least* to *most* inclusive."""
     if type(value) is not int or not least <= value <= most:
         raise BallotFaultError(path, Shape.NUMBER_BETWEEN(least, most), shown(repr(value)))
     return value
 
 
 def decimal(value: object, path: str) -> int:
-    """The number that the decimal string *value* stands for; no sign, no leading zero."""
+    """Parse a string of decimal digits without a sign or leading zeros."""
     if (
         not isinstance(value, str)
         or not 0 < len(value) <= MOST_DIGITS
@@ -131,13 +134,13 @@ def decimal(value: object, path: str) -> int:
 
 
 def shown(text: str) -> str:
-    """*text* as ASCII, cut to what fits a message."""
-    quoted = ascii(text[: _SHOWN + 1])
-    return quoted if len(text) <= _SHOWN else f"{quoted[:_SHOWN]}…"
+    """Quote *text* in ASCII and truncate it for use in an error message."""
+    quoted = ascii(text[: _MAX_QUOTED_LENGTH + 1])
+    return quoted if len(text) <= _MAX_QUOTED_LENGTH else f"{quoted[:_MAX_QUOTED_LENGTH]}…"
 
 
 def kind_of(value: object) -> str:
-    """What sort of JSON value *value* is, never its content."""
+    """Describe the JSON type of *value* for an error message, without revealing its content."""
     return {
         str: "text",
         int: "a number",

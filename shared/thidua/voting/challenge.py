@@ -1,4 +1,4 @@
-"""Cast or challenge: a prepared ballot is either cast, or opened on another device and thrown away."""
+"""Cast-or-challenge verification: a prepared vote is either cast, or audited on another device and discarded."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ if TYPE_CHECKING:
     from thidua.voting.questions import Choice
 
 SEED_BYTES: Final = 32
-_SPARE: Final = 16
-"""Bytes drawn beyond the bound's own, so that a remainder is uniform to 2^-128."""
+_EXTRA_RANDOM_BYTES: Final = 16
+"""The number of extra random bytes that keeps the bias of a modular reduction below 2^-128."""
 
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
     """
-    A ballot whose tracker was shown, before its voter decided what becomes of it.
+    An encrypted vote that the voter has yet to cast or challenge, with the random seed of its encryption.
 
-    Show *seed* and the ballot can be opened by everybody; it must never be cast then.
+    Anybody who learns *seed* can read the vote, so a vote whose seed was revealed must never be cast.
     """
 
     ballot: Ballot
@@ -44,7 +44,7 @@ class Prepared:
 def prepare_ballot(
     election: Election, credential: Credential, choices: Sequence[Choice], chance: Chance
 ) -> Prepared:
-    """A ballot that can be challenged: one fresh seed makes the answers, and never the signature."""
+    """Prepare a vote that can be challenged: a fresh seed supplies the randomness of the answers, but not of the signature."""
     seed = bytes(chance(256) for _ in range(SEED_BYTES))
     answers = make_answers(election, credential.public, choices, seeded(seed))
     return Prepared(sign_ballot(election, credential, answers, chance), seed)
@@ -52,9 +52,9 @@ def prepare_ballot(
 
 def check_challenge(election: Election, text: str, choices: Sequence[Choice], seed: bytes) -> None:
     """
-    Raise BallotFaultError unless the ballot *text* holds exactly *choices*, made from *seed*.
+    Raise BallotFaultError unless the vote *text* is the encryption of exactly *choices* with *seed*.
 
-    For another device than the one that prepared the ballot; it needs no secret of the voter.
+    Run this on a different device from the one that prepared the vote. The voter's credential is not needed.
     """
     if len(seed) != SEED_BYTES:
         raise BallotFaultError("seed", Shape.BYTES(SEED_BYTES), f"{len(seed)}")
@@ -65,15 +65,15 @@ def check_challenge(election: Election, text: str, choices: Sequence[Choice], se
 
 
 def seeded(seed: bytes) -> Chance:
-    """Chance that is a function of *seed*: SHA-256 of the seed and a counter, as many times as the bound asks."""
-    drawn = 0
+    """Return a deterministic random number function based on SHA-256 of *seed* and a counter."""
+    counter = 0
 
-    def below(bound: int) -> int:
-        nonlocal drawn
+    def random_below(bound: int) -> int:
+        nonlocal counter
         raw = b""
-        while len(raw) < (bound.bit_length() + 7) // 8 + _SPARE:
-            raw += sha256(seed + drawn.to_bytes(8, "big")).digest()
-            drawn += 1
+        while len(raw) < (bound.bit_length() + 7) // 8 + _EXTRA_RANDOM_BYTES:
+            raw += sha256(seed + counter.to_bytes(8, "big")).digest()
+            counter += 1
         return int.from_bytes(raw, "big") % bound
 
-    return below
+    return random_below

@@ -1,4 +1,4 @@
-"""Many ballots checked on several cores, a share for each process."""
+"""Parallel verification of encrypted votes in multiple processes."""
 
 from __future__ import annotations
 
@@ -14,36 +14,36 @@ from thidua.voting.faults import BallotFaultError
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-_WORTH_A_PROCESS: Final = 32
-"""Ballots whose check takes longer than a process takes to start."""
+_MIN_BALLOTS_PER_PROCESS: Final = 32
+"""The number of votes whose verification takes longer than starting a process."""
 
 
 def jobs_for(ballots: int) -> int:
-    """How many processes are worth starting for that many ballots on this machine."""
-    return max(1, min(os.cpu_count() or 1, ballots // _WORTH_A_PROCESS))
+    """Return the number of processes worth starting to verify that many votes on this machine."""
+    return max(1, min(os.cpu_count() or 1, ballots // _MIN_BALLOTS_PER_PROCESS))
 
 
 def check_ballots(election_text: str, texts: Sequence[str], jobs: int) -> dict[str, Ballot]:
     """
-    By text, those of *texts* that are ballots of the election in which everything holds.
+    Verify *texts* in parallel and return the valid votes, keyed by text.
 
-    What is wrong with the others is `read_ballot`'s and `check_ballot`'s to say.
+    Invalid votes are omitted; use `read_ballot` and `check_ballot` to get their errors.
     """
-    shares = [texts[at::jobs] for at in range(jobs)]
+    batches = [texts[offset::jobs] for offset in range(jobs)]
     context = multiprocessing.get_context("spawn")
     with ProcessPoolExecutor(jobs, mp_context=context) as pool:
-        found = list(pool.map(_holding, [election_text] * jobs, shares))
-    return {ballot.text: ballot for share in found for ballot in share}
+        results = list(pool.map(_valid_ballots, [election_text] * jobs, batches))
+    return {ballot.text: ballot for batch in results for ballot in batch}
 
 
-def _holding(election_text: str, texts: Sequence[str]) -> list[Ballot]:
+def _valid_ballots(election_text: str, texts: Sequence[str]) -> list[Ballot]:
     election = read_election(election_text).prepared()
-    held = []
+    valid = []
     for text in texts:
         try:
             ballot = read_ballot(election, text)
             check_ballot(election, ballot)
         except BallotFaultError:
             continue
-        held.append(ballot)
-    return held
+        valid.append(ballot)
+    return valid

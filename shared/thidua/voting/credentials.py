@@ -1,4 +1,4 @@
-"""Voting credentials, made by the voter's own client (Belenios specification 2.0, section 4.8)."""
+"""Voting credentials, which the voter's own client generates (Belenios specification 2.0, section 4.8)."""
 
 from __future__ import annotations
 
@@ -16,46 +16,46 @@ if TYPE_CHECKING:
 
 BASE58: Final = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 _DIGITS: Final = 14
-_CHECK: Final = 53
-_GROUP: Final = 3
-_ROUNDS: Final = 1000
+_CHECKSUM_MODULUS: Final = 53
+_DIGITS_PER_GROUP: Final = 3
+_PBKDF2_ITERATIONS: Final = 1000
 
 
 @dataclass(frozen=True, slots=True)
 class Credential:
-    """The right to one ballot: the secret exponent, never printed, and the public element of the roll."""
+    """A voter's key pair: a secret exponent, which is never printed, and the public element listed on the voter roll."""
 
     secret: int = field(repr=False)
     public: int
 
 
 def draw_base58(length: int, chance: Chance) -> str:
-    """*length* characters of Base58: an election's uuid takes 14, a trustee's seed 22."""
+    """Return *length* random Base58 characters; an election's UUID has 14 and a trustee's seed 22."""
     return "".join(BASE58[chance(len(BASE58))] for _ in range(length))
 
 
 def draw_credential(chance: Chance) -> str:
-    """A new secret credential as people keep it, ``XXX-XXX-XXX-XXX-XXX``: 82 bits and a check digit."""
+    """Generate a secret credential in the printable form ``XXX-XXX-XXX-XXX-XXX``, with 82 random bits and a check digit."""
     digits = draw_base58(_DIGITS, chance)
-    return _dashed(digits + _check_digit(digits))
+    return _insert_dashes(digits + _check_digit(digits))
 
 
 def open_credential(group: Group, uuid: str, text: str) -> Credential:
     """
-    The credential that *text* stands for in the election *uuid*.
+    Derive the key pair for the election *uuid* from the secret credential *text*.
 
-    Raises BallotFaultError for a mistyped one; the message holds no part of it.
+    Raise BallotFaultError for a mistyped credential; the message reveals no part of it.
     """
     bare = text.replace("-", "")
-    right = (
+    is_valid = (
         len(bare) == _DIGITS + 1
         and all(letter in BASE58 for letter in bare)
         and bare[-1] == _check_digit(bare[:-1])
-        and text == _dashed(bare)
+        and text == _insert_dashes(bare)
     )
-    if not right:
+    if not is_valid:
         raise BallotFaultError("credential", Shape.CREDENTIAL_WITH_CHECK_DIGIT, Shape.ANOTHER_TEXT)
-    raw = pbkdf2_hmac("sha256", text.encode(), uuid.encode(), _ROUNDS, 32)
+    raw = pbkdf2_hmac("sha256", text.encode(), uuid.encode(), _PBKDF2_ITERATIONS, 32)
     secret = int.from_bytes(raw, "big") % group.q
     return Credential(secret, group.secret_power(group.g, secret))
 
@@ -63,32 +63,34 @@ def open_credential(group: Group, uuid: str, text: str) -> Credential:
 def prove_registration(
     group: Group, uuid: str, member: str, credential: Credential, chance: Chance
 ) -> Proof:
-    """The proof that *member* holds the *credential* it registers for the election *uuid*, and copied none."""
-    prefix = _registration(uuid, member, credential.public)
+    """Prove that *member* knows the secret of the *credential* that it registers, and so has not copied another's."""
+    prefix = _registration_prefix(uuid, member, credential.public)
     return prove_knowledge(group, prefix, [group.g], credential.secret, chance)
 
 
 def check_registration(group: Group, uuid: str, member: str, public: int, proof: Proof) -> None:
     """
-    Raise BallotFaultError unless *proof* shows that *member* holds the credential *public* in *uuid*.
+    Raise BallotFaultError unless *proof* shows that *member* holds the credential *public* for the election *uuid*.
 
-    *public* is an element that was read by `Group.element`.
+    *public* must already have been validated by `Group.element`.
     """
-    prefix = _registration(uuid, member, public)
+    prefix = _registration_prefix(uuid, member, public)
     if public == 1 or not knowledge_holds(group, prefix, [(group.g, public)], proof):
         raise BallotFaultError("credential/proof", Shape.PROOF_BY_THIS_MEMBER, Shape.ANOTHER_VALUE)
 
 
-def _registration(uuid: str, member: str, public: int) -> str:
+def _registration_prefix(uuid: str, member: str, public: int) -> str:
     return f"register|{uuid}|{written(member)}|{public}|"
 
 
-def _dashed(bare: str) -> str:
-    return "-".join(bare[at : at + _GROUP] for at in range(0, len(bare), _GROUP))
+def _insert_dashes(bare: str) -> str:
+    return "-".join(
+        bare[at : at + _DIGITS_PER_GROUP] for at in range(0, len(bare), _DIGITS_PER_GROUP)
+    )
 
 
 def _check_digit(digits: str) -> str:
     number = 0
     for digit in digits:
         number = number * len(BASE58) + BASE58.index(digit)
-    return BASE58[_CHECK - number % _CHECK]
+    return BASE58[_CHECKSUM_MODULUS - number % _CHECKSUM_MODULUS]

@@ -1,4 +1,4 @@
-"""An election: its exact text, and the fingerprint of it to which every proof and signature is bound."""
+"""An election's parameters, their exact text, and the fingerprint to which every proof and signature is bound."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from thidua.voting.rule import Rule, read_rule
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-_UUID_LENGTH: Final = 14
-_MOST_UUID: Final = 64
-_REQUIRED: Final = (
+_MIN_UUID_LENGTH: Final = 14
+_MAX_UUID_LENGTH: Final = 64
+_REQUIRED_FIELDS: Final = (
     "version",
     "description",
     "name",
@@ -28,12 +28,12 @@ _REQUIRED: Final = (
     "uuid",
     "x_rule",
 )
-_OPTIONAL: Final = ("administrator", "credential_authority")
+_OPTIONAL_FIELDS: Final = ("administrator", "credential_authority")
 
 
 @dataclass(frozen=True, slots=True)
 class Election:
-    """What is fixed before the first ballot (I2); another *text* is another election."""
+    """An election's parameters, fixed before the first vote (invariant I2); any change to *text* makes a new election."""
 
     text: str
     fingerprint: str
@@ -45,7 +45,7 @@ class Election:
     rule: Rule
 
     def prepared(self) -> Election:
-        """The same election, faster with many ballots: powers of g and of the key by tables."""
+        """Return a copy with precomputed powers of the generator and public key, for verifying many votes faster."""
         return replace(self, group=self.group.with_tables(self.group.g, self.key))
 
 
@@ -60,9 +60,9 @@ def draft_election(
     more: Mapping[str, object] | None = None,
 ) -> Election:
     """
-    The election that these facts make; *more* are members called ``x_…``, for the roll and the log's head.
+    Build an election from its parameters; *more* holds ``x_…`` extension fields, such as the voter roll.
 
-    Raises BallotFaultError where `read_election` would.
+    Raise BallotFaultError in the same cases as `read_election`.
     """
     document = {
         "version": 1,
@@ -80,19 +80,24 @@ def draft_election(
 
 def read_election(text: str) -> Election:
     """
-    The election in *text* (specification 4.7), whatever the order of its members: the bytes are what counts.
+    Parse an election (Belenios specification 4.7) in any field order; its fingerprint is the hash of the exact *text*.
 
-    Raises BallotFaultError, also for an election without the rule of decision and for a key outside the group.
+    Raise BallotFaultError if the election is malformed, lacks a decision rule or has a public key outside the
+    group.
     """
     document = parse(text, "election")
-    more = tuple(document) if isinstance(document, dict) else ()
-    extended = tuple(name for name in more if name.startswith("x_") and name not in _REQUIRED)
-    read = members(document, "election", *_REQUIRED, optional=(*_OPTIONAL, *extended))
-    integer(read["version"], "election/version", 1, 1)
-    for name in ("description", *(name for name in _OPTIONAL if name in read)):
-        string(read[name], f"election/{name}")
-    group = group_named(read["group"], "election/group")
-    key = group.element(read["public_key"], "election/public_key")
+    field_names = tuple(document) if isinstance(document, dict) else ()
+    extension_fields = tuple(
+        name for name in field_names if name.startswith("x_") and name not in _REQUIRED_FIELDS
+    )
+    fields = members(
+        document, "election", *_REQUIRED_FIELDS, optional=(*_OPTIONAL_FIELDS, *extension_fields)
+    )
+    integer(fields["version"], "election/version", 1, 1)
+    for name in ("description", *(name for name in _OPTIONAL_FIELDS if name in fields)):
+        string(fields[name], f"election/{name}")
+    group = group_named(fields["group"], "election/group")
+    key = group.element(fields["public_key"], "election/public_key")
     if key == 1:
         raise BallotFaultError(
             "election/public_key", Shape.KEY_THAT_HIDES_SOMETHING, Shape.NUMBER_1
@@ -101,16 +106,18 @@ def read_election(text: str) -> Election:
         text=text,
         fingerprint=short_hash(text),
         group=group,
-        uuid=_uuid(read["uuid"]),
-        name=string(read["name"], "election/name"),
+        uuid=_read_uuid(fields["uuid"]),
+        name=string(fields["name"], "election/name"),
         key=key,
-        questions=read_questions(read["questions"], "election/questions"),
-        rule=read_rule(read["x_rule"], "election/x_rule"),
+        questions=read_questions(fields["questions"], "election/questions"),
+        rule=read_rule(fields["x_rule"], "election/x_rule"),
     )
 
 
-def _uuid(value: object) -> str:
+def _read_uuid(value: object) -> str:
     uuid = string(value, "election/uuid")
-    if not _UUID_LENGTH <= len(uuid) <= _MOST_UUID or any(each not in BASE58 for each in uuid):
+    if not _MIN_UUID_LENGTH <= len(uuid) <= _MAX_UUID_LENGTH or any(
+        character not in BASE58 for character in uuid
+    ):
         raise BallotFaultError("election/uuid", Shape.BASE58_CHARACTERS, shown(uuid))
     return uuid

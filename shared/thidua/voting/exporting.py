@@ -1,4 +1,4 @@
-"""The ``.bel`` archives of all secret ballots in a log: a pure function of its recorded events, in their order (I9)."""
+"""Deterministic export of a log's secret ballots as Belenios ``.bel`` archives (invariant I9)."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ GROUP: Final = BELENIOS_2048
 @dataclass(slots=True)
 class Exported:
     """
-    One secret ballot of *subject* as the log tells it so far.
+    The export state of one secret ballot, built from the log's events so far.
 
-    ``texts`` are those of election, trustees and credentials, once the box was opened; ``bel`` the archive up
-    to here, empty before. What the service published of it stands beside: ``opened``, ``tally``, ``result``.
+    ``texts`` holds the election, trustees and credentials texts once voting has opened. ``opened``, ``tally``
+    and ``result`` hold the events that the service published.
     """
 
     subject: str
@@ -46,88 +46,92 @@ class Exported:
 
     @property
     def ballot(self) -> str:
-        """Its name."""
+        """The name of the ballot."""
         return self.draft.ballot
 
     @property
     def bel(self) -> bytes:
-        """The archive up to here."""
+        """The Belenios archive of the events so far; empty until voting opens."""
         return b"" if self.writer is None else bytes(self.writer)
 
 
 class Archives:
-    """Every secret ballot of a log; give it each recorded event in order."""
+    """A collector that builds the archive of every secret ballot from a log's recorded events, supplied in order."""
 
     def __init__(self) -> None:
-        self._known: dict[tuple[str, str], Exported] = {}
+        self._ballots: dict[tuple[str, str], Exported] = {}
 
     def __iter__(self) -> Iterator[Exported]:
-        """All of them, in the order of their drafts."""
-        return iter(self._known.values())
+        """Iterate over the secret ballots in the order in which they were drafted."""
+        return iter(self._ballots.values())
 
     def get(self, subject: str, ballot: str) -> Exported | None:
-        """The ballot of that name in a cycle."""
-        return self._known.get((subject, ballot))
+        """Return the secret ballot with the given name in the cycle *subject*, or ``None``."""
+        return self._ballots.get((subject, ballot))
 
     def take(self, event: Event) -> None:
-        """Follow the log by one recorded event."""
+        """Apply the log's next recorded event."""
         data = event.data
         if isinstance(data, s.ElectionDrafted):
             drafted = Exported(event.subject, data, event.hash)
-            if data.keys_of is not None and (kept := self.get(event.subject, data.keys_of)):
-                drafted._rounds = kept._rounds
-            self._known[event.subject, data.ballot] = drafted
+            if data.keys_of is not None and (earlier := self.get(event.subject, data.keys_of)):
+                drafted._rounds = earlier._rounds
+            self._ballots[event.subject, data.ballot] = drafted
             return
         name = getattr(data, "ballot", None)
-        known = self.get(event.subject, name) if isinstance(name, str) else None
-        if known is not None:
-            _take(known, event)
+        exported = self.get(event.subject, name) if isinstance(name, str) else None
+        if exported is not None:
+            _apply_event(exported, event)
 
 
-def _take(known: Exported, event: Event) -> None:
+def _apply_event(exported: Exported, event: Event) -> None:
     match event.data:
         case s.TrusteePublished() | s.TrusteeSharesSealed() | s.TrusteeKeyConfirmed() as data:
-            known._rounds.setdefault(type(data), {})[data.owner] = data
+            exported._rounds.setdefault(type(data), {})[data.owner] = data
         case s.ElectionFixed() as data:
-            known.fixed = data
+            exported.fixed = data
         case s.CredentialRegistered(credential=credential):
-            known.credentials[event.unit or ""] = credential
+            exported.credentials[event.unit or ""] = credential
         case b.RollFrozen(roll=roll):
-            known.roll = roll
+            exported.roll = roll
         case s.ElectionOpened() as data:
-            _open(known, data)
-        case s.SecretVoteCast(vote=text) if known.writer is not None:
-            known.writer.ballot(text)
-        case s.TallyEncrypted() as data if known.writer is not None:
-            known.tally = data
-            known.writer.end_ballots()
-            known.writer.encrypted_tally(tally_in(data.tally, data.counted))
-        case s.PartiallyDecrypted(owner=owner, decryption=text) if known.writer is not None:
-            known.writer.partial_decryption(owner, decryption_in(text))
-        case s.ResultPublished() as data if known.writer is not None:
-            known.result = data
-            known.writer.result(data.result)
+            _start_archive(exported, data)
+        case s.SecretVoteCast(vote=text) if exported.writer is not None:
+            exported.writer.ballot(text)
+        case s.TallyEncrypted() as data if exported.writer is not None:
+            exported.tally = data
+            exported.writer.end_ballots()
+            exported.writer.encrypted_tally(tally_in(data.tally, data.counted))
+        case s.PartiallyDecrypted(owner=owner, decryption=text) if exported.writer is not None:
+            exported.writer.partial_decryption(owner, decryption_in(text))
+        case s.ResultPublished() as data if exported.writer is not None:
+            exported.result = data
+            exported.writer.result(data.result)
         case b.TallyPublished() as data:
-            known.published = data
+            exported.published = data
         case b.BallotVoided(reason=reason):
-            known.void = reason
+            exported.void = reason
         case _:
             pass
 
 
-def _open(known: Exported, data: s.ElectionOpened) -> None:
-    known.opened = data
-    if known.fixed is None:
+def _start_archive(exported: Exported, data: s.ElectionOpened) -> None:
+    exported.opened = data
+    if exported.fixed is None:
         return
-    said = known._rounds
+    rounds = exported._rounds
     trustees = trustees_of(
         GROUP,
-        places(known.draft.trustees),
-        said[s.TrusteePublished],
-        said[s.TrusteeSharesSealed],
-        said[s.TrusteeKeyConfirmed],
+        places(exported.draft.trustees),
+        rounds[s.TrusteePublished],
+        rounds[s.TrusteeSharesSealed],
+        rounds[s.TrusteeKeyConfirmed],
     )
-    listed = [int(one) for unit, one in known.credentials.items() if unit in known.roll]
-    known.texts = known.fixed.election, trustees.text, roll_text(listed)
-    known.writer = ArchiveWriter(data.timestamp)
-    known.writer.setup(*known.texts)
+    credentials = [
+        int(credential)
+        for unit, credential in exported.credentials.items()
+        if unit in exported.roll
+    ]
+    exported.texts = exported.fixed.election, trustees.text, roll_text(credentials)
+    exported.writer = ArchiveWriter(data.timestamp)
+    exported.writer.setup(*exported.texts)

@@ -1,4 +1,4 @@
-"""What can be wrong with a record of a secret ballot: its form, its proofs or its place in the order."""
+"""The exception for a secret ballot record that is malformed, has an invalid proof or is out of order."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from thidua.refusals.fact_words import expectation
 
 class BallotFaultError(RejectError):
     """
-    A record of a secret ballot is malformed, or a proof in it does not hold.
+    A secret ballot record is malformed or contains an invalid proof.
 
-    *path* names the place (``ballot/answers/0/choices/1/alpha``); *given* never holds a choice or a secret.
+    *path* locates the error (``ballot/answers/0/choices/1/alpha``). *given* never contains a choice or a
+    secret.
     """
 
     remedy = (

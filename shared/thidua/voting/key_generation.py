@@ -1,4 +1,4 @@
-"""One trustee's part in the key generation of a group of which k of n are enough (Pedersen; specification 4.6)."""
+"""One trustee's computations in Pedersen's k-of-n distributed key generation (Belenios specification 4.6)."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ _SEED_LENGTH: Final = 22
 @dataclass(frozen=True, slots=True)
 class Party:
     """
-    Trustee *index* (from 1) of *size*, any *threshold* of whom open the count.
+    The key generation secrets of trustee *index* (from 1) in a group of *size*, of whom *threshold* can decrypt.
 
-    Its secrets are never printed. What `share_for` returns travels over a channel that is authenticated and
-    confidential; everything else is published, certificate and commitment only after their hashes were.
+    The secrets are never printed. The result of `share_for` must be sent over an authenticated, confidential
+    channel. Everything else is published, the certificate and commitment only after their hashes.
     """
 
     group: Group
@@ -47,20 +47,22 @@ class Party:
 
     @property
     def signing_secret(self) -> int:
-        """The secret behind the verification key, derived from the seed."""
+        """The trustee's private signing key, derived from the seed."""
         return int(hex_hash(f"sk|{self.seed}"), 16)
 
     @property
     def reading_secret(self) -> int:
-        """The secret behind the encryption key, derived from the seed."""
+        """The trustee's private key for decrypting the shares sent to it, derived from the seed."""
         return int(hex_hash(f"dk|{self.seed}"), 16)
 
     def exponents(self) -> tuple[int, ...]:
-        """The coefficients of this trustee's polynomial in the exponent, for everybody to see."""
-        return tuple(self.group.secret_power(self.group.g, each) for each in self.coefficients)
+        """Return ``g^c`` for each coefficient c of this trustee's secret polynomial; these values are public."""
+        return tuple(
+            self.group.secret_power(self.group.g, coefficient) for coefficient in self.coefficients
+        )
 
     def certificate(self, chance: Chance) -> Signed:
-        """Who this trustee is: two public keys and its place, signed."""
+        """Return the trustee's self-signed certificate, with its two public keys and its position in the group."""
         group = self.group
         keys = (
             group.secret_power(group.g, self.signing_secret),
@@ -70,25 +72,25 @@ class Party:
         return self._sign(written(certificate_document(group, keys, *shape)), chance)
 
     def commitment(self, chance: Chance) -> Signed:
-        """The polynomial's exponents, signed: every share can be checked against them."""
-        listed = [str(each) for each in self.exponents()]
-        return self._sign(written({"coefexps": listed}), chance)
+        """Return the signed commitment to the trustee's polynomial, against which each share can be verified."""
+        exponents = [str(coefficient) for coefficient in self.exponents()]
+        return self._sign(written({"coefexps": exponents}), chance)
 
     def approval(self, certificates: Sequence[Signed], chance: Chance) -> Proof:
-        """The signature over all *certificates*, in the order of their members."""
+        """Sign the *certificates* of all group members, given in member order."""
         return self._sign(approval_message(certificates, self.exponents()), chance).signature
 
     def share_for(self, index: int) -> int:
-        """The private share of trustee *index*: this trustee's polynomial there."""
+        """Return the private share for trustee *index*, which is this trustee's polynomial evaluated at *index*."""
         q = self.group.q
         powers = enumerate(self.coefficients)
-        return sum(each * pow(index, degree, q) for degree, each in powers) % q
+        return sum(coefficient * pow(index, degree, q) for degree, coefficient in powers) % q
 
     def secret_key(self, shares: Sequence[int], exponents: Sequence[Sequence[int]]) -> int:
         """
-        The key of this trustee from all members' *shares* for it, in their order.
+        Combine the *shares* received from all group members, in member order, into this trustee's decryption key.
 
-        Raises BallotFaultError naming the member whose share does not match its published *exponents*.
+        Raise BallotFaultError naming a member whose share does not match its published *exponents*.
         """
         if not len(shares) == len(exponents) == self.size:
             raise BallotFaultError("shares", Shape.SHARES(self.size), f"{len(shares)}")
@@ -101,7 +103,7 @@ class Party:
         return sum(shares) % group.q
 
     def member_key(self, secret_key: int, chance: Chance) -> MemberKey:
-        """The public half of *secret_key*, proven and signed."""
+        """Return the signed public key for *secret_key*, with a proof of knowledge."""
         key = public_key_of(self.group, secret_key, chance)
         return MemberKey(key, self._sign(str(key.public), chance).signature)
 
@@ -111,7 +113,7 @@ class Party:
 
 
 def draw_party(group: Group, size: int, threshold: int, index: int, chance: Chance) -> Party:
-    """A new trustee with a fresh seed and polynomial. Raises BallotFaultError for an impossible place."""
+    """Create a trustee with a random seed and polynomial; raise BallotFaultError for an invalid size, threshold or index."""
     if not (1 <= threshold <= size <= MOST_MEMBERS and 1 <= index <= size):
         raise BallotFaultError(
             "key generation",

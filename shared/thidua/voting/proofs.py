@@ -1,4 +1,4 @@
-"""Proofs that say nothing but that a statement is true: knowledge of an exponent, and one statement of several."""
+"""ElGamal encryption and zero-knowledge proofs: knowledge of an exponent, and truth of one of several statements."""
 
 from __future__ import annotations
 
@@ -15,36 +15,37 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """A challenge and the response to it, both below q."""
+    """A zero-knowledge proof, consisting of a challenge and a response, both below the group order q."""
 
     challenge: int
     response: int
 
     def document(self) -> dict[str, str]:
-        """As it is written in every record."""
+        """Return the proof's JSON object."""
         return {"challenge": str(self.challenge), "response": str(self.response)}
 
 
 def read_proof(group: Group, value: object, path: str) -> Proof:
-    """The proof in *value*. Raises BallotFaultError when it is malformed; whether it holds is asked later."""
-    read = members(value, path, "challenge", "response")
+    """Parse *value* as a proof without verifying it; raise BallotFaultError if it is malformed."""
+    fields = members(value, path, "challenge", "response")
     return Proof(
-        group.scalar(read["challenge"], f"{path}/challenge"),
-        group.scalar(read["response"], f"{path}/response"),
+        group.scalar(fields["challenge"], f"{path}/challenge"),
+        group.scalar(fields["response"], f"{path}/response"),
     )
 
 
 def read_proofs(group: Group, value: object, path: str, count: int) -> tuple[Proof, ...]:
-    """The *count* proofs in *value*. Raises BallotFaultError."""
+    """Parse *value* as a list of exactly *count* proofs, or raise BallotFaultError."""
     return tuple(
-        read_proof(group, each, f"{path}/{at}") for at, each in enumerate(items(value, path, count))
+        read_proof(group, item, f"{path}/{index}")
+        for index, item in enumerate(items(value, path, count))
     )
 
 
 def prove_knowledge(
     group: Group, prefix: str, bases: Sequence[int], secret: int, chance: Chance
 ) -> Proof:
-    """The proof of whoever knows *secret* that it is the exponent over all *bases* (specification 4.5, 4.16)."""
+    """Prove knowledge of *secret* as the common exponent of all *bases* (Belenios specification 4.5, 4.16)."""
     mask = chance(group.q)
     challenge = group.challenge(prefix, [group.secret_power(base, mask) for base in bases])
     return Proof(challenge, (mask - secret * challenge) % group.q)
@@ -53,7 +54,7 @@ def prove_knowledge(
 def knowledge_holds(
     group: Group, prefix: str, powers: Sequence[tuple[int, int]], proof: Proof
 ) -> bool:
-    """Whether *proof* shows one exponent behind every (base, power) of *powers*."""
+    """Return whether *proof* shows that all (base, power) pairs in *powers* have the same, known exponent."""
     commitments = [
         group.product((group.power(base, proof.response), group.power(public, proof.challenge)))
         for base, public in powers
@@ -63,13 +64,13 @@ def knowledge_holds(
 
 @dataclass(frozen=True, slots=True)
 class Ciphertext:
-    """An encrypted number: ``alpha = g^r``, ``beta = y^r g^m``."""
+    """An exponential ElGamal ciphertext of a number m: ``alpha = g^r``, ``beta = y^r g^m``."""
 
     alpha: int
     beta: int
 
     def document(self) -> dict[str, str]:
-        """As it is written in ballots and tallies."""
+        """Return the ciphertext's JSON object, as used in votes and tallies."""
         return {"alpha": str(self.alpha), "beta": str(self.beta)}
 
     def __str__(self) -> str:
@@ -78,24 +79,24 @@ class Ciphertext:
 
 @dataclass(frozen=True, slots=True)
 class Opening:
-    """What the author of a ciphertext knows: the number in it and the randomness."""
+    """The plaintext number and the randomness from which a ciphertext is made."""
 
     number: int
     randomness: int
 
 
 def encrypt(group: Group, key: int, opening: Opening) -> Ciphertext:
-    """The ciphertext of *opening* under the election's *key*."""
+    """Encrypt the number in *opening* with its randomness and the election's public *key*."""
     hidden = group.power(key, opening.randomness)
     shift = group.power(group.g, opening.number) if opening.number else 1
     return Ciphertext(group.power(group.g, opening.randomness), group.product((hidden, shift)))
 
 
 def added(group: Group, ciphertexts: Sequence[Ciphertext]) -> Ciphertext:
-    """The ciphertext of the sum of what *ciphertexts* hold."""
+    """Add *ciphertexts* homomorphically, returning the ciphertext of the sum of their plaintexts."""
     return Ciphertext(
-        group.product(each.alpha for each in ciphertexts),
-        group.product(each.beta for each in ciphertexts),
+        group.product(ciphertext.alpha for ciphertext in ciphertexts),
+        group.product(ciphertext.beta for ciphertext in ciphertexts),
     )
 
 
@@ -107,30 +108,34 @@ def prove_one_of(
     chance: Chance,
 ) -> tuple[Proof, ...]:
     """
-    The proof that one branch (opening, claimed number) is true, without saying which (specification 4.11).
+    Prove that one of the (opening, claimed number) *branches* is true, without revealing which.
 
-    Raises ValueError when none is: a false statement has no proof.
+    See Belenios specification 4.11. Raise ValueError if no branch is true.
     """
-    true = next((at for at, (known, claim) in enumerate(branches) if known.number == claim), None)
-    if true is None:
+    true_index = next(
+        (index for index, (opening, claim) in enumerate(branches) if opening.number == claim), None
+    )
+    if true_index is None:
         raise ValueError("no branch of the statement is true")
     proofs = [Proof(chance(group.q), chance(group.q)) for _ in branches]
     commitments: list[int] = []
-    for at, (known, claim) in enumerate(branches):
-        if at == true:
-            # The response drawn for the true branch serves as its mask.
-            mask, shift = proofs[at].response, 0
+    for index, (opening, claim) in enumerate(branches):
+        if index == true_index:
+            # The random response for the true branch serves as its nonce.
+            mask, shift = proofs[index].response, 0
         else:
-            mask = proofs[at].response + known.randomness * proofs[at].challenge
-            shift = (known.number - claim) * proofs[at].challenge
+            mask = proofs[index].response + opening.randomness * proofs[index].challenge
+            shift = (opening.number - claim) * proofs[index].challenge
         hidden = group.power(key, mask)
         if shift:
             hidden = group.product((hidden, group.power(group.g, shift)))
         commitments += [group.power(group.g, mask), hidden]
-    others = sum(proof.challenge for at, proof in enumerate(proofs) if at != true)
-    challenge = (group.challenge(prefix, commitments) - others) % group.q
-    mask, known = proofs[true].response, branches[true][0]
-    proofs[true] = Proof(challenge, (mask - known.randomness * challenge) % group.q)
+    other_challenges = sum(
+        proof.challenge for index, proof in enumerate(proofs) if index != true_index
+    )
+    challenge = (group.challenge(prefix, commitments) - other_challenges) % group.q
+    mask, opening = proofs[true_index].response, branches[true_index][0]
+    proofs[true_index] = Proof(challenge, (mask - opening.randomness * challenge) % group.q)
     return tuple(proofs)
 
 
@@ -141,7 +146,7 @@ def one_of_holds(
     branches: Sequence[tuple[Ciphertext, int]],
     proofs: Sequence[Proof],
 ) -> bool:
-    """Whether *proofs* show that some branch (ciphertext, claimed number) is true."""
+    """Return whether *proofs* show that at least one of the (ciphertext, claimed number) *branches* is true."""
     if len(branches) != len(proofs):
         return False
     commitments: list[int] = []
@@ -149,7 +154,7 @@ def one_of_holds(
         first = group.power(group.g, proof.response)
         second = group.power(key, proof.response)
         if claim:
-            # beta / g^claim to the challenge, with powers of the fixed base where a table serves.
+            # Compute (beta / g^claim)^challenge in two parts, so that the power of g can use its table.
             second = group.product((second, group.power(group.g, -claim * proof.challenge)))
         commitments.append(group.product((first, group.power(cipher.alpha, proof.challenge))))
         commitments.append(group.product((second, group.power(cipher.beta, proof.challenge))))

@@ -1,4 +1,4 @@
-"""Question forms: agree, disagree or no opinion on each nominee; pick at most k; chair and deputy."""
+"""Types of ballot question: agree, disagree or abstain per nominee; choose at most k; elect a chair and deputy."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 Choice: TypeAlias = tuple[int, ...]
-"""One 0 or 1 per answer; where the question may be left blank, the blank's stands first."""
+"""A voter's selection: a 0 or 1 per answer, preceded by a blank flag if the question may be left blank."""
 
 MOST_ANSWERS: Final = 200
 MOST_QUESTIONS: Final = 200
@@ -26,9 +26,9 @@ DEPUTY: Final = "Bầu Cụm phó"
 @dataclass(frozen=True, slots=True)
 class Question:
     """
-    *least* to *most* of *answers* may be chosen; with *blank* none at all, said on purpose, as well.
+    A question on which a voter selects *least* to *most* of the *answers* or, if *blank* is true, explicitly none.
 
-    A question that may be left blank counts as a choice more, in front of the answers.
+    The blank option is encoded as an extra choice before the answers.
     """
 
     text: str
@@ -39,17 +39,17 @@ class Question:
 
     @property
     def width(self) -> int:
-        """How many numbers a choice has, and how many sums the result."""
+        """The number of values in a voter's selection and in the result: one per answer, plus one if blank is allowed."""
         return len(self.answers) + self.blank
 
     def document(self) -> dict[str, object]:
-        """As it is written in the election."""
+        """Return the question's JSON object as it appears in the election."""
         blank = {"blank": True} if self.blank else {}
         limits = {"min": self.least, "max": self.most}
         return {"answers": list(self.answers), **blank, **limits, "question": self.text}
 
     def allows(self, choice: Choice) -> bool:
-        """Whether *choice* answers this question by its own rule."""
+        """Return whether *choice* is a valid selection for this question."""
         if len(choice) != self.width or not set(choice) <= {0, 1}:
             return False
         if self.blank and choice[0]:
@@ -58,46 +58,48 @@ class Question:
 
 
 def on_each(nominees: Sequence[str]) -> tuple[Question, ...]:
-    """The form with full minutes: per nominee agree, disagree, or no opinion (blank)."""
+    """Build one question per nominee, answered with agree, disagree or blank, for a full breakdown in the minutes."""
     return tuple(Question(name, (AGREE, DISAGREE), 1, 1, blank=True) for name in nominees)
 
 
 def approve(text: str, nominees: Sequence[str]) -> Question:
-    """The short form: agree with any number of *nominees*."""
+    """Build an approval question, on which a voter may select any number of *nominees*."""
     return Question(text, tuple(nominees), 0, len(nominees))
 
 
 def at_most(text: str, nominees: Sequence[str], most: int) -> Question:
-    """Pick one to *most* of *nominees*, or none on purpose."""
+    """Build a question on which a voter selects one to *most* of the *nominees* or votes blank."""
     return Question(text, tuple(nominees), 1, most, blank=True)
 
 
 def chair_and_deputy(nominees: Sequence[str]) -> tuple[Question, Question]:
-    """Two questions over the same *nominees*, one name at most for each office."""
+    """Build two questions with the same *nominees*, to select at most one chair and one deputy."""
     return at_most(CHAIR, nominees, 1), at_most(DEPUTY, nominees, 1)
 
 
 def read_questions(value: Any, path: str) -> tuple[Question, ...]:
-    """The questions in *value*. Raises BallotFaultError, also for limits that nobody could keep."""
-    listed = items(value, path)
-    if not 0 < len(listed) <= MOST_QUESTIONS:
-        raise BallotFaultError(path, Shape.QUESTIONS_UP_TO(MOST_QUESTIONS), f"{len(listed)}")
-    return tuple(_question(each, f"{path}/{at}") for at, each in enumerate(listed))
+    """Parse *value* as a list of questions; raise BallotFaultError if one is malformed or has impossible limits."""
+    raw_questions = items(value, path)
+    if not 0 < len(raw_questions) <= MOST_QUESTIONS:
+        raise BallotFaultError(path, Shape.QUESTIONS_UP_TO(MOST_QUESTIONS), f"{len(raw_questions)}")
+    return tuple(
+        _read_question(item, f"{path}/{index}") for index, item in enumerate(raw_questions)
+    )
 
 
-def _question(value: object, path: str) -> Question:
-    read = members(value, path, "answers", "min", "max", "question", optional=("blank",))
+def _read_question(value: object, path: str) -> Question:
+    fields = members(value, path, "answers", "min", "max", "question", optional=("blank",))
     answers = tuple(
-        string(each, f"{path}/answers/{at}")
-        for at, each in enumerate(items(read["answers"], f"{path}/answers"))
+        string(item, f"{path}/answers/{index}")
+        for index, item in enumerate(items(fields["answers"], f"{path}/answers"))
     )
     if not 0 < len(answers) <= MOST_ANSWERS:
         raise BallotFaultError(f"{path}/answers", Shape.ONE_UP_TO(MOST_ANSWERS), f"{len(answers)}")
     if len(set(answers)) != len(answers):
         raise BallotFaultError(f"{path}/answers", Shape.DIFFERENT_ANSWERS, Shape.ONE_OF_THEM_TWICE)
-    blank = read.get("blank", False)
+    blank = fields.get("blank", False)
     if not isinstance(blank, bool):
         raise BallotFaultError(f"{path}/blank", Shape.TRUE_OR_FALSE, kind_of(blank))
-    most = integer(read["max"], f"{path}/max", 1, len(answers))
-    least = integer(read["min"], f"{path}/min", 0, most)
-    return Question(string(read["question"], f"{path}/question"), answers, least, most, blank)
+    most = integer(fields["max"], f"{path}/max", 1, len(answers))
+    least = integer(fields["min"], f"{path}/min", 0, most)
+    return Question(string(fields["question"], f"{path}/question"), answers, least, most, blank)

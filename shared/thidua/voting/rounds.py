@@ -1,4 +1,4 @@
-"""The rounds of a key generation as their messages arrive, each checked by itself, and the trustees they add up to."""
+"""Verification of each round's messages in distributed key generation, and assembly of the resulting trustees record."""
 
 from __future__ import annotations
 
@@ -34,7 +34,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A trustee's place: *owner* of all, member *index* of a group of *size* whose first owner is *first*."""
+    """
+    A trustee's position in an election.
+
+    *owner* is its number among all trustees, and *index* its number within its group. The group has *size*
+    members, numbered from *first* among all trustees.
+    """
 
     owner: int
     group: int
@@ -46,25 +51,25 @@ class Place:
 
     @property
     def peers(self) -> range:
-        """The owners of its group, itself among them."""
+        """The trustee numbers of all members of this trustee's group, including itself."""
         return range(self.first, self.first + self.size)
 
 
 def places(groups: Sequence[s.TrusteeGroup]) -> tuple[Place, ...]:
-    """The place of every holder in *groups*, in the order of their owner numbers."""
-    found: list[Place] = []
+    """Return the position of every key holder in *groups*, ordered by trustee number."""
+    positions: list[Place] = []
     for number, group in enumerate(groups):
-        first, size = len(found) + 1, len(group.holders)
-        found += [
-            Place(first + at, number, first, at + 1, size, group.threshold, holder.source)
-            for at, holder in enumerate(group.holders)
+        first, size = len(positions) + 1, len(group.holders)
+        positions += [
+            Place(first + offset, number, first, offset + 1, size, group.threshold, holder.source)
+            for offset, holder in enumerate(group.holders)
         ]
-    return tuple(found)
+    return tuple(positions)
 
 
 @dataclass(frozen=True, slots=True)
 class Published:
-    """What a trustee published in the second round."""
+    """The certificate, public keys and polynomial commitment that a trustee publishes in key generation round two."""
 
     certificate: Signed
     commitment: Signed
@@ -77,28 +82,28 @@ def check_published(
     group: Group, place: Place, committed: s.TrusteeCommitted, data: s.TrusteePublished
 ) -> None:
     """
-    Raise BallotFaultError unless what the trustee at *place* published is signed, in the group, and as *committed*.
+    Verify a trustee's published certificate and coefficients: signatures, group membership and *committed* hashes.
 
-    The path begins with the trustee's number; so it does in all checks here.
+    Like all checks in this module, raise BallotFaultError with a path that starts with the trustee's number.
     """
     path = f"trustee {place.owner}"
-    read = {}
+    parsed = {}
     for name, text, digest in (
         ("certificate", data.certificate, committed.certificate),
         ("coefexps", data.coefexps, committed.coefexps),
     ):
         if hex_hash(text) != digest:
             raise BallotFaultError(f"{path}/{name}", Shape.TEXT_COMMITTED_TO, Shape.ANOTHER_VALUE)
-        read[name] = read_signed(group, parse(text, f"{path}/{name}"), f"{path}/{name}")
-        require_canonical(text, read[name].document(), f"{path}/{name}")
+        parsed[name] = read_signed(group, parse(text, f"{path}/{name}"), f"{path}/{name}")
+        require_canonical(text, parsed[name].document(), f"{path}/{name}")
     shape = (place.size, place.threshold, place.index)
-    signer = read_certificate(group, read["certificate"], f"{path}/certificate", shape)
-    read_commitment(group, read["coefexps"], f"{path}/coefexps", place.threshold)
-    need_signature(group, signer, read["coefexps"], f"{path}/coefexps")
+    signer = read_certificate(group, parsed["certificate"], f"{path}/certificate", shape)
+    read_commitment(group, parsed["coefexps"], f"{path}/coefexps", place.threshold)
+    need_signature(group, signer, parsed["coefexps"], f"{path}/coefexps")
 
 
 def published(data: s.TrusteePublished, group: Group) -> Published:
-    """What a message says that `check_published` has let pass."""
+    """Parse a ``TrusteePublished`` message that `check_published` has already verified."""
     certificate = read_signed(group, parse(data.certificate, "certificate"), "certificate")
     commitment = read_signed(group, parse(data.coefexps, "coefexps"), "coefexps")
     keys = parse(certificate.message, "certificate")
@@ -115,29 +120,29 @@ def check_shares(
     group: Group, place: Place, peers: Sequence[Published], data: s.TrusteeSharesSealed
 ) -> None:
     """
-    Raise BallotFaultError unless the certificates of all *peers* are approved, and each is sent a share.
+    Raise BallotFaultError unless the trustee approved the certificates of all *peers* and sent each a share.
 
-    Whether a share is right only its receiver can say.
+    Only its recipient can verify the value of a share.
     """
     path = f"trustee {place.owner}"
     if len(data.shares) != place.size:
         raise BallotFaultError(f"{path}/shares", Shape.SHARES(place.size), f"{len(data.shares)}")
-    for at, share in enumerate(data.shares):
-        group.element(share.ephemeral, f"{path}/shares/{at}/ephemeral")
-    own = peers[place.index - 1]
-    message = approval_message([each.certificate for each in peers], own.coefficients)
+    for index, share in enumerate(data.shares):
+        group.element(share.ephemeral, f"{path}/shares/{index}/ephemeral")
+    sender = peers[place.index - 1]
+    message = approval_message([peer.certificate for peer in peers], sender.coefficients)
     approval = proof_in(group, data.approval, f"{path}/approval")
-    need_signature(group, own.signer, Signed(message, approval), f"{path}/approval")
+    need_signature(group, sender.signer, Signed(message, approval), f"{path}/approval")
 
 
 def check_confirmed(
     group: Group, place: Place, peers: Sequence[Published], data: s.TrusteeKeyConfirmed
 ) -> None:
-    """Raise BallotFaultError unless the public key follows from the *peers'* coefficients, is proven and signed."""
+    """Raise BallotFaultError unless a trustee's public key matches the *peers'* commitments and is proven and signed."""
     path = f"trustee {place.owner}"
     key = read_key(group, {"public_key": data.public_key, "pok": data.proof.model_dump()}, path)
     if key.public != group.product(
-        evaluate(group, each.coefficients, place.index) for each in peers
+        evaluate(group, peer.coefficients, place.index) for peer in peers
     ):
         raise BallotFaultError(f"{path}/public_key", Shape.KEY_OF_THIS_SHARE, Shape.ANOTHER_KEY)
     signature = proof_in(group, data.signature, f"{path}/signature")
@@ -152,23 +157,26 @@ def trustees_of(
     sealed: Mapping[int, s.TrusteeSharesSealed],
     confirmed: Mapping[int, s.TrusteeKeyConfirmed],
 ) -> Trustees:
-    """The trustees that the messages of all *seats* add up to; each message was checked before."""
+    """Assemble the trustees record from all trustees' key generation messages, which must already be verified."""
     items = []
-    for head in (seat for seat in seats if seat.index == 1):
-        known = [published(said[owner], group) for owner in head.peers]
+    for first_member in (seat for seat in seats if seat.index == 1):
+        peers = [published(said[owner], group) for owner in first_member.peers]
         keys = [
             MemberKey(
                 Single(proof_in(group, data.proof, "proof"), int(data.public_key)),
                 proof_in(group, data.signature, "signature"),
             )
-            for data in (confirmed[owner] for owner in head.peers)
+            for data in (confirmed[owner] for owner in first_member.peers)
         ]
         items.append(
             Pedersen(
-                head.threshold,
-                tuple(each.certificate for each in known),
-                tuple(each.commitment for each in known),
-                tuple(proof_in(group, sealed[owner].approval, "approval") for owner in head.peers),
+                first_member.threshold,
+                tuple(peer.certificate for peer in peers),
+                tuple(peer.commitment for peer in peers),
+                tuple(
+                    proof_in(group, sealed[owner].approval, "approval")
+                    for owner in first_member.peers
+                ),
                 tuple(keys),
             )
         )
@@ -176,5 +184,5 @@ def trustees_of(
 
 
 def proof_in(group: Group, given: s.Proof, path: str) -> Proof:
-    """The proof that an event carries. Raises BallotFaultError for numbers beyond q."""
+    """Convert an event's proof to a `Proof`; raise BallotFaultError if a number is not below the group order q."""
     return read_proof(group, given.model_dump(), path)

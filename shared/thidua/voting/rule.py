@@ -1,4 +1,4 @@
-"""The rule of decision as the election's text carries it, so that no ballot holds under another rule."""
+"""The decision rule embedded in an election's text, so that votes are valid only under that rule."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ _OPERATORS: Final[dict[Literal["at-least", "more-than"], str]] = {
     "more-than": ">",
 }
 _TIES: Final = ("revote", "lot", "chair", "rank")
-_MOST: Final = 1000
+_MAX_VALUE: Final = 1000
 
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """Who passes: who reaches *threshold* of *base*; and what a quorum of the members and a tie ask."""
+    """An election's decision rule: the *threshold* share of *base* needed to pass, the quorum and the tie-breaker."""
 
     base: Base
     threshold: Share
@@ -33,7 +33,7 @@ class Rule:
     seats: int = 1
 
     def document(self) -> dict[str, object]:
-        """As it is written in the election, as the member ``x_rule``."""
+        """Return the rule's JSON object, which is the election's ``x_rule`` field."""
         return {
             "base": self.base,
             "num": self.threshold.num,
@@ -47,29 +47,29 @@ class Rule:
 
 
 def read_rule(value: object, path: str) -> Rule:
-    """The rule in *value*. Raises BallotFaultError."""
+    """Parse *value* as a decision rule, or raise BallotFaultError."""
     names = ("base", "num", "den", "op", "quorum", "tie", "max_rounds", "seats")
-    read = members(value, path, *names)
-    quorum = members(read["quorum"], f"{path}/quorum", "num", "den")
+    fields = members(value, path, *names)
+    quorum = members(fields["quorum"], f"{path}/quorum", "num", "den")
     return Rule(
-        base=cast("Base", _one_of(read["base"], f"{path}/base", _BASES)),
-        threshold=_share(read, path, str(read["op"])),
-        quorum=_share(quorum, f"{path}/quorum", ">="),
-        tie=cast("Tie", _one_of(read["tie"], f"{path}/tie", _TIES)),
-        max_rounds=integer(read["max_rounds"], f"{path}/max_rounds", 1, _MOST),
-        seats=integer(read["seats"], f"{path}/seats", 1, _MOST),
+        base=cast("Base", _read_enum(fields["base"], f"{path}/base", _BASES)),
+        threshold=_read_share(fields, path, str(fields["op"])),
+        quorum=_read_share(quorum, f"{path}/quorum", ">="),
+        tie=cast("Tie", _read_enum(fields["tie"], f"{path}/tie", _TIES)),
+        max_rounds=integer(fields["max_rounds"], f"{path}/max_rounds", 1, _MAX_VALUE),
+        seats=integer(fields["seats"], f"{path}/seats", 1, _MAX_VALUE),
     )
 
 
-def _share(read: dict[str, object], path: str, operator: str) -> Share:
+def _read_share(fields: dict[str, object], path: str, operator: str) -> Share:
     names = {written: name for name, written in _OPERATORS.items()}
-    name = names[_one_of(operator, f"{path}/op", tuple(names))]
-    den = integer(read["den"], f"{path}/den", 1, _MOST)
-    num = integer(read["num"], f"{path}/num", 0, den)
+    name = names[_read_enum(operator, f"{path}/op", tuple(names))]
+    den = integer(fields["den"], f"{path}/den", 1, _MAX_VALUE)
+    num = integer(fields["num"], f"{path}/num", 0, den)
     return Share(num=num, den=den, op=name)
 
 
-def _one_of(value: object, path: str, known: tuple[str, ...]) -> str:
-    if not isinstance(value, str) or value not in known:
-        raise BallotFaultError(path, " | ".join(known), shown(repr(value)))
+def _read_enum(value: object, path: str, allowed: tuple[str, ...]) -> str:
+    if not isinstance(value, str) or value not in allowed:
+        raise BallotFaultError(path, " | ".join(allowed), shown(repr(value)))
     return value

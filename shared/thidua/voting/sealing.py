@@ -1,8 +1,9 @@
 """
-A trustee's private share on its way to another trustee, sealed for that one alone.
+Encryption of the private key shares that trustees send to each other.
 
-ElGamal in the election's own group gives the key (HKDF-SHA-256), ChaCha20-Poly1305 closes the box: who could
-open it by breaking the group could break the election's key itself. Who sent it says the event it travels in.
+The key is derived by ElGamal in the election's own group and HKDF-SHA-256, and ChaCha20-Poly1305 encrypts the
+share. An attacker who could break that group could already break the election's key. The signed event that
+carries a share authenticates its sender.
 """
 
 from __future__ import annotations
@@ -24,12 +25,12 @@ if TYPE_CHECKING:
 
 _SHARE_BYTES: Final = 32
 _NONCE: Final = bytes(12)
-"""Each key closes one box only."""
+"""A fixed nonce, which is safe because each key encrypts only one share."""
 
 
 @dataclass(frozen=True, slots=True)
 class SealedShare:
-    """One share as it is sent: *ephemeral* is an element, *box* 48 bytes in base64."""
+    """An encrypted key share: the *ephemeral* public group element and the 48-byte ciphertext *box* in base64."""
 
     ephemeral: int
     box: str
@@ -38,10 +39,10 @@ class SealedShare:
 def seal_share(
     group: Group, uuid: str, route: tuple[int, int], reading_key: int, share: int, chance: Chance
 ) -> SealedShare:
-    """*share* on its *route* (from owner, to owner) in the election *uuid*, for the holder of *reading_key*."""
+    """Encrypt *share* for the holder of *reading_key*, bound to the election *uuid* and the (sender, recipient) *route*."""
     secret = chance(group.q)
     ephemeral = group.secret_power(group.g, secret)
-    key = _key(group, uuid, route, ephemeral, group.secret_power(reading_key, secret))
+    key = _derive_key(group, uuid, route, ephemeral, group.secret_power(reading_key, secret))
     box = ChaCha20Poly1305(key).encrypt(_NONCE, share.to_bytes(_SHARE_BYTES, "big"), None)
     return SealedShare(ephemeral, b64encode(box).decode())
 
@@ -50,13 +51,13 @@ def open_share(
     group: Group, uuid: str, route: tuple[int, int], reading_secret: int, sealed: SealedShare
 ) -> int:
     """
-    The share in *sealed*, by the holder of *reading_secret* (`Party.reading_secret`).
+    Decrypt a key share with the recipient's *reading_secret* (`Party.reading_secret`).
 
-    Raises BallotFaultError for a box that was closed for another election, route or key, or was changed; whether
-    the share belongs to the sender's polynomial is for `Party.secret_key` to say.
+    Raise BallotFaultError if the share was modified or encrypted for another election, route or key.
+    `Party.secret_key` checks that the share matches the sender's polynomial.
     """
     shared = group.secret_power(sealed.ephemeral, reading_secret)
-    key = _key(group, uuid, route, sealed.ephemeral, shared)
+    key = _derive_key(group, uuid, route, sealed.ephemeral, shared)
     try:
         share = ChaCha20Poly1305(key).decrypt(_NONCE, b64decode(sealed.box, validate=True), None)
     except (InvalidTag, ValueError):
@@ -66,7 +67,9 @@ def open_share(
     return int.from_bytes(share, "big")
 
 
-def _key(group: Group, uuid: str, route: tuple[int, int], ephemeral: int, shared: int) -> bytes:
+def _derive_key(
+    group: Group, uuid: str, route: tuple[int, int], ephemeral: int, shared: int
+) -> bytes:
     info = f"thidua share|{group.name}|{uuid}|{route[0]}|{route[1]}|{ephemeral}".encode()
     size = (group.p.bit_length() + 7) // 8
     return HKDF(SHA256(), 32, None, info).derive(shared.to_bytes(size, "big"))

@@ -1,4 +1,4 @@
-"""A secret ballot's election as it follows from the log: questions, rule, and what the fingerprint binds besides."""
+"""Construction of a secret ballot's election from logged data: its questions, decision rule and extension fields."""
 
 from __future__ import annotations
 
@@ -26,14 +26,18 @@ NOTE: Final = (
     "trustees together could open single votes. Who voted is public. If all votes are alike, the result tells "
     "each of them; the fewer voters, the likelier. The secrecy is not promised to outlast quantum computers."
 )
-"""What a voter should know of the secrecy; it stands in the election's text, and so under every vote."""
-_TIES: Final[dict[str, Tie]] = {"ranking": "rank", "empty": "revote"}
-_PROBE: Final = "X" * 16
+"""The notice to voters about the limits of secrecy; it is part of the election's text, to which every vote is bound."""
+_TIE_RULES: Final[dict[str, Tie]] = {"ranking": "rank", "empty": "revote"}
+_PLACEHOLDER_NAME: Final = "X" * 16
 
 
 @dataclass(frozen=True, slots=True)
 class Frozen:
-    """What stands in the log beside the draft when the keys are complete; *names* are those of the nominees by code."""
+    """
+    The logged values, besides the draft, that are frozen into an election once its keys are complete.
+
+    *names* maps each nominee's code to its name.
+    """
 
     subject: str
     drafted_by: str
@@ -49,7 +53,7 @@ class Frozen:
 def questions_of(
     form: str, question: r.Question, nominees: Sequence[str], places: int
 ) -> tuple[Question, ...]:
-    """How *nominees* (as voters read them) are asked about: each by itself, or marked in a list."""
+    """Build the ballot's questions from the nominees' labels: one question per nominee, or a single list."""
     if form == "each":
         return on_each(nominees)
     if question.form == "choose":
@@ -58,31 +62,33 @@ def questions_of(
 
 
 def fitting(form: str, question: r.Question, nominees: int, places: int) -> int:
-    """How many of that many *nominees* fit one ballot in this form."""
+    """Return the largest number of nominees, up to *nominees*, for which a vote in this form fits the size limit."""
     for number in range(nominees, 0, -1):
-        asked = questions_of(form, question, [f"{_PROBE}{at}" for at in range(number)], places)
-        if largest_ballot(asked) <= MOST_BYTES:
+        questions = questions_of(
+            form, question, [f"{_PLACEHOLDER_NAME}{index}" for index in range(number)], places
+        )
+        if largest_ballot(questions) <= MOST_BYTES:
             return number
     return 0
 
 
 def election_of(draft: s.ElectionDrafted, frozen: Frozen, key: int) -> Election:
     """
-    The election that follows from its *draft*, from what is *frozen*, and from the trustees' *key*.
+    Build an election from its *draft*, the *frozen* values and the trustees' public *key*.
 
-    Raises BallotFaultError where nothing could be asked.
+    Raise BallotFaultError if they do not yield valid questions.
     """
     question = frozen.question
-    asked = [label(code, frozen.names[code]) for code in draft.nominees]
+    labels = [label(code, frozen.names[code]) for code in draft.nominees]
     rule = Rule(
         question.base,
         question.threshold,
         frozen.quorum,
-        _TIES[question.tie],
+        _TIE_RULES[question.tie],
         question.rounds,
         frozen.places,
     )
-    more: dict[str, object] = {
+    extension_fields: dict[str, object] = {
         "x_ballot": f"{frozen.subject}/{draft.ballot}",
         "x_about": draft.about,
         "x_nominees": list(draft.nominees),
@@ -98,14 +104,14 @@ def election_of(draft: s.ElectionDrafted, frozen: Frozen, key: int) -> Election:
         name=f"{frozen.subject}/{draft.ballot}",
         description=NOTE,
         key=key,
-        questions=questions_of(draft.form, question, asked, frozen.places),
+        questions=questions_of(draft.form, question, labels, frozen.places),
         rule=rule,
-        more=more,
+        more=extension_fields,
     )
 
 
 def label(code: str, name: str) -> str:
-    """A nominee as it stands on the ballot: the code keeps two of one name apart."""
+    """Return a nominee's label on the ballot, which includes its code to distinguish units with the same name."""
     return f"{name} ({code})"
 
 
@@ -113,14 +119,16 @@ def choices_of(
     form: str, question: r.Question, nominees: Sequence[str], marks: Mapping[str, str]
 ) -> tuple[tuple[int, ...], ...]:
     """
-    The numbers that a voter's *marks* (``yes``, ``no``, ``none`` by nominee) are encrypted as.
+    Convert a voter's *marks* (``yes``, ``no`` or ``none`` per nominee) to the numbers to encrypt.
 
-    Whether the question allows them is for `make_ballot` to say.
+    `make_ballot` checks whether the question allows them.
     """
-    said = [marks.get(nominee, "none") for nominee in nominees]
+    answers = [marks.get(nominee, "none") for nominee in nominees]
     if form == "each":
-        return tuple((int(one == "none"), int(one == "yes"), int(one == "no")) for one in said)
-    chosen = tuple(int(one == "yes") for one in said)
+        return tuple(
+            (int(answer == "none"), int(answer == "yes"), int(answer == "no")) for answer in answers
+        )
+    chosen = tuple(int(answer == "yes") for answer in answers)
     if question.form == "choose":
         return ((int(not any(chosen)), *chosen),)
     return (chosen,)
@@ -129,7 +137,7 @@ def choices_of(
 def answers_of(
     form: str, nominees: Sequence[str], result: Result, counted: int
 ) -> dict[str, tuple[int, int, int]]:
-    """By nominee how many of *counted* votes say yes, no and nothing."""
+    """Return each nominee's (yes, no, none) totals from the decrypted result of *counted* votes."""
     if form == "each":
         return {
             nominee: (yes, no, none)

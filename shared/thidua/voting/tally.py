@@ -1,4 +1,4 @@
-"""The count: the product of the ballots, its decryption by the trustees, and the result (specification 4.16 to 4.19)."""
+"""Homomorphic tallying of encrypted votes and threshold decryption of the result (Belenios specification 4.16 to 4.19)."""
 
 from __future__ import annotations
 
@@ -35,38 +35,38 @@ if TYPE_CHECKING:
     from thidua.voting.trustees import Trustees
 
 Result: TypeAlias = tuple[tuple[int, ...], ...]
-"""Per question the sums, the blank's first where there is one."""
+"""The decrypted totals for each question, with the number of blank votes first if the question allows them."""
 
 
 @dataclass(frozen=True, slots=True)
 class EncryptedTally:
-    """What is decrypted, and nothing else: per question and choice the sum of *counted* ballots, encrypted."""
+    """The encrypted sum of *counted* votes for each question and choice; the only data that trustees decrypt."""
 
     rows: tuple[tuple[Ciphertext, ...], ...]
     counted: int
 
     @property
     def text(self) -> str:
-        """As it is written in the archive."""
+        """The encrypted tally as the canonical JSON stored in the archive."""
         return written([[cipher.document() for cipher in row] for row in self.rows])
 
     @property
     def sized_text(self) -> str:
-        """The record that names the tally's hash and the number of ballots in it."""
+        """The archive record that holds the tally's hash and its number of votes."""
         sizes = {"num_tallied": self.counted, "total_weight": self.counted}
         return written({**sizes, "encrypted_tally": hex_hash(self.text)})
 
 
 @dataclass(frozen=True, slots=True)
 class PartialDecryption:
-    """One trustee's factor for each ciphertext of the tally, with the proof that its own key made it."""
+    """A trustee's decryption factor for each ciphertext of the tally, with proofs that the trustee's key produced them."""
 
     factors: tuple[tuple[int, ...], ...]
     proofs: tuple[tuple[Proof, ...], ...]
 
     @property
     def text(self) -> str:
-        """As it is written in the archive."""
+        """The partial decryption as the canonical JSON stored in the archive."""
         return written(
             {
                 "decryption_factors": [[str(each) for each in row] for row in self.factors],
@@ -76,63 +76,65 @@ class PartialDecryption:
 
 
 def last_of_each(ballots: Sequence[Ballot]) -> list[Ballot]:
-    """The ballots that count: of each credential the last, in the order of the box (I1)."""
+    """Return the votes that count: the last one cast with each credential (invariant I1)."""
     return list({ballot.credential: ballot for ballot in ballots}.values())
 
 
 def add_up(election: Election, counted: Sequence[Ballot]) -> EncryptedTally:
-    """The encrypted sum of *counted*, ballots that were checked and of which no two share a credential."""
+    """Return the encrypted sum of the *counted* votes, which must be verified and have distinct credentials."""
     return add_choices(election, [[a.choices for a in ballot.answers] for ballot in counted])
 
 
 def add_choices(
     election: Election, counted: Sequence[Sequence[Sequence[Ciphertext]]]
 ) -> EncryptedTally:
-    """The encrypted sum of ballots of which the encrypted choices alone are at hand, per question."""
+    """Return the encrypted sum of votes given only as their ciphertexts, grouped by question."""
     group = election.group
     rows = tuple(
         tuple(
-            added(group, [choices[at][column] for choices in counted])
+            added(group, [choices[row_index][column] for choices in counted])
             for column in range(question.width)
         )
-        for at, question in enumerate(election.questions)
+        for row_index, question in enumerate(election.questions)
     )
     return EncryptedTally(rows, len(counted))
 
 
 def tally_in(text: str, counted: int) -> EncryptedTally:
-    """The encrypted sum that stands in the log as *text*, believed."""
-    return EncryptedTally(tuple(_ciphertexts(row) for row in parse(text, "tally")), counted)
+    """Parse a logged encrypted tally without verifying it."""
+    return EncryptedTally(tuple(_parse_ciphertexts(row) for row in parse(text, "tally")), counted)
 
 
 def decryption_in(text: str) -> PartialDecryption:
-    """The partial decryption that stands in the log as *text*, believed."""
-    read = parse(text, "decryption")
+    """Parse a logged partial decryption without verifying it."""
+    fields = parse(text, "decryption")
     return PartialDecryption(
-        tuple(tuple(int(each) for each in row) for row in read["decryption_factors"]),
+        tuple(tuple(int(each) for each in row) for row in fields["decryption_factors"]),
         tuple(
             tuple(Proof(int(each["challenge"]), int(each["response"])) for each in row)
-            for row in read["decryption_proofs"]
+            for row in fields["decryption_proofs"]
         ),
     )
 
 
 def choices_in(text: str) -> tuple[tuple[Ciphertext, ...], ...]:
-    """The encrypted choices of a ballot that stands in the log as *text*, per question, believed."""
-    return tuple(_ciphertexts(answer["choices"]) for answer in parse(text, "ballot")["answers"])
+    """Extract each question's ciphertexts from a logged vote without verifying it."""
+    return tuple(
+        _parse_ciphertexts(answer["choices"]) for answer in parse(text, "ballot")["answers"]
+    )
 
 
 def decrypt_partially(
     election: Election, tally: EncryptedTally, secret: int, chance: Chance
 ) -> PartialDecryption:
     """
-    What the trustee with *secret* contributes to opening *tally*.
+    Compute the partial decryption of *tally* by the trustee with the key *secret*.
 
-    The caller has recomputed *tally* from the box and has never decrypted another of this election: two tallies
-    that differ by one ballot would open that ballot (I5).
+    The caller must have recomputed *tally* from the cast votes and must never decrypt another tally of this
+    election: two tallies that differ by one vote would reveal that vote (invariant I5).
     """
     group = election.group
-    prefix = _prefix(election, group.secret_power(group.g, secret))
+    prefix = _proof_prefix(election, group.secret_power(group.g, secret))
     factors = tuple(
         tuple(group.secret_power(cipher.alpha, secret) for cipher in row) for row in tally.rows
     )
@@ -150,35 +152,40 @@ def read_partial_decryption(
     election: Election, trustees: Trustees, tally: EncryptedTally, owner: int, text: str
 ) -> PartialDecryption:
     """
-    The partial decryption in *text*, of exactly this *tally* by trustee *owner*, its proofs checked.
+    Parse *text* and verify that it is the partial decryption of *tally* by trustee number *owner*.
 
-    Raises BallotFaultError whose path begins with the trustee's number.
+    Otherwise raise BallotFaultError with a path that starts with the trustee's number.
     """
     path = f"trustee {owner}"
     keys = trustees.keys()
     integer(owner, f"{path}/owner", 1, len(keys))
-    read = members(parse(text, path), path, "decryption_factors", "decryption_proofs")
+    fields = members(parse(text, path), path, "decryption_factors", "decryption_proofs")
     group = election.group
 
-    def shaped(name: str, item: Callable[[Group, Any, str], Any]) -> tuple[tuple[Any, ...], ...]:
-        rows = items(read[name], f"{path}/{name}", len(tally.rows))
+    def read_matrix(
+        name: str, item: Callable[[Group, Any, str], Any]
+    ) -> tuple[tuple[Any, ...], ...]:
+        rows = items(fields[name], f"{path}/{name}", len(tally.rows))
         return tuple(
             tuple(
-                item(group, each, f"{path}/{name}/{at}/{column}")
-                for column, each in enumerate(items(row, f"{path}/{name}/{at}", len(ciphers)))
+                item(group, each, f"{path}/{name}/{row_index}/{column}")
+                for column, each in enumerate(
+                    items(row, f"{path}/{name}/{row_index}", len(ciphers))
+                )
             )
-            for at, (row, ciphers) in enumerate(zip(rows, tally.rows, strict=True))
+            for row_index, (row, ciphers) in enumerate(zip(rows, tally.rows, strict=True))
         )
 
-    given = PartialDecryption(
-        shaped("decryption_factors", _element), shaped("decryption_proofs", read_proof)
+    decryption = PartialDecryption(
+        read_matrix("decryption_factors", _read_element),
+        read_matrix("decryption_proofs", read_proof),
     )
-    if given.text != text:
+    if decryption.text != text:
         raise BallotFaultError(path, Shape.CANONICAL_TEXT, Shape.SAME_CONTENT_WRITTEN_OTHERWISE)
     public = keys[owner - 1]
-    prefix = _prefix(election, public)
-    for at, (ciphers, factors, proofs) in enumerate(
-        zip(tally.rows, given.factors, given.proofs, strict=True)
+    prefix = _proof_prefix(election, public)
+    for row_index, (ciphers, factors, proofs) in enumerate(
+        zip(tally.rows, decryption.factors, decryption.proofs, strict=True)
     ):
         for column, (cipher, factor, proof) in enumerate(
             zip(ciphers, factors, proofs, strict=True)
@@ -186,15 +193,15 @@ def read_partial_decryption(
             powers = [(group.g, public), (cipher.alpha, factor)]
             if not knowledge_holds(group, prefix, powers, proof):
                 raise BallotFaultError(
-                    f"{path}/decryption_proofs/{at}/{column}",
+                    f"{path}/decryption_proofs/{row_index}/{column}",
                     Shape.PROOF_THAT_HOLDS,
                     Shape.ANOTHER_VALUE,
                 )
-    return given
+    return decryption
 
 
 def owned_text(owner: int, decryption: PartialDecryption) -> str:
-    """The record that names the trustee and the hash of its partial decryption."""
+    """Return the archive record that links a trustee's number to the hash of its partial decryption."""
     return written({"owner": owner, "payload": hex_hash(decryption.text)})
 
 
@@ -205,25 +212,28 @@ def open_tally(
     decryptions: Mapping[int, PartialDecryption],
 ) -> Result:
     """
-    The sums in *tally*, from checked *decryptions* by owner.
+    Decrypt *tally* by combining verified partial *decryptions*, keyed by trustee number.
 
-    Raises BallotFaultError when a trustee is missing, or when what comes out is no number of ballots.
+    Raise BallotFaultError if a required trustee is missing or a decrypted value is not a possible number of
+    votes.
     """
     group = election.group
-    exponents = _exponents(group, trustees, set(decryptions))
+    exponents = _factor_exponents(group, trustees, set(decryptions))
     rows = []
-    for at, row in enumerate(tally.rows):
+    for row_index, row in enumerate(tally.rows):
         sums = []
         for column, cipher in enumerate(row):
             mask = group.product(
-                group.power(decryptions[owner].factors[at][column], exponent)
+                group.power(decryptions[owner].factors[row_index][column], exponent)
                 for owner, exponent in exponents.items()
             )
             opened = group.product((cipher.beta, group.inverse(mask)))
             number = group.small_logarithm(opened, tally.counted)
             if number is None:
                 raise BallotFaultError(
-                    f"result/{at}/{column}", f"a number from 0 to {tally.counted}", Shape.NOTHING
+                    f"result/{row_index}/{column}",
+                    f"a number from 0 to {tally.counted}",
+                    Shape.NOTHING,
                 )
             sums.append(number)
         rows.append(tuple(sums))
@@ -231,54 +241,54 @@ def open_tally(
 
 
 def result_text(result: Result) -> str:
-    """The result as it is written in the archive."""
+    """Serialise the result as the canonical JSON stored in the archive."""
     return written({"result": [list(row) for row in result]})
 
 
 def read_result(text: str, expected: Result) -> None:
-    """Raise BallotFaultError unless *text* says exactly *expected*."""
+    """Raise BallotFaultError unless *text* is the canonical serialisation of the *expected* result."""
     members(parse(text, "result"), "result", "result")
     require_canonical(text, {"result": [list(row) for row in expected]}, "result")
 
 
-def _ciphertexts(row: list[dict[str, str]]) -> tuple[Ciphertext, ...]:
+def _parse_ciphertexts(row: list[dict[str, str]]) -> tuple[Ciphertext, ...]:
     return tuple(Ciphertext(int(each["alpha"]), int(each["beta"])) for each in row)
 
 
-def _element(group: Group, value: object, path: str) -> int:
+def _read_element(group: Group, value: object, path: str) -> int:
     return group.element(value, path)
 
 
-def _prefix(election: Election, public: int) -> str:
+def _proof_prefix(election: Election, public: int) -> str:
     return f"decrypt|{election.fingerprint}|{public}|"
 
 
-def _exponents(group: Group, trustees: Trustees, present: set[int]) -> dict[int, int]:
-    """By owner, the exponent of its factor: 1 for a single key, Lagrange's coefficient in a group."""
-    found: dict[int, int] = {}
+def _factor_exponents(group: Group, trustees: Trustees, present: set[int]) -> dict[int, int]:
+    """Return the exponent for each trustee's decryption factor: 1 for a single key, or its Lagrange coefficient."""
+    exponents: dict[int, int] = {}
     first = 1
     for item in trustees.items:
         if isinstance(item, Single):
             size, threshold = 1, 1
         else:
             size, threshold = len(item.keys), item.threshold
-        taking = [index for index in range(1, size + 1) if first + index - 1 in present]
-        if len(taking) < threshold:
+        participants = [index for index in range(1, size + 1) if first + index - 1 in present]
+        if len(participants) < threshold:
             raise BallotFaultError(
                 f"trustees {first} to {first + size - 1}",
                 Shape.PARTIAL_DECRYPTIONS(threshold),
-                f"{len(taking)}",
+                f"{len(participants)}",
             )
-        taking = taking[:threshold]
-        for index in taking:
-            found[first + index - 1] = _lagrange(group, taking, index)
+        participants = participants[:threshold]
+        for index in participants:
+            exponents[first + index - 1] = _lagrange_coefficient(group, participants, index)
         first += size
-    return found
+    return exponents
 
 
-def _lagrange(group: Group, indexes: Sequence[int], own: int) -> int:
+def _lagrange_coefficient(group: Group, indexes: Sequence[int], own_index: int) -> int:
     coefficient = 1
     for other in indexes:
-        if other != own:
-            coefficient = coefficient * other * pow(other - own, -1, group.q) % group.q
+        if other != own_index:
+            coefficient = coefficient * other * pow(other - own_index, -1, group.q) % group.q
     return coefficient

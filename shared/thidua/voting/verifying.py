@@ -1,10 +1,14 @@
 """
-The verifier of an archive: all that `belenios-tool election verify` asks, and what it does not.
+Verification of an election archive, with all checks of `belenios-tool election verify` and the following.
 
-S1 the order of the events, one set-up, one run of ballots, one closing, one tally, one result;
-S2 the archived tally is the product of the ballots; S3 every element is in the group, also in the key generation;
-S4 no trustee decrypts twice, owners are in range; S5 no record to which nothing refers; S6 all signatures of
-the key generation. Beyond these, no ballot stands twice, and the archive is byte for byte what its texts make.
+- S1: events are in order, with one setup, one run of votes, one closing, one tally and one result.
+- S2: the archived tally is the product of the votes.
+- S3: every element is in the group, including those of the key generation.
+- S4: no trustee decrypts twice, and trustee numbers are in range.
+- S5: there are no unreferenced records.
+- S6: all signatures of the key generation are valid.
+
+In addition, no vote may appear twice, and rebuilding the archive from its texts must give identical bytes.
 """
 
 from __future__ import annotations
@@ -33,7 +37,7 @@ from thidua.voting.tally import (
 )
 from thidua.voting.trustees import Trustees, read_trustees
 
-_FOLLOWING: Final[dict[str | None, frozenset[str]]] = {
+_ALLOWED_NEXT_EVENTS: Final[dict[str | None, frozenset[str]]] = {
     None: frozenset({"Setup"}),
     "Setup": frozenset({"Ballot", "EndBallots"}),
     "Ballot": frozenset({"Ballot", "EndBallots"}),
@@ -42,23 +46,23 @@ _FOLLOWING: Final[dict[str | None, frozenset[str]]] = {
     "PartialDecryption": frozenset({"PartialDecryption", "Result"}),
     "Result": frozenset(),
 }
-_WORTH_TABLES: Final = 8
-"""From how many events on a table of powers pays for itself."""
+_MIN_EVENTS_FOR_TABLES: Final = 8
+"""The number of events above which precomputing tables of powers saves time."""
 
 
 @dataclass(frozen=True, slots=True)
 class Verified:
-    """An archive in which everything holds: what it says, with no word about any single choice."""
+    """A summary of a fully verified election archive; it reveals no individual choice."""
 
     election: Election
     state: str
-    """The last event: ``Setup``, ``Ballot``, ``EndBallots``, ``EncryptedTally``, ``PartialDecryption``, ``Result``."""
+    """The last event's type: ``Setup``, ``Ballot``, ``EndBallots``, ``EncryptedTally``, ``PartialDecryption`` or ``Result``."""
     roll: frozenset[int]
     cast: int
     trackers: tuple[str, ...]
-    """Of the ballots that count, sorted."""
+    """The sorted trackers of the counted votes."""
     owners: tuple[int, ...]
-    """The trustees that decrypted."""
+    """The numbers of the trustees that submitted a partial decryption."""
     result: Result | None
     last_event: str
     sha256: str
@@ -66,20 +70,19 @@ class Verified:
 
 def verify_archive(raw: bytes, *, jobs: int = 1) -> Verified:
     """
-    What the archive *raw* says, once all of it has been found to hold; an election still open is fine.
+    Verify the election archive *raw* and return its summary; the election may still be open.
 
-    *jobs* processes check the ballots; `thidua.voting.checking.jobs_for` says how many are worth starting.
-
-    Raises BallotFaultError for the first thing that does not.
+    *jobs* is the number of processes that verify votes (see `thidua.voting.checking.jobs_for`). Raise
+    BallotFaultError at the first failed check.
     """
     archive = read_archive(raw)
     data = {record.digest: record.text for record in archive.records if record.kind == "data"}
     events = [record for record in archive.records if record.kind == "event"]
     replay = _Replay(
-        ArchiveWriter(archive.timestamp), data, many=len(events) > _WORTH_TABLES, jobs=jobs
+        ArchiveWriter(archive.timestamp), data, many=len(events) > _MIN_EVENTS_FOR_TABLES, jobs=jobs
     )
-    for at, event in enumerate(events):
-        replay.take(event, f"event {at}")
+    for index, event in enumerate(events):
+        replay.take(event, f"event {index}")
     if replay.last is None or replay.writer.last_event is None:
         raise BallotFaultError("archive", Shape.SETUP, Shape.NO_EVENT)
     if bytes(replay.writer) != raw:
@@ -99,25 +102,25 @@ def verify_archive(raw: bytes, *, jobs: int = 1) -> Verified:
 
 def read_roll(election: Election, text: str) -> frozenset[int]:
     """
-    The public credentials in *text*: each once, in the group, without weights, in the order of their texts.
+    Parse the list of public credentials, which must be unique, sorted, unweighted group elements.
 
-    Raises BallotFaultError.
+    Raise BallotFaultError otherwise.
     """
-    listed = [
-        election.group.element(each, f"credentials/{at}")
-        for at, each in enumerate(items(parse(text, "credentials"), "credentials"))
+    credentials = [
+        election.group.element(item, f"credentials/{index}")
+        for index, item in enumerate(items(parse(text, "credentials"), "credentials"))
     ]
-    if 1 in listed:
+    if 1 in credentials:
         raise BallotFaultError("credentials", Shape.CREDENTIALS_WITH_A_SECRET, Shape.NUMBER_1)
-    if len(set(listed)) != len(listed):
+    if len(set(credentials)) != len(credentials):
         raise BallotFaultError("credentials", Shape.DIFFERENT_CREDENTIALS, Shape.ONE_OF_THEM_TWICE)
-    if roll_text(listed) != text:
+    if roll_text(credentials) != text:
         raise BallotFaultError("credentials", Shape.SORTED_CANONICAL_LIST, Shape.ANOTHER_TEXT)
-    return frozenset(listed)
+    return frozenset(credentials)
 
 
 class _Replay:
-    """The events taken so far; everything that held is written again, to compare the bytes at the end."""
+    """A replay of an archive's events that verifies each one and rewrites it, for a final byte-for-byte comparison."""
 
     election: Election
     trustees: Trustees
@@ -133,19 +136,19 @@ class _Replay:
         self.decryptions: dict[int, PartialDecryption] = {}
         self.result: Result | None = None
         self._data = data
-        self._many = many
+        self._use_tables = many
         self._jobs = jobs
         self._checked: dict[str, Ballot] = {}
         self._seen: set[str] = set()
 
     def take(self, record: Record, path: str) -> None:
-        """Check one event and what it refers to; raise BallotFaultError where it does not hold."""
+        """Verify one event and the data that it refers to, or raise BallotFaultError."""
         event = members(
             parse(record.text, path), path, "height", "type", optional=("parent", "payload")
         )
         kind = string(event["type"], f"{path}/type")
-        if kind not in _FOLLOWING[self.last]:
-            expected = " | ".join(sorted(_FOLLOWING[self.last])) or Shape.NOTHING_MORE
+        if kind not in _ALLOWED_NEXT_EVENTS[self.last]:
+            expected = " | ".join(sorted(_ALLOWED_NEXT_EVENTS[self.last])) or Shape.NOTHING_MORE
             raise BallotFaultError(f"{path}/type", f"{expected} after {self.last}", shown(kind))
         if event.get("parent") != self.writer.last_event:
             raise BallotFaultError(f"{path}/parent", Shape.EVENT_BEFORE, Shape.ANOTHER_VALUE)
@@ -153,31 +156,37 @@ class _Replay:
             raise BallotFaultError(
                 f"{path}/payload", Shape.PAYLOAD_ON_ALL_BUT_ENDBALLOTS, Shape.OTHER_CONTENT
             )
-        payload = None if kind == "EndBallots" else self._text(event["payload"], f"{path}/payload")
-        self._take(kind, payload or "", path)
+        payload = (
+            None
+            if kind == "EndBallots"
+            else self._data_by_hash(event["payload"], f"{path}/payload")
+        )
+        self._apply_event(kind, payload or "", path)
         if self.writer.last_event != record.digest:
             raise BallotFaultError(path, Shape.EVENT_OF_ITS_CONTENT, Shape.ANOTHER_VALUE)
         self.last = kind
 
-    def _take(self, kind: str, payload: str, path: str) -> None:
+    def _apply_event(self, kind: str, payload: str, path: str) -> None:
         match kind:
             case "Setup":
-                self._set_up(self._members(payload, path, "election", "trustees", "credentials"))
+                self._verify_setup(
+                    self._parse_fields(payload, path, "election", "trustees", "credentials")
+                )
             case "Ballot":
                 self._add_ballot(payload)
             case "EndBallots":
                 self.writer.end_ballots()
             case "EncryptedTally":
-                self._add_up(payload, path)
+                self._verify_tally(payload, path)
             case "PartialDecryption":
-                self._decrypt(payload, path)
+                self._verify_decryption(payload, path)
             case _:
                 self.result = open_tally(self.election, self.trustees, self.tally, self.decryptions)
                 read_result(payload, self.result)
                 self.writer.result(self.result)
 
-    def _set_up(self, named: dict[str, Any]) -> None:
-        texts = {name: self._text(named[name], name) for name in named}
+    def _verify_setup(self, hashes: dict[str, Any]) -> None:
+        texts = {name: self._data_by_hash(hashes[name], name) for name in hashes}
         election = read_election(texts["election"])
         self.trustees = read_trustees(election.group, texts["trustees"])
         if self.trustees.election_key(election.group) != election.key:
@@ -185,7 +194,7 @@ class _Replay:
                 "election/public_key", Shape.PRODUCT_OF_THE_TRUSTEES_KEYS, Shape.ANOTHER_KEY
             )
         self.roll = read_roll(election, texts["credentials"])
-        self.election = election.prepared() if self._many else election
+        self.election = election.prepared() if self._use_tables else election
         self.writer.setup(texts["election"], texts["trustees"], texts["credentials"])
         if self._jobs > 1:
             ballots = [text for text in self._data.values() if '"election_hash"' in text]
@@ -206,38 +215,41 @@ class _Replay:
         self.ballots.append(ballot)
         self.writer.ballot(text)
 
-    def _add_up(self, payload: str, path: str) -> None:
+    def _verify_tally(self, payload: str, path: str) -> None:
         self.tally = add_up(self.election, last_of_each(self.ballots))
         names = ("num_tallied", "total_weight", "encrypted_tally")
-        sized = self._members(payload, path, *names)
+        sized = self._parse_fields(payload, path, *names)
         for name in names[:2]:
             counted = integer(sized[name], f"{path}/{name}", 0, len(self.ballots))
             if counted != self.tally.counted:
                 raise BallotFaultError(f"{path}/{name}", f"{self.tally.counted}", f"{counted}")
-        if self._text(sized["encrypted_tally"], f"{path}/encrypted_tally") != self.tally.text:
+        if (
+            self._data_by_hash(sized["encrypted_tally"], f"{path}/encrypted_tally")
+            != self.tally.text
+        ):
             raise BallotFaultError(
                 f"{path}/encrypted_tally", Shape.PRODUCT_OF_THE_BALLOTS, Shape.ANOTHER_TALLY
             )
         self.writer.encrypted_tally(self.tally)
 
-    def _decrypt(self, payload: str, path: str) -> None:
-        owned = self._members(payload, path, "owner", "payload")
+    def _verify_decryption(self, payload: str, path: str) -> None:
+        owned = self._parse_fields(payload, path, "owner", "payload")
         owner = integer(owned["owner"], f"{path}/owner", 1, len(self.trustees.keys()))
         if owner in self.decryptions:
             raise BallotFaultError(
                 f"{path}/owner", Shape.TRUSTEES_FIRST_DECRYPTION, Shape.TRUSTEE_AGAIN(owner)
             )
-        text = self._text(owned["payload"], f"{path}/payload")
-        given = read_partial_decryption(self.election, self.trustees, self.tally, owner, text)
-        if owned_text(owner, given) != payload:
+        text = self._data_by_hash(owned["payload"], f"{path}/payload")
+        decryption = read_partial_decryption(self.election, self.trustees, self.tally, owner, text)
+        if owned_text(owner, decryption) != payload:
             raise BallotFaultError(path, Shape.CANONICAL_TEXT, Shape.SAME_CONTENT_WRITTEN_OTHERWISE)
-        self.decryptions[owner] = given
-        self.writer.partial_decryption(owner, given)
+        self.decryptions[owner] = decryption
+        self.writer.partial_decryption(owner, decryption)
 
-    def _members(self, text: str, path: str, *names: str) -> dict[str, Any]:
+    def _parse_fields(self, text: str, path: str, *names: str) -> dict[str, Any]:
         return members(parse(text, path), path, *names)
 
-    def _text(self, digest: object, path: str) -> str:
+    def _data_by_hash(self, digest: object, path: str) -> str:
         if not isinstance(digest, str) or digest not in self._data:
             raise BallotFaultError(path, Shape.HASH_OF_A_RECORD, Shape.OTHER_VALUE)
         return self._data[digest]

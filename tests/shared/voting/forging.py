@@ -78,8 +78,8 @@ def tally_of_other_ballots() -> Held:
     other = add_up(held.election, held.ballots[1:])
     sized = {"num_tallied": 4, "total_weight": 4, "encrypted_tally": hex_hash(other.text)}
     held.writer.end_ballots()
-    held.writer._data(other.text)
-    held.writer._event("EncryptedTally", held.writer._data(written(sized)))
+    held.writer._append_data(other.text)
+    held.writer._append_event("EncryptedTally", held.writer._append_data(written(sized)))
     held.decrypt(1)
     held.publish()
     return held

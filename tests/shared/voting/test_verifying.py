@@ -9,7 +9,7 @@ import pytest
 from tests.shared.voting.forging import ATTACKS, ballot_dropped_before_the_log
 from tests.shared.voting.making import RULE, VOTES, found
 from thidua.contracts.base import Share
-from thidua.voting.archive import ArchiveWriter, _entry, read_archive, roll_text
+from thidua.voting.archive import ArchiveWriter, _tar_entry, read_archive, roll_text
 from thidua.voting.canonical import hex_hash, written
 from thidua.voting.checking import jobs_for
 from thidua.voting.election import draft_election, read_election
@@ -57,10 +57,10 @@ def chained(events, *, stray: str = "") -> bytes:
     """The archive of *events*, well formed and chained, whatever they mean."""
     writer = ArchiveWriter(1_700_000_000)
     for kind, texts in events:
-        digests = [writer._data(text) for text in texts]
-        writer._event(kind, digests[-1] if digests else None)
+        digests = [writer._append_data(text) for text in texts]
+        writer._append_event(kind, digests[-1] if digests else None)
     if stray:
-        writer._data(stray)
+        writer._append_data(stray)
     return bytes(writer)
 
 
@@ -225,10 +225,12 @@ def test_an_event_names_the_one_before_and_its_height() -> None:
     _, texts = contents()[0]
     for member, value in (("parent", "ab" * 32), ("height", 7), ("more", 1)):
         writer = ArchiveWriter(1_700_000_000)
-        payload = [writer._data(text) for text in texts][-1]
+        payload = [writer._append_data(text) for text in texts][-1]
         event = {"height": 0, "type": "Setup", "payload": payload} | {member: value}
         text = written(event)
-        raw = bytes(writer) + _entry(f"{hex_hash(text)}.event.json", text.encode(), 1_700_000_000)
+        raw = bytes(writer) + _tar_entry(
+            f"{hex_hash(text)}.event.json", text.encode(), 1_700_000_000
+        )
         with pytest.raises(BallotFaultError) as caught:
             verify_archive(raw)
         assert caught.value.path.startswith("event 0")
