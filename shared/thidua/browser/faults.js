@@ -1,6 +1,6 @@
-/** What a page refuses to work with, by the name of the place, and what it is told when an event cannot be recorded. */
+/** Error classes for invalid input and for events that could not be recorded. */
 
-/** A text is not what it must be; `path` names the place, `given` never holds a choice or a secret. */
+/** An input is invalid; `path` locates the error, and `given` never contains a choice or a secret. */
 export class Fault extends Error {
   constructor(path, expected, given) {
     super(`${path}: cần / expected ${expected}, nhận được / given ${given}`);
@@ -11,7 +11,7 @@ export class Fault extends Error {
   }
 }
 
-/** The door or a service said no for good; `problem` says in both languages what happened and what to do. */
+/** The door or a service refused permanently; `problem` gives the cause and remedy in both languages. */
 export class Refused extends Error {
   constructor(problem) {
     super(problem.code);
@@ -20,7 +20,7 @@ export class Refused extends Error {
   }
 }
 
-/** Nobody knows yet whether the event is recorded: the same may be done again. `problem` is as with a refusal. */
+/** It is not yet known whether the event was recorded, and retrying is safe. `problem` is as for Refused. */
 export class Unanswered extends Error {
   constructor(problem) {
     super(problem.code);
@@ -29,12 +29,12 @@ export class Unanswered extends Error {
   }
 }
 
-/** Throws the fault unless it holds. */
+/** Throw a Fault unless the condition is true. */
 export function need(holds, path, expected, given) {
   if (!holds) throw new Fault(path, expected, given);
 }
 
-/** Text as ASCII, cut to what fits a message. */
+/** Quote a value in ASCII and truncate it for use in an error message. */
 export function shown(value) {
   const text = String(value);
   const plain = [...text.slice(0, 40)].map((letter) =>

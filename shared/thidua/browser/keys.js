@@ -1,74 +1,75 @@
-/** The keys of the people who use this browser: sealed copies that stay, and the one that is open now. */
+/** Signing keys in this browser: stored encrypted copies, and the key that is currently unlocked. */
 
 import { isSealed, readKeyFile, sealKeyFile } from "./pkcs8.js";
 import { openKey } from "./signing.js";
 import { everything, keep, kept, remove, renew } from "./store.js";
 
-/** Whether this page may keep and use keys at all: browsers allow it over https and on the machine itself. */
+/** Return whether the page can store and use keys, which browsers allow only over HTTPS or on localhost. */
 export const maySign = () => globalThis.isSecureContext === true && navigator.locks !== undefined;
 
-/** A key closes by itself when nothing was done with it for so long. */
+/** The idle time after which an unlocked key is locked automatically. */
 export const IDLE_MS = 30 * 60 * 1000;
-const LOOK_MS = 15_000;
-const PRESENT = "thidua/present";
-const NEWS = "thidua/keys";
+const POLL_INTERVAL_MS = 15_000;
+const SESSION_MARKER = "thidua/present";
+const CHANGE_CHANNEL = "thidua/keys";
 
 let begun = null;
 
 /**
- * Closes what an earlier session left open, once for each page.
+ * Lock any keys left unlocked by an earlier session; runs once per page.
  *
- * A session lasts while a page of ours is there: this tab remembers it through its pages, and other tabs are seen by the
- * lock that each page holds.
+ * A session lasts while any page of this site is open. This tab tracks it in sessionStorage, and other tabs are detected
+ * by the shared lock that each page holds.
  */
-function begin() {
+function startSession() {
   begun ??= (async () => {
     const { held } = await navigator.locks.query();
-    const known = sessionStorage.getItem(PRESENT) !== null || held.some(({ name }) => name === PRESENT);
-    // Held until the page goes.
-    navigator.locks.request(PRESENT, { mode: "shared" }, () => new Promise(() => {}));
+    const known = sessionStorage.getItem(SESSION_MARKER) !== null || held.some(({ name }) => name === SESSION_MARKER);
+    // The lock is held until the page unloads.
+    navigator.locks.request(SESSION_MARKER, { mode: "shared" }, () => new Promise(() => {}));
     if (!known) for (const { root } of await everything("open")) await remove("open", root);
   })();
   return begun;
 }
 
-// The proof goes with a key that is not registered yet, so that its slip can be printed again.
+// A key that is not yet registered keeps its proof, so that its registration slip can be printed again.
 const publicOf = ({ kid, source, alg, spki, use, proof }) => ({ kid, source, alg, spki, use, proof });
 
-async function openNow(root) {
+async function currentUnlockedKey(root) {
   if (!maySign()) return null;
-  await begin();
+  await startSession();
   const open = await kept("open", root);
   if (open === undefined) return null;
   if (Date.now() - open.used > IDLE_MS || open.used > Date.now()) {
     await closeKey(root);
     return null;
   }
-  sessionStorage.setItem(PRESENT, "1");
+  sessionStorage.setItem(SESSION_MARKER, "1");
   return open;
 }
 
 /**
- * Which key is open for the log with the root key `root`, and which sealed copies this browser keeps for it.
+ * Return the unlocked key and the stored encrypted copies for the log with the root key `root`.
  *
- * `{ open, kept }`: the open one or null, and a list; each as `{ kid, source, alg, spki, use }`.
+ * The result is `{ open, kept }`: the unlocked key or null, and a list. Each key is `{ kid, source, alg, spki, use }`.
  */
 export async function keyState(root) {
-  const open = await openNow(root);
+  const open = await currentUnlockedKey(root);
   const copies = (await everything("keys")).filter((one) => one.root === root);
   return { open: open && publicOf(open), kept: copies.map(publicOf) };
 }
 
 /**
- * The key that signs for this log: the open one, or the copy `kid` opened with its passphrase; null when neither is there.
+ * Return the unlocked signing key for this log, or unlock the stored copy `kid` with its passphrase; null if there is
+ * none.
  *
- * Throws the fault at "passphrase" for a wrong one. The key cannot be taken out of the browser.
+ * Throws a Fault with the path "passphrase" for a wrong passphrase. The returned key is not extractable.
  */
 export async function openStoredKey(root, { kid, passphrase } = {}) {
   if (passphrase === undefined) {
-    const open = await openNow(root);
+    const open = await currentUnlockedKey(root);
     if (open === null) return null;
-    // Another key may have been opened since.
+    // Another key may have been unlocked in the meantime.
     await renew("open", root, (now) => now.spki === open.spki && { ...now, used: Date.now() });
     return { ...publicOf(open), key: open.key };
   }
@@ -76,31 +77,31 @@ export async function openStoredKey(root, { kid, passphrase } = {}) {
   return copy === undefined ? null : openKeyFile(root, copy.pem, passphrase, [copy]);
 }
 
-/** Letters that a passphrase has at least: whoever finds the file may try as many as their machine can. */
+/** The minimum passphrase length, because anybody who obtains the key file can guess passphrases offline. */
 export const SHORTEST = 12;
 
 /**
- * Opens the key in the text of a file, when `known` registers it, and keeps a copy under its passphrase.
+ * Unlock the key in a PEM file if it is listed in `known`, and store an encrypted copy.
  *
- * `known` are keys as `{ kid, source, alg, spki, use }`. A file without a passphrase gets the one that is given here, in
- * this browser's copy. Throws the fault at "key" or at "passphrase".
+ * `known` lists keys as `{ kid, source, alg, spki, use }`. If the file is not encrypted, the stored copy is encrypted with
+ * `passphrase`. Throws a Fault with the path "key" or "passphrase".
  */
 export async function openKeyFile(root, pem, passphrase, known) {
-  await begin();
+  await startSession();
   const raw = await readKeyFile(pem, passphrase);
   const signer = await openKey(raw, known);
   await keepCopy(root, signer, isSealed(pem) ? pem : await sealKeyFile(raw, passphrase));
   raw.fill(0);
-  sessionStorage.setItem(PRESENT, "1");
+  sessionStorage.setItem(SESSION_MARKER, "1");
   await keep("open", { root, ...publicOf(signer), key: signer.key, used: Date.now() });
-  tell();
+  notifyChange();
   return { ...publicOf(signer), key: signer.key };
 }
 
-/** Keeps the sealed text of a key's file in this browser, with what is public of the key. */
+/** Store an encrypted key file in this browser, together with the key's public data. */
 export const keepCopy = (root, key, pem) => keep("keys", { root, ...publicOf(key), pem });
 
-/** The key that is open in this browser for any log, when it is one of `known`; else null. */
+/** Return a key unlocked in this browser, for any log, if it is listed in `known`; otherwise null. */
 export async function openAmong(known) {
   for (const { root } of await everything("open")) {
     const open = await openStoredKey(root);
@@ -110,21 +111,21 @@ export async function openAmong(known) {
   return null;
 }
 
-/** Closes the open key; its sealed copy stays. */
+/** Lock the unlocked key; its encrypted copy stays stored. */
 export async function closeKey(root) {
   await remove("open", root);
-  tell();
+  notifyChange();
 }
 
-/** Closes a key and takes its copy out of this browser: from now on only its file opens it. */
+/** Lock a key and delete its copy from this browser, so that only its file can unlock it again. */
 export async function forgetKey(root, kid) {
   const open = await kept("open", root);
   if (open?.kid === kid) await remove("open", root);
   await remove("keys", [root, kid]);
-  tell();
+  notifyChange();
 }
 
-/** Calls back with the key's state now, and whenever it changes here, in another tab or by the time that went by. */
+/** Call `changed` with the key state now and whenever it changes in this tab, in another tab or by timeout. */
 export function watchKey(root, changed) {
   let last = null;
   const look = async () => {
@@ -133,16 +134,16 @@ export function watchKey(root, changed) {
     if (text !== last) changed(state);
     last = text;
   };
-  new BroadcastChannel(NEWS).addEventListener("message", look);
-  addEventListener(NEWS, look);
+  new BroadcastChannel(CHANGE_CHANNEL).addEventListener("message", look);
+  addEventListener(CHANGE_CHANNEL, look);
   addEventListener("focus", look);
-  setInterval(look, LOOK_MS);
+  setInterval(look, POLL_INTERVAL_MS);
   return look();
 }
 
-function tell() {
-  const news = new BroadcastChannel(NEWS);
+function notifyChange() {
+  const news = new BroadcastChannel(CHANGE_CHANNEL);
   news.postMessage("changed");
   news.close();
-  dispatchEvent(new Event(NEWS));
+  dispatchEvent(new Event(CHANGE_CHANNEL));
 }

@@ -1,19 +1,23 @@
-/** An event signed once, kept, and sent until it is judged: a cut line, a closed lid or a second tab neither loses nor doubles it. */
+/**
+ * Reliable event submission: each event is signed, stored, and resent until it is recorded or refused.
+ *
+ * A dropped connection, a suspended computer or a second tab neither loses nor duplicates an event.
+ */
 
 import { Refused, Unanswered } from "./faults.js";
 import { signEvent } from "./signing.js";
 import { everything, keep, kept, remove } from "./store.js";
 
-const EMPTY = "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU";
-const PATIENCE_MS = 60_000;
-const ANSWER_MS = 30_000;
-const AGAIN_MS = 20_000;
-const TURNS = 5;
-/** By so much a machine's clock may be wrong before the door's is taken in its place. */
-const CLOCK_MS = 60_000;
-const REMEMBERED_MS = 90 * 24 * 3600 * 1000;
-/** The event did not enter the log: another tab or machine has used the key's next number. */
-const OVERTAKEN = ["CHAIN_FORK", "CHAIN_EXPECTED"];
+const EMPTY_CHAIN_HASH = "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU";
+const OUTCOME_TIMEOUT_MS = 60_000;
+const REQUEST_TIMEOUT_MS = 30_000;
+const RESEND_INTERVAL_MS = 20_000;
+const MAX_ATTEMPTS = 5;
+/** The clock difference above which the door's time is used instead of this machine's. */
+const MAX_CLOCK_SKEW_MS = 60_000;
+const RETENTION_MS = 90 * 24 * 3600 * 1000;
+/** Refusal codes meaning that another tab or machine used the key's next sequence number, so the event was not logged. */
+const CHAIN_CONFLICT_CODES = ["CHAIN_FORK", "CHAIN_EXPECTED"];
 
 const UNSIGNED = {
   code: "DOOR_AWAY",
@@ -53,51 +57,53 @@ const CHANGED = {
 };
 
 /**
- * Signs an event with the open key and sends it: the receipt, with the event's `hash`.
+ * Sign an event with the unlocked key, send it, and return the receipt with the event's `hash`.
  *
- * `event` is `{ id, type, subject, time, data }`; its id is made with its form, and the same id is the same event however
- * often this is called. Without a `time` it is now, by the door's clock where this machine's is wrong. What the same key has
- * on its way is settled first. `called` is what people call it, for those who see its outcome later. Throws Refused, or Unanswered to try again;
- * both say in `problem` what happened and what to do.
+ * `event` is `{ id, type, subject, time, data }`. Its id is generated with its form, and repeated calls with the same id
+ * submit one event. `time` defaults to now, by the door's clock if this machine's is wrong. The key's pending events are
+ * resolved first. `called` is a label for showing the outcome later.
+ *
+ * Throws Refused, or Unanswered if the caller should retry; in both, `problem` gives the cause and remedy.
  */
 export function signAndSend({ door, origin, event, called = null }, signer) {
   const service = serviceOf(event.type);
-  return inTurn(signer.kid, async () => {
-    for (const waiting of await onTheWay(origin)) {
+  return withKeyLock(signer.kid, async () => {
+    for (const waiting of await pendingEvents(origin)) {
       const ofThisChain = waiting.kid === signer.kid && waiting.service === service;
       if (ofThisChain && waiting.event.id !== event.id) await settle({ ...waiting, door }, signer);
     }
-    const before = await kept("outbox", nameOf(origin, event.id));
-    const same = before !== undefined && textOf(before.event) === textOf(event);
+    const before = await kept("outbox", outboxId(origin, event.id));
+    const same = before !== undefined && contentOf(before.event) === contentOf(event);
     if (before !== undefined && (before.state === "recorded" || before.token !== null)) {
       const settled = before.state === "recorded" ? before : await settle({ ...before, door }, same ? signer : null);
       if (settled.state === "recorded") return same ? told(settled) : refuse(CHANGED);
       if (same) return told(settled);
     }
     const start = { token: null, hash: null, earlier: before?.earlier ?? [], state: "waiting", at: Date.now() };
-    const item = { id: nameOf(origin, event.id), origin, door, service, kid: signer.kid, event, called, ...start };
+    const item = { id: outboxId(origin, event.id), origin, door, service, kid: signer.kid, event, called, ...start };
     return told(await settle(item, signer));
   });
 }
 
 /**
- * Sends again whatever is on its way to this log, and tells what became of it since somebody was told last.
+ * Resend this log's pending events and return the outcomes that have not been reported yet.
  *
- * A list of `{ event, called, receipt }`, `{ event, called, problem }` for what was refused, and `{ …, waiting: true }` for what
- * is not known yet or has to be signed again; with `signer`, the open key, this is done here.
+ * Each item is `{ event, called, receipt }` if recorded, `{ event, called, problem }` if refused, or `{ …, waiting: true
+ * }` if the outcome is unknown or the event needs a new signature. If the unlocked key is passed as `signer`, such events
+ * are signed again.
  */
 export async function settlePending({ door, origin }, signer = null) {
   const results = [];
-  for (const { kid } of await onTheWay(origin)) {
-    await inTurn(kid, async () => {
-      for (const waiting of await onTheWay(origin)) {
+  for (const { kid } of await pendingEvents(origin)) {
+    await withKeyLock(kid, async () => {
+      for (const waiting of await pendingEvents(origin)) {
         if (waiting.kid !== kid) continue;
         try {
           const { state } = await settle({ ...waiting, door }, signer?.kid === kid ? signer : null);
-          if (state === "waiting") results.push({ ...named(waiting), problem: NEEDS_KEY, waiting: true });
+          if (state === "waiting") results.push({ ...eventAndLabel(waiting), problem: NEEDS_KEY, waiting: true });
         } catch (error) {
           if (!(error instanceof Unanswered)) throw error;
-          results.push({ ...named(waiting), problem: error.problem, waiting: true });
+          results.push({ ...eventAndLabel(waiting), problem: error.problem, waiting: true });
           return;
         }
       }
@@ -107,9 +113,9 @@ export async function settlePending({ door, origin }, signer = null) {
     if (one.origin !== origin || one.state === "waiting") continue;
     if (!one.told) {
       const outcome = one.state === "recorded" ? { receipt: one.answer } : { problem: one.answer };
-      results.push({ ...named(one), ...outcome });
+      results.push({ ...eventAndLabel(one), ...outcome });
       await keep("outbox", { ...one, told: true });
-    } else if (one.at < Date.now() - REMEMBERED_MS) {
+    } else if (one.at < Date.now() - RETENTION_MS) {
       await remove("outbox", one.id);
     }
   }
@@ -117,9 +123,9 @@ export async function settlePending({ door, origin }, signer = null) {
 }
 
 /**
- * Sends again whatever waits: now, when the line is back, and every 20 seconds while the page is there.
+ * Resend pending events now, when the browser comes back online, and every 20 seconds while the page is open.
  *
- * `told` is called with what `settlePending` gives, whenever there is something; `open` gives the open key or null.
+ * `told` is called with each non-empty result of `settlePending`. `open` returns the unlocked key or null.
  */
 export function watchPending(place, open, told) {
   let busy = false;
@@ -127,8 +133,8 @@ export function watchPending(place, open, told) {
     if (busy) return;
     busy = true;
     try {
-      // Only who has something to sign again counts as using the key.
-      const waiting = await onTheWay(place.origin);
+      // Request the key only if an event needs a new signature, because that resets the key's idle timer.
+      const waiting = await pendingEvents(place.origin);
       const results = await settlePending(place, waiting.some(({ token }) => token === null) ? await open() : null);
       if (results.length > 0) told(results);
     } finally {
@@ -136,17 +142,17 @@ export function watchPending(place, open, told) {
     }
   };
   addEventListener("online", look);
-  setInterval(look, AGAIN_MS);
+  setInterval(look, RESEND_INTERVAL_MS);
   return look();
 }
 
 const serviceOf = (type) => type.split(".")[1];
-const named = ({ event, called }) => ({ event, called });
-const nameOf = (origin, id) => `${origin} ${id}`;
-const textOf = ({ type, subject, data }) => JSON.stringify([type, subject, data]);
-const inTurn = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
+const eventAndLabel = ({ event, called }) => ({ event, called });
+const outboxId = (origin, id) => `${origin} ${id}`;
+const contentOf = ({ type, subject, data }) => JSON.stringify([type, subject, data]);
+const withKeyLock = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
 
-async function onTheWay(origin) {
+async function pendingEvents(origin) {
   const all = await everything("outbox");
   return all.filter((one) => one.origin === origin && one.state === "waiting").sort((one, other) => one.at - other.at);
 }
@@ -161,85 +167,85 @@ async function told(settled) {
 }
 
 /**
- * The event with what became of it, kept; without a key to sign again it may still be waiting.
+ * Sign and send an outbox item, then store and return its outcome; it stays pending if it needs a missing signer.
  *
- * Throws Unanswered while nobody knows.
+ * Throws Unanswered while the outcome is unknown.
  */
 async function settle(given, signer) {
   let item = given;
-  for (let turn = 0; turn < TURNS; turn += 1) {
+  for (let turn = 0; turn < MAX_ATTEMPTS; turn += 1) {
     const resumed = item.token !== null;
     if (!resumed && signer === null) return item;
-    if (!resumed) item = await signed(item, signer);
-    const [status, document] = await judged(item, resumed);
-    if (status === 200 && document.outcome === "recorded") return finished(item, "recorded", { ...document, hash: item.hash });
-    if (OVERTAKEN.includes(document.code)) {
+    if (!resumed) item = await signAndStore(item, signer);
+    const [status, document] = await submitEvent(item, resumed);
+    if (status === 200 && document.outcome === "recorded") return storeOutcome(item, "recorded", { ...document, hash: item.hash });
+    if (CHAIN_CONFLICT_CODES.includes(document.code)) {
       item = { ...item, token: null, hash: null, earlier: [...item.earlier, item.hash] };
       await keep("outbox", item);
       continue;
     }
     if (status === 202 || document.retryable || typeof document.code !== "string") throw new Unanswered(UNKNOWN);
-    const first = document.code === "DUPLICATE_ID" ? await recordedBefore(item) : null;
-    return first === null ? finished(item, "refused", document) : finished(item, "recorded", first);
+    const first = document.code === "DUPLICATE_ID" ? await findEarlierReceipt(item) : null;
+    return first === null ? storeOutcome(item, "refused", document) : storeOutcome(item, "recorded", first);
   }
   throw new Unanswered(UNKNOWN);
 }
 
-async function finished(item, state, answer) {
+async function storeOutcome(item, state, answer) {
   const settled = { ...item, state, answer, token: null };
   await keep("outbox", settled);
   return settled;
 }
 
-/** The event signed as the next of its key's chain, kept before anybody else sees it. */
-async function signed(item, signer) {
+/** Sign the event as the next in its key's hash chain, and store it before it is sent. */
+async function signAndStore(item, signer) {
   const name = signer.kid.split("/").map(encodeURIComponent).join("/");
-  const [status, document, ahead] = await ask(item.door, `/v1/keys/${name}/head?service=${item.service}`, UNSIGNED);
+  const [status, document, ahead] = await requestJson(item.door, `/v1/keys/${name}/head?service=${item.service}`, UNSIGNED);
   if (status !== 200) throw new Unanswered(UNSIGNED);
   const { seq, hash } = document.heads[item.service];
-  const now = Date.now() + (Math.abs(ahead) > CLOCK_MS ? ahead : 0);
+  const now = Date.now() + (Math.abs(ahead) > MAX_CLOCK_SKEW_MS ? ahead : 0);
   const event = { ...item.event, time: item.event.time ?? new Date(now).toISOString() };
-  const made = await signEvent(signer, seq ? { seq, hash } : { seq: 0, hash: EMPTY }, { origin: item.origin, ...event });
+  const made = await signEvent(signer, seq ? { seq, hash } : { seq: 0, hash: EMPTY_CHAIN_HASH }, { origin: item.origin, ...event });
   const whole = { ...item, event, ...made };
   await keep("outbox", whole);
   return whole;
 }
 
-/** What the door answers to the very same bytes; for an event that was sent before, its receipt is asked for first. */
-async function judged({ door, token, hash }, resumed) {
+/** Send the signed event and return the door's response; when resending, first check for an existing receipt. */
+async function submitEvent({ door, token, hash }, resumed) {
   const receipt = `/v1/receipts/${hash}`;
   if (resumed) {
-    const known = await ask(door, receipt, UNKNOWN);
+    const known = await requestJson(door, receipt, UNKNOWN);
     if (known[1].position !== undefined) return known;
   }
-  const until = Date.now() + PATIENCE_MS;
+  const until = Date.now() + OUTCOME_TIMEOUT_MS;
   const headers = { "content-type": "application/jose", prefer: "wait=10" };
-  let answer = await ask(door, "/v1/events", UNKNOWN, { method: "POST", headers, body: token });
+  let answer = await requestJson(door, "/v1/events", UNKNOWN, { method: "POST", headers, body: token });
   while ((answer[0] === 202 || answer[1].code === "RECEIPT_UNKNOWN") && Date.now() < until) {
     await new Promise((resolve) => setTimeout(resolve, 500));
-    answer = await ask(door, receipt, UNKNOWN);
+    answer = await requestJson(door, receipt, UNKNOWN);
   }
   return answer;
 }
 
-/** The receipt of an earlier signature of the same event, should that have entered the log after all. */
-async function recordedBefore({ door, earlier }) {
+/** Return the receipt of an earlier signed version of the event, if one was recorded after all. */
+async function findEarlierReceipt({ door, earlier }) {
   for (const hash of earlier) {
-    const [status, document] = await ask(door, `/v1/receipts/${hash}`, UNKNOWN);
+    const [status, document] = await requestJson(door, `/v1/receipts/${hash}`, UNKNOWN);
     if (status === 200 && document.outcome === "recorded") return { ...document, hash };
   }
   return null;
 }
 
-/** An answer's status and document, and by how many milliseconds the door's clock is ahead of this machine's. */
-async function ask(door, path, away, options = {}) {
+/** Send a request and return its status, its JSON body, and the milliseconds by which the door's clock is ahead. */
+async function requestJson(door, path, away, options = {}) {
   try {
-    const signal = AbortSignal.timeout(ANSWER_MS);
+    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const answer = await fetch(`${door}${path}`, { ...options, signal, credentials: "omit", cache: "no-store" });
     const ahead = Date.parse(answer.headers.get("date")) - Date.now();
     return [answer.status, await answer.json(), ahead || 0];
   } catch {
-    // No connection, or an answer of something that is not the door.
+    // The connection failed, or something other than the door responded.
     throw new Unanswered(away);
   }
 }

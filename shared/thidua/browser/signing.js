@@ -1,4 +1,4 @@
-/** Keys that sign, and events signed with them as compact JWS; a private key never leaves the browser. */
+/** Signing keys, and the signing of events as compact JWS. A private key never leaves the browser. */
 
 import { need } from "./faults.js";
 
@@ -13,7 +13,7 @@ const ALGORITHMS = {
   PS256: { key: { name: "RSA-PSS", ...RSA }, sign: { name: "RSA-PSS", saltLength: 32 } },
 };
 
-/** Bytes as base64url without padding. */
+/** Encode bytes as unpadded base64url. */
 export function base64url(bytes) {
   let text = "";
   for (const byte of bytes) text += String.fromCharCode(byte);
@@ -21,13 +21,14 @@ export function base64url(bytes) {
 }
 
 /**
- * The key in PKCS #8 bytes that `known` registers, with what stands there of it; nothing can take it out of the browser.
- * Throws the fault for bytes that are no key, and for a key that is not known.
+ * Import a PKCS #8 key as non-extractable and return it with its entry in `known`.
+ *
+ * Throws a Fault if the bytes are not a supported key or the key is not listed in `known`.
  */
 export async function openKey(raw, known) {
   let seen = false;
   for (const [alg, how] of Object.entries(ALGORITHMS)) {
-    const spki = await publicHalf(raw, how.key);
+    const spki = await exportPublicKey(raw, how.key);
     seen ||= spki !== null;
     const registered = known.find((each) => each.spki === spki && each.alg === alg);
     if (registered !== undefined) {
@@ -39,7 +40,7 @@ export async function openKey(raw, known) {
   return need(false, "key", "a registered key", "another key");
 }
 
-/** A new key for ES256, which every browser knows: its PKCS #8 bytes and its public half as SPKI. */
+/** Generate an ES256 key, which every browser supports, and return its PKCS #8 bytes and SPKI public key. */
 export async function makeKey() {
   const { privateKey, publicKey } = await crypto.subtle.generateKey(ALGORITHMS.ES256.key, true, ["sign", "verify"]);
   const [raw, spki] = await Promise.all([
@@ -49,23 +50,23 @@ export async function makeKey() {
   return { raw: new Uint8Array(raw), alg: "ES256", spki: base64url(new Uint8Array(spki)) };
 }
 
-/** The public half of PKCS #8 bytes as SPKI, whatever kind of key that is; null for a kind that signs no events. */
+/** Return the SPKI public key for PKCS #8 bytes, or null if the key's type cannot sign events. */
 export async function publicHalfOf(raw) {
   for (const { key } of Object.values(ALGORITHMS)) {
-    const spki = await publicHalf(raw, key);
+    const spki = await exportPublicKey(raw, key);
     if (spki !== null) return spki;
   }
   return null;
 }
 
-/** The signature of an open key over a text, as JWS wants it: for ES256 r and the small s. */
+/** Sign a text with an unlocked key and return the JWS signature; an ES256 signature uses the low s value. */
 export async function signText({ alg, key }, text) {
   const how = ALGORITHMS[alg].sign;
   const signature = new Uint8Array(await crypto.subtle.sign(how, key, new TextEncoder().encode(text)));
-  return base64url(alg === "ES256" ? lowered(signature) : signature);
+  return base64url(alg === "ES256" ? toLowS(signature) : signature);
 }
 
-async function publicHalf(raw, how) {
+async function exportPublicKey(raw, how) {
   try {
     const whole = await crypto.subtle.importKey("pkcs8", raw, how, true, ["sign"]);
     const { kty, crv, x, y, n, e } = await crypto.subtle.exportKey("jwk", whole);
@@ -73,15 +74,15 @@ async function publicHalf(raw, how) {
     const open = await crypto.subtle.importKey("jwk", half, how, true, ["verify"]);
     return base64url(new Uint8Array(await crypto.subtle.exportKey("spki", open)));
   } catch {
-    // A file holds one kind of key, and every other kind fails on it; what fits none is named by the caller.
+    // The import fails for every algorithm but the key's own; the caller reports a key that matches none.
     return null;
   }
 }
 
 /**
- * A document as compact JWS, and the text in it that was signed.
+ * Sign a document as a compact JWS, and return the token and its signing input.
  *
- * `typ` keeps what is signed for one purpose from being used for another.
+ * `typ` prevents a signature made for one purpose from being used for another.
  */
 export async function signDocument(signer, typ, document) {
   const bytes = new TextEncoder();
@@ -90,7 +91,7 @@ export async function signDocument(signer, typ, document) {
   return { token: `${said}.${await signText(signer, said)}`, said };
 }
 
-/** The next event of the key's chain, signed; its hash is what the receipt is asked by. */
+/** Sign the next event in the key's hash chain, and return its token and the hash that identifies its receipt. */
 export async function signEvent(signer, head, { origin, id, type, subject, time, data }) {
   const { token, said } = await signDocument(signer, "thidua-event+jws", {
     specversion: "1.0",
@@ -110,8 +111,8 @@ export async function signEvent(signer, head, { origin, id, type, subject, time,
   return { token, hash: base64url(new Uint8Array(hash)) };
 }
 
-/** The signature with the smaller of its two possible numbers s, the only one the door takes. */
-function lowered(signature) {
+/** Normalise an ECDSA signature to the low s value, the only form that the door accepts. */
+function toLowS(signature) {
   const hex = Array.from(signature.slice(32), (byte) => byte.toString(16).padStart(2, "0")).join("");
   const large = BigInt(`0x${hex}`);
   if (large <= HALF_ORDER) return signature;

@@ -1,8 +1,8 @@
-/** What this browser keeps between visits: sealed key files, the key that is open, and events on their way. */
+/** IndexedDB storage that persists between visits: encrypted key files, the unlocked key and pending events. */
 
 import { Refused } from "./faults.js";
 
-const UNKEPT = {
+const STORAGE_UNAVAILABLE = {
   code: "BROWSER_KEEPS_NOTHING",
   title_vi: "Trình duyệt không cho trang lưu dữ liệu",
   detail_vi: "Chưa ký và chưa gửi gì.",
@@ -22,7 +22,7 @@ function database() {
       for (const [name, keyPath] of Object.entries(STORES)) asked.result.createObjectStore(name, { keyPath });
     };
     asked.onsuccess = () => {
-      // The browser closes it when somebody clears the site's data.
+      // The browser closes the database when the user clears the site's data.
       asked.result.onclose = () => {
         opened = null;
       };
@@ -33,8 +33,8 @@ function database() {
   return opened;
 }
 
-/** What `work` asks of a store, once it is on the disk; throws Refused where the browser keeps nothing. */
-async function within(store, mode, work) {
+/** Run `work` in a durable transaction and return its result; throws Refused if the browser blocks storage. */
+async function inTransaction(store, mode, work) {
   try {
     const all = await database();
     return await new Promise((resolve, reject) => {
@@ -45,20 +45,20 @@ async function within(store, mode, work) {
     });
   } catch (error) {
     opened = null;
-    if (error instanceof DOMException || error === null) throw new Refused(UNKEPT);
+    if (error instanceof DOMException || error === null) throw new Refused(STORAGE_UNAVAILABLE);
     throw error;
   }
 }
 
-/** The record under a key, or undefined. */
-export const kept = (store, key) => within(store, "readonly", (all) => all.get(key));
-/** Every record of a store. */
-export const everything = (store) => within(store, "readonly", (all) => all.getAll());
-/** Puts a record in the place of the one with its key. */
-export const keep = (store, record) => within(store, "readwrite", (all) => all.put(record));
-/** Puts what `change` makes of a record in its place, if it makes anything; nobody writes between. */
+/** Return the record with the given key, or undefined. */
+export const kept = (store, key) => inTransaction(store, "readonly", (all) => all.get(key));
+/** Return all records of a store. */
+export const everything = (store) => inTransaction(store, "readonly", (all) => all.getAll());
+/** Insert a record, replacing any record with the same key. */
+export const keep = (store, record) => inTransaction(store, "readwrite", (all) => all.put(record));
+/** Atomically replace a record with the result of `change`, unless that result is falsy. */
 export const renew = (store, key, change) =>
-  within(store, "readwrite", (all) => {
+  inTransaction(store, "readwrite", (all) => {
     const asked = all.get(key);
     asked.onsuccess = () => {
       const next = asked.result && change(asked.result);
@@ -66,5 +66,5 @@ export const renew = (store, key, change) =>
     };
     return asked;
   });
-/** Takes a record out. */
-export const remove = (store, key) => within(store, "readwrite", (all) => all.delete(key));
+/** Delete a record. */
+export const remove = (store, key) => inTransaction(store, "readwrite", (all) => all.delete(key));

@@ -1,4 +1,4 @@
-/** A ballot: answers encrypted, proven and signed with the voter's credential (specification 4.12 to 4.15). */
+/** Encryption of a vote: its answers, proofs and signature (Belenios specification 4.12 to 4.15). */
 
 import { seeded } from "./chance.js";
 import { allows } from "./election.js";
@@ -6,15 +6,15 @@ import { Fault, need } from "./faults.js";
 import { P, product, Q, shortHash, Table } from "./group.js";
 import { powerOfG, proveKnowledge, proveOneOf } from "./proofs.js";
 
-/** What fits an entry of the log beside the ballot's envelope. */
+/** The maximum size of an encrypted vote, so that it fits in one log entry with its envelope. */
 export const MOST_BYTES = 45_000;
 
 /**
- * The ballot with one choice for each question: its text and its tracker.
+ * Encrypt one choice per question and return the vote's text and tracker.
  *
- * `seed` makes the answers, `chance` the signature; whoever is shown the seed can open the ballot, and
- * what `chance` gave must never be shown to anybody. Throws the fault, without the choice, for a choice
- * that a question does not allow.
+ * `seed` supplies the randomness of the answers, so anybody who learns it can read the vote. `chance` supplies the
+ * randomness of the signature, which must never be revealed. Throws a Fault, without revealing the choice, if a question
+ * does not allow it.
  */
 export async function makeBallot(election, credential, choices, seed, chance) {
   const asked = election.questions;
@@ -53,7 +53,7 @@ async function makeAnswer(key, question, bound, choice, chance) {
     const prefix = `prove|${bound}|${named[at]}|`;
     individual.push(await proveOneOf(key, prefix, [[opening, 0], [opening, 1]], chance));
   }
-  const total = added(question.blank ? openings.slice(1) : openings);
+  const total = sumOpenings(question.blank ? openings.slice(1) : openings);
   const sums = [];
   for (let sum = question.least; sum <= question.most; sum += 1) sums.push([total, sum]);
   const answer = {
@@ -76,7 +76,7 @@ function encrypt(key, { number, randomness }) {
   return { alpha: powerOfG(randomness), beta };
 }
 
-function added(openings) {
+function sumOpenings(openings) {
   return {
     number: openings.reduce((sum, each) => sum + each.number, 0),
     randomness: openings.reduce((sum, each) => sum + each.randomness, 0n),

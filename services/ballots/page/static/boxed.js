@@ -1,21 +1,21 @@
-/** A vote as the box holds it: believed only when its own text is what the tracker is the hash of. */
+/** Validation of a vote returned by the server, which is trusted only if its text hashes to the tracker. */
 
 import { need, shown } from "./faults.js";
 import { shortHash } from "./group.js";
 import { decimal, integer, kindOf, members, oneOf, parse, string } from "./reading.js";
 
-const BALLOT = ["election_uuid", "election_hash", "credential", "answers", "signature"];
+const BALLOT_FIELDS = ["election_uuid", "election_hash", "credential", "answers", "signature"];
 
-/** The tracker in what was typed or pasted, without the spaces of a hand; nothing when it is none. */
+/** Return the tracker in typed or pasted text, ignoring whitespace, or null if it is not a valid tracker. */
 export function trackerIn(typed) {
   const bare = typed.replace(/\s/g, "");
   return /^[A-Za-z0-9+/]{43}$/.test(bare) ? bare : null;
 }
 
 /**
- * What the service says it found under a tracker: up to which position of the log, and the vote or nothing.
+ * Validate the server's response to a tracker lookup, and return the log position and the vote (or null).
  *
- * Throws the fault for an answer about another election, and for a vote that has another tracker or another unit's credential.
+ * Throws a Fault if the response is for another election, or the vote has another tracker or another unit's credential.
  */
 export async function readBox(document, setup, tracker) {
   const read = members(document, "box", ["fingerprint", "position", "vote"]);
@@ -25,7 +25,7 @@ export async function readBox(document, setup, tracker) {
   const vote = members(read.vote, "box/vote", ["unit", "sequence", "state", "checked", "text"]);
   const right = await shortHash(string(vote.text, "box/vote/text"));
   need(right === tracker, "box/vote/text", tracker, right);
-  const ballot = members(parse(vote.text, "box/vote/text"), "box/vote/text", BALLOT);
+  const ballot = members(parse(vote.text, "box/vote/text"), "box/vote/text", BALLOT_FIELDS);
   need(ballot.election_hash === setup.fingerprint, "box/vote/election_hash", "this election", "another");
   const voter = setup.roll.get(vote.unit);
   need(voter !== undefined, "box/vote/unit", "a unit of the roll", "another");

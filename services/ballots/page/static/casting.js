@@ -1,4 +1,4 @@
-/** The second screen: the vote is encrypted as soon as the code is there, and cast or opened to be checked. */
+/** The confirmation screen, which encrypts the vote once the voting code is entered and then casts or challenges it. */
 
 import { inWords } from "./choosing.js";
 import { Fault, Refused } from "./faults.js";
@@ -8,10 +8,10 @@ import { signAndSend } from "./sending.js";
 import { receiptPage } from "./setup.js";
 import { at, both, CLOSED, made, MALFORMED, OTHER_RECEIPT, WRONG } from "./words.js";
 
-const VOTE = "thidua.ballots.secret-vote-cast.v1";
-const LETTERS = 15;
+const VOTE_CAST_TYPE = "thidua.ballots.secret-vote-cast.v1";
+const CODE_LENGTH = 15;
 
-/** Readies the second screen; what comes back opens it with a choice. A vote that was cast can be handed to `check`. */
+/** Set up the confirmation screen and return a function that shows it for given choices; `check` looks up a cast vote. */
 export function casting(setup, encrypting, fetchSetup, check) {
   const { election } = setup;
   let choices = null;
@@ -19,7 +19,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
   let event = null;
   let turn = 0;
 
-  /** A vote under the code that is typed now, or nothing; an earlier one is forgotten. */
+  /** Discard any prepared vote and, if the typed voting code is complete, encrypt a new one. */
   async function prepare() {
     turn += 1;
     const mine = turn;
@@ -27,7 +27,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
     event = null;
     for (const id of ["ready", "challenge", "challenge-hint"]) at(id).hidden = true;
     const bare = at("code").value.replace(/[\s-]/g, "");
-    if (bare.length < LETTERS) return;
+    if (bare.length < CODE_LENGTH) return;
     say("Đang mã hóa phiếu…", "Encrypting the vote…");
     const code = bare.match(/.{1,3}/g).join("-");
     const asked = { text: election.text, code, choices };
@@ -70,7 +70,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
     const sequence = now.roll.get(key.unit).votes + 1;
     const { text, tracker } = prepared;
     const data = { ballot: setup.ballot, vote: text, tracker, sequence };
-    return { id: crypto.randomUUID(), type: VOTE, subject: setup.subject, time: now.clock, data };
+    return { id: crypto.randomUUID(), type: VOTE_CAST_TYPE, subject: setup.subject, time: now.clock, data };
   }
 
   async function cast() {
@@ -87,7 +87,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
       if (event === null) return refuse(CLOSED, "", { instead: true });
       const receipt = await signAndSend({ door: setup.door, origin: setup.origin, event }, key);
       if (receipt.tracker !== prepared.tracker) return refuse(OTHER_RECEIPT, prepared.tracker);
-      done(setup, prepared, receipt, () => check({ tracker: receipt.tracker, signer: key, position: receipt.position }));
+      showReceipt(setup, prepared, receipt, () => check({ tracker: receipt.tracker, signer: key, position: receipt.position }));
       prepared.member.votes += 1;
       turn += 1;
       choices = null;
@@ -101,7 +101,7 @@ export function casting(setup, encrypting, fetchSetup, check) {
     }
   }
 
-  /** Shows what is in the prepared vote; nobody may cast it any more, and a new one is made. */
+  /** Reveal the prepared vote for auditing, after which it must not be cast, and prepare a new one. */
   function open() {
     const { text, tracker, seed } = prepared;
     const hex = Array.from(seed, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -143,8 +143,8 @@ export function casting(setup, encrypting, fetchSetup, check) {
   };
 }
 
-/** The last screen: the vote is in the box; its tracker as text and as QR. */
-function done(setup, { tracker, member }, receipt, check) {
+/** Show the final screen with the cast vote's tracker as text and as a QR code. */
+function showReceipt(setup, { tracker, member }, receipt, check) {
   for (const id of ["cast", "questions"]) at(id).reset();
   at("chosen").replaceChildren();
   say();

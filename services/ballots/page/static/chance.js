@@ -1,11 +1,11 @@
-/** Chance: a function that draws a whole number below a bound, from the browser or from a seed. */
+/** Random number sources: functions that return an integer below a bound, from the browser or from a seed. */
 
 import { numberOf, sha256 } from "./group.js";
 
 export const SEED_BYTES = 32;
-const SPARE = 16;
+const EXTRA_RANDOM_BYTES = 16;
 
-/** A number below the bound from the browser's own randomness, each equally likely. */
+/** Return a uniformly random integer below `bound` from the browser's cryptographic generator. */
 export async function drawn(bound) {
   const bits = (bound - 1n).toString(2).length;
   const raw = new Uint8Array(Math.ceil(bits / 8));
@@ -15,16 +15,16 @@ export async function drawn(bound) {
   }
 }
 
-/** A seed from which a ballot's answers are made, so that they can be made again when it is opened. */
+/** Return a random seed for encrypting a vote's answers, which lets a challenge reproduce them. */
 export function drawSeed() {
   return crypto.getRandomValues(new Uint8Array(SEED_BYTES));
 }
 
-/** Chance that follows from a seed: SHA-256 of the seed and a counter, as often as the bound asks. */
+/** Return a deterministic random number function based on SHA-256 of the seed and a counter. */
 export function seeded(seed) {
   let counter = 0n;
   return async (bound) => {
-    const wanted = Math.ceil(bound.toString(2).length / 8) + SPARE;
+    const wanted = Math.ceil(bound.toString(2).length / 8) + EXTRA_RANDOM_BYTES;
     const raw = [];
     while (raw.length < wanted) {
       const block = new Uint8Array(seed.length + 8);

@@ -1,4 +1,4 @@
-/** A vote is looked for by its tracker, and its unit says signed that it found it: at once or any day later. */
+/** The screen on which a unit looks up its vote by tracker and signs a confirmation, immediately or later. */
 
 import { readBox, trackerIn } from "./boxed.js";
 import { Fault, Refused, Unanswered } from "./faults.js";
@@ -8,10 +8,10 @@ import { signAndSend } from "./sending.js";
 import { receiptPage } from "./setup.js";
 import { at, both, made, MISSING, OTHER_BOX, STANDING, UNANSWERED_CHECK, WRONG } from "./words.js";
 
-const CHECKED = "thidua.ballots.tracker-checked.v1";
-const BEHIND_MS = 10_000;
+const TRACKER_CHECKED_TYPE = "thidua.ballots.tracker-checked.v1";
+const MAX_LAG_MS = 10_000;
 
-/** Readies the screen; what comes back shows it, after a vote with that one's tracker, key and receipt. */
+/** Set up the lookup screen and return a function that shows it, optionally prefilled from a vote just cast. */
 export function checking(setup, fetchSetup, fetchBox) {
   let signer = null;
   let found = null;
@@ -23,9 +23,9 @@ export function checking(setup, fetchSetup, fetchBox) {
     for (const id of ["found", "missing", "affirm"]) at(id).hidden = true;
   }
 
-  /** What the box holds; after a vote not before the service has read as far as its receipt. */
-  async function asked(tracker, after) {
-    const until = Date.now() + BEHIND_MS;
+  /** Fetch the vote for a tracker, retrying until the service has processed the log up to position `after`. */
+  async function fetchVote(tracker, after) {
+    const until = Date.now() + MAX_LAG_MS;
     for (;;) {
       const box = await readBox(await fetchBox(tracker), setup, tracker);
       if (box.vote !== null || box.position >= after) return box;
@@ -42,15 +42,15 @@ export function checking(setup, fetchSetup, fetchBox) {
     if (tracker === null) return at("sought").focus();
     say("Đang tìm trong hòm…", "Looking in the box…");
     try {
-      const { position, vote } = await asked(tracker, after);
+      const { position, vote } = await fetchVote(tracker, after);
       say();
-      return vote === null ? missing(position) : present(vote, tracker);
+      return vote === null ? showMissing(position) : showFound(vote, tracker);
     } catch (error) {
       return failed(error);
     }
   }
 
-  function missing(position) {
+  function showMissing(position) {
     const steps = [...MISSING, ...(setup.state === "open" && setup.repeat === "last" ? [STANDING.again] : [])];
     const command = `thidua ballot check ${setup.subject} ${setup.ballot} --receipt bien-nhan.jws`;
     at("missing-told").replaceChildren(
@@ -62,7 +62,7 @@ export function checking(setup, fetchSetup, fetchBox) {
     at("missing-title").focus();
   }
 
-  function present(vote, tracker) {
+  function showFound(vote, tracker) {
     found = { ...vote, tracker };
     at("found-title").replaceChildren(...both(...STANDING[vote.state]));
     const told = [[
@@ -86,14 +86,14 @@ export function checking(setup, fetchSetup, fetchBox) {
     say("Đang gửi xác nhận…", "Sending the confirmation…");
     try {
       event ??= await newEvent();
-      affirmed(await signAndSend({ door: setup.door, origin: setup.origin, event }, own));
+      showConfirmed(await signAndSend({ door: setup.door, origin: setup.origin, event }, own));
       signer = null;
       return forget();
     } catch (error) {
       event = error instanceof Refused ? null : event;
       if (!(error instanceof Refused && error.problem.code === "ALREADY_DONE")) return failed(error);
       say();
-      return present({ ...found, checked: true }, found.tracker);
+      return showFound({ ...found, checked: true }, found.tracker);
     }
   }
 
@@ -101,10 +101,10 @@ export function checking(setup, fetchSetup, fetchBox) {
     const { fingerprint, clock: time } = await fetchSetup();
     if (fingerprint !== setup.fingerprint) throw new Fault("setup/fingerprint", setup.fingerprint, "another");
     const data = { ballot: setup.ballot, tracker: found.tracker };
-    return { id: crypto.randomUUID(), type: CHECKED, subject: setup.subject, time, data };
+    return { id: crypto.randomUUID(), type: TRACKER_CHECKED_TYPE, subject: setup.subject, time, data };
   }
 
-  function affirmed(receipt) {
+  function showConfirmed(receipt) {
     say();
     for (const id of ["look", "affirm"]) at(id).reset();
     at("done-title").replaceChildren(...both("Đã ghi xác nhận của đơn vị.", "Your unit's confirmation is recorded."));

@@ -1,4 +1,4 @@
-/** The first screen: the questions as fields, and the choice that is made in them. */
+/** The first screen: form fields for the ballot's questions, and reading the voter's selection from them. */
 
 import { allows } from "./election.js";
 import { both, made } from "./words.js";
@@ -7,12 +7,12 @@ const NOBODY = ["Không chọn tên nào", "None of them"];
 const BLANK = ["Không có ý kiến", "No opinion"];
 const ENGLISH = { "Đồng ý": "Agree", "Không đồng ý": "Disagree" };
 
-/** Fields for all questions, in their order. */
+/** Build a fieldset for each question, in order. */
 export function fields(questions) {
   return questions.map((question, number) => field(question, number));
 }
 
-/** The choice in the fields of a question: one 0 or 1 for each answer, before them for the blank. */
+/** Read a question's selection as a 0 or 1 per answer, preceded by a blank flag if the question allows one. */
 export function choice(form, question, number) {
   const marked = new Set(
     [...form.querySelectorAll(`input[name="q${number}"]:checked`)].map((input) => input.value),
@@ -21,24 +21,24 @@ export function choice(form, question, number) {
   return question.blank ? [marked.has("blank") ? 1 : 0, ...answers] : answers;
 }
 
-/** Whether a question is answered by its own rule; one that shows "none of them" wants that marked. */
+/** Return whether a question's selection is valid; if "None of them" is shown, an option must be selected. */
 export function answered(form, question, number) {
   const some = form.querySelector(`input[name="q${number}"]:checked`) !== null;
-  return (some || !hasNobody(question)) && allows(question, choice(form, question, number));
+  return (some || !hasNoneOption(question)) && allows(question, choice(form, question, number));
 }
 
-/** A choice in words, for the second screen. */
+/** Render a selection as list items for the confirmation screen. */
 export function inWords(question, chosen) {
   if (question.blank && chosen[0] === 1) return [made("li", {}, both(...BLANK))];
   const answers = question.blank ? chosen.slice(1) : chosen;
   const named = question.answers.filter((_, at) => answers[at] === 1);
-  return named.length > 0 ? named.map((name) => made("li", {}, worded(name))) : [made("li", {}, both(...NOBODY))];
+  return named.length > 0 ? named.map((name) => made("li", {}, answerLabel(name))) : [made("li", {}, both(...NOBODY))];
 }
 
-/** An answer as it stands in the election, with English beside where the library made the words. */
-const worded = (answer) => (Object.hasOwn(ENGLISH, answer) ? both(answer, ENGLISH[answer]) : [answer]);
+/** Return an answer's label, with an English translation if it is one of the standard answers. */
+const answerLabel = (answer) => (Object.hasOwn(ENGLISH, answer) ? both(answer, ENGLISH[answer]) : [answer]);
 
-/** What a question asks for: how many answers may be marked. */
+/** Return the Vietnamese and English instruction on how many answers may be selected. */
 export function limits({ answers, least, most, blank }) {
   if (most === 1) return ["Chọn một.", "Mark one."];
   if (least === 0 && most === answers.length && !blank) {
@@ -50,7 +50,7 @@ export function limits({ answers, least, most, blank }) {
   return [`Chọn ${from[0]}nhiều nhất ${most}${none[0]}`, `Mark ${from[1]}at most ${most}${none[1]}`];
 }
 
-const hasNobody = (question) => question.most === 1 && question.least === 0 && !question.blank;
+const hasNoneOption = (question) => question.most === 1 && question.least === 0 && !question.blank;
 
 function field(question, number) {
   const single = question.most === 1;
@@ -60,20 +60,20 @@ function field(question, number) {
     const input = made("input", { type: single ? "radio" : "checkbox", id, name, value });
     return made("div", { class: `option ${kind}` }, input, made("label", { for: id }, words));
   };
-  const options = question.answers.map((answer, at) => option(`${at}`, worded(answer)));
+  const options = question.answers.map((answer, at) => option(`${at}`, answerLabel(answer)));
   if (question.blank) options.push(option("blank", both(...BLANK), "blank"));
-  if (hasNobody(question)) options.push(option("nobody", both(...NOBODY), "blank"));
+  if (hasNoneOption(question)) options.push(option("nobody", both(...NOBODY), "blank"));
   const rule = made("p", { class: "rule", id: `${name}-rule` }, both(...limits(question)));
   const whole = made(
     "fieldset", { id: name, "aria-describedby": `${name}-rule`, tabindex: "-1" },
     made("legend", {}, question.title), rule, options,
   );
-  if (!single && question.blank) whole.addEventListener("change", ({ target }) => onlyOne(whole, target));
+  if (!single && question.blank) whole.addEventListener("change", ({ target }) => keepBlankExclusive(whole, target));
   return whole;
 }
 
-/** No opinion and a name exclude each other: marking the one takes the other back. */
-function onlyOne(whole, marked) {
+/** Keep "No opinion" and the nominees mutually exclusive: selecting one kind clears the other. */
+function keepBlankExclusive(whole, marked) {
   if (!marked.checked) return;
   for (const input of whole.querySelectorAll("input")) {
     if ((input.value === "blank") !== (marked.value === "blank")) input.checked = false;

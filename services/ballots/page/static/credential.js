@@ -1,4 +1,4 @@
-/** The voter's code and the credential that it stands for (specification 4.8), made on the voter's own machine. */
+/** The voter's secret code and the credential derived from it in the browser (Belenios specification 4.8). */
 
 import { BASE58 } from "./election.js";
 import { need } from "./faults.js";
@@ -6,43 +6,43 @@ import { modQ, numberOf } from "./group.js";
 import { powerOfG, proveKnowledge } from "./proofs.js";
 
 const DIGITS = 14;
-const CHECK = 53n;
-const ROUNDS = 1000;
+const CHECKSUM_MODULUS = 53n;
+const PBKDF2_ITERATIONS = 1000;
 
-/** A new code as people keep it, `XXX-XXX-XXX-XXX-XXX`: 82 bits and a check digit. */
+/** Generate a voting code in the form `XXX-XXX-XXX-XXX-XXX`, with 82 random bits and a check digit. */
 export async function drawCode(chance) {
   let digits = "";
   while (digits.length < DIGITS) digits += BASE58[Number(await chance(58n))];
-  return dashed(digits + checkDigit(digits));
+  return insertDashes(digits + checkDigit(digits));
 }
 
-/** The credential of a code in one election; throws the fault, without any part of it, for a mistyped one. */
+/** Derive the credential for an election from a voting code; throws a Fault, without revealing the code, if it is mistyped. */
 export async function openCode(uuid, code) {
   const bare = code.replaceAll("-", "");
   const right =
     bare.length === DIGITS + 1 &&
     [...bare].every((letter) => BASE58.includes(letter)) &&
     bare[DIGITS] === checkDigit(bare.slice(0, DIGITS)) &&
-    code === dashed(bare);
+    code === insertDashes(bare);
   need(right, "credential", "XXX-XXX-XXX-XXX-XXX with its check digit", "another text");
   const bytes = new TextEncoder();
   const typed = await crypto.subtle.importKey("raw", bytes.encode(code), "PBKDF2", false, ["deriveBits"]);
-  const how = { name: "PBKDF2", hash: "SHA-256", salt: bytes.encode(uuid), iterations: ROUNDS };
+  const how = { name: "PBKDF2", hash: "SHA-256", salt: bytes.encode(uuid), iterations: PBKDF2_ITERATIONS };
   const secret = modQ(numberOf(new Uint8Array(await crypto.subtle.deriveBits(how, typed, 256))));
   return { secret, public: powerOfG(secret) };
 }
 
-/** The proof that a member holds the credential it registers for an election, and copied none. */
+/** Prove that a member knows the secret of the credential that it registers, and so has not copied another's. */
 export async function proveRegistration(uuid, member, credential, chance) {
   const prefix = `register|${uuid}|${JSON.stringify(member)}|${credential.public}|`;
   return proveKnowledge(prefix, credential.secret, chance);
 }
 
-function dashed(bare) {
+function insertDashes(bare) {
   return bare.match(/.{1,3}/g).join("-");
 }
 
 function checkDigit(digits) {
   const number = [...digits].reduce((found, digit) => found * 58n + BigInt(BASE58.indexOf(digit)), 0n);
-  return BASE58[Number(CHECK - (number % CHECK))];
+  return BASE58[Number(CHECKSUM_MODULUS - (number % CHECKSUM_MODULUS))];
 }

@@ -1,4 +1,4 @@
-/** The election: its exact text, read strictly, and the fingerprint that every proof is bound to. */
+/** Strict parsing of an election's text, and the fingerprint to which every proof is bound. */
 
 import { need, shown } from "./faults.js";
 import { element, NAME, shortHash } from "./group.js";
@@ -7,9 +7,9 @@ import { integer, items, kindOf, members, oneOf, parse, string } from "./reading
 export const BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 const REQUIRED = ["version", "description", "name", "group", "public_key", "questions", "uuid", "x_rule"];
 const OPTIONAL = ["administrator", "credential_authority"];
-const MOST = 200;
+const MAX_ITEMS = 200;
 
-/** The election in a text; throws the fault for one that no ballot may be made for. */
+/** Parse an election's text; throws a Fault if the election is invalid. */
 export async function readElection(text) {
   const document = parse(string(text, "election"), "election");
   const extended = Object.keys(document ?? {}).filter((name) => name.startsWith("x_"));
@@ -37,7 +37,7 @@ export async function readElection(text) {
   };
 }
 
-/** Whether a choice, one 0 or 1 for each answer and before them for the blank, answers the question. */
+/** Return whether a selection (an optional blank flag, then a 0 or 1 per answer) is valid for the question. */
 export function allows(question, choice) {
   const width = question.answers.length + (question.blank ? 1 : 0);
   if (choice.length !== width || !choice.every((each) => each === 0 || each === 1)) return false;
@@ -49,7 +49,7 @@ export function allows(question, choice) {
 function readQuestions(value) {
   const path = "election/questions";
   const listed = items(value, path);
-  need(listed.length > 0 && listed.length <= MOST, path, `1 to ${MOST} questions`, `${listed.length}`);
+  need(listed.length > 0 && listed.length <= MAX_ITEMS, path, `1 to ${MAX_ITEMS} questions`, `${listed.length}`);
   return listed.map((each, at) => readQuestion(each, `${path}/${at}`));
 }
 
@@ -57,7 +57,7 @@ function readQuestion(value, path) {
   const read = members(value, path, ["answers", "min", "max", "question"], ["blank"]);
   const answers = items(read.answers, `${path}/answers`).map((each, at) => string(each, `${path}/answers/${at}`));
   const count = answers.length;
-  need(count > 0 && count <= MOST, `${path}/answers`, `1 to ${MOST}`, `${count}`);
+  need(count > 0 && count <= MAX_ITEMS, `${path}/answers`, `1 to ${MAX_ITEMS}`, `${count}`);
   need(new Set(answers).size === count, `${path}/answers`, "different answers", "one of them twice");
   const blank = read.blank ?? false;
   need(typeof blank === "boolean", `${path}/blank`, "true or false", kindOf(blank));

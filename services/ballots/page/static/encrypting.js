@@ -1,8 +1,8 @@
-/** The page's side of the worker: what it is asked, and its answer as a promise. */
+/** A promise-based client for the encryption web worker. */
 
 import { Fault } from "./faults.js";
 
-/** A worker of its own for everything that takes time or touches the voting code. */
+/** A dedicated web worker for slow computations and for all use of the voting code. */
 export class Encrypting {
   #worker = new Worker("/bo-phieu/worker.js", { type: "module" });
   #waiting = new Map();
@@ -14,7 +14,7 @@ export class Encrypting {
     this.#worker.addEventListener("error", (event) => this.#failed(event));
   }
 
-  /** What comes of it; throws the worker's fault. */
+  /** Send a request to the worker and return a promise of its result, which rejects with the worker's error. */
   ask(what, given) {
     this.#asked += 1;
     const number = this.#asked;

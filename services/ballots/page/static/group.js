@@ -1,10 +1,10 @@
-/** The group BELENIOS-2048 (Belenios specification 2.0, section 5), in the browser's own whole numbers. */
+/** The cryptographic group BELENIOS-2048 (Belenios specification 2.0, section 5), implemented with BigInt. */
 
 import { need } from "./faults.js";
 import { decimal } from "./reading.js";
 
 export const NAME = "BELENIOS-2048";
-/** The prime modulo which all numbers are taken. */
+/** The prime modulus of the group. */
 export const P = BigInt(
   "2069478569142254640101364365750500806492298929575110409710088478705737421924271740192223" +
     "7254497684338129066633138078958404960054389636289796393038773905722803605973749427671376" +
@@ -15,7 +15,7 @@ export const P = BigInt(
     "6620016231317716937218924807850771182784231749807327659882882516918310312568016207288071" +
     "9",
 );
-/** The prime order of the subgroup: exponents are taken modulo it. */
+/** The prime order of the subgroup; exponents are reduced modulo this number. */
 export const Q = BigInt("78571733251071885079927659812671450121821421258408794611510081919805623223441");
 /** The subgroup's generator. */
 export const G = BigInt(
@@ -30,16 +30,16 @@ export const G = BigInt(
 
 const WINDOW = 6n;
 const ROWS = 43;
-const DIGIT = (1n << WINDOW) - 1n;
-const BYTES = new TextEncoder();
+const DIGIT_MASK = (1n << WINDOW) - 1n;
+const TEXT_ENCODER = new TextEncoder();
 
-/** The remainder from 0 to q - 1, also of a number below 0. */
+/** Reduce an integer, which may be negative, to the range 0 to q - 1. */
 export function modQ(number) {
   const rest = number % Q;
   return rest < 0n ? rest + Q : rest;
 }
 
-/** A number to an exponent that is not below 0, modulo p, four bits at a time. */
+/** Raise a base to a non-negative exponent modulo p, using a four-bit window. */
 export function power(base, exponent) {
   const powers = [1n];
   for (let at = 1; at < 16; at += 1) powers.push((powers[at - 1] * base) % P);
@@ -51,7 +51,7 @@ export function power(base, exponent) {
   return found;
 }
 
-/** Powers of one base by look-up: many of them cost a tenth. The digits of the exponent choose no branch. */
+/** Precomputed powers of one base, about ten times faster for repeated use. The code does not branch on the exponent. */
 export class Table {
   #rows = [];
 
@@ -59,58 +59,58 @@ export class Table {
     let step = base;
     for (let at = 0; at < ROWS; at += 1) {
       const row = [1n];
-      for (let digit = 1n; digit <= DIGIT; digit += 1n) row.push((row.at(-1) * step) % P);
+      for (let digit = 1n; digit <= DIGIT_MASK; digit += 1n) row.push((row.at(-1) * step) % P);
       step = (row.at(-1) * step) % P;
       this.#rows.push(row);
     }
   }
 
-  /** The base to an exponent, which is taken modulo q. */
+  /** Raise the base to an exponent, which is reduced modulo q. */
   power(exponent) {
     let rest = modQ(exponent);
     let found = 1n;
     for (const row of this.#rows) {
-      found = (found * row[Number(rest & DIGIT)]) % P;
+      found = (found * row[Number(rest & DIGIT_MASK)]) % P;
       rest >>= WINDOW;
     }
     return found;
   }
 }
 
-/** The product of elements; 1 for none. */
+/** Return the product of the elements modulo p, or 1 if there are none. */
 export function product(elements) {
   return elements.reduce((found, element) => (found * element) % P, 1n);
 }
 
-/** Whether it is an element of the subgroup, not merely a number modulo p. */
+/** Return whether a number is an element of the subgroup, not merely an integer modulo p. */
 export function contains(number) {
   return number > 0n && number < P && power(number, Q) === 1n;
 }
 
-/** The element that a decimal text stands for; throws the fault for anything else. */
+/** Parse a decimal string as a group element, or throw a Fault. */
 export function element(value, path) {
   const number = decimal(value, path);
   need(contains(number), path, `an element of ${NAME}`, "another number");
   return number;
 }
 
-/** SHA-256 of a text or of bytes. */
+/** Return the SHA-256 hash of a string or of bytes. */
 export async function sha256(text) {
-  const bytes = typeof text === "string" ? BYTES.encode(text) : text;
+  const bytes = typeof text === "string" ? TEXT_ENCODER.encode(text) : text;
   return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
 }
 
-/** SHA-256 in 43 characters of base64 without padding: fingerprints and trackers. */
+/** Return the SHA-256 hash as 43 characters of unpadded base64, the format of fingerprints and trackers. */
 export async function shortHash(text) {
   return btoa(String.fromCharCode(...(await sha256(text)))).replace(/=+$/, "");
 }
 
-/** Bytes as a number, the first the greatest. */
+/** Convert big-endian bytes to a BigInt. */
 export function numberOf(bytes) {
   return BigInt(`0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`);
 }
 
-/** SHA-256 of the prefix and the comma-separated elements, modulo q (specification 4.2). */
+/** Return SHA-256 of the prefix and the comma-separated elements, modulo q (Belenios specification 4.2). */
 export async function challenge(prefix, elements) {
   return modQ(numberOf(await sha256(prefix + elements.join(","))));
 }

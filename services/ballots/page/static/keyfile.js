@@ -1,4 +1,4 @@
-/** The unit's key: the one that is open in this browser, or the one in the file that was chosen; what does not fit is said there. */
+/** The form field for a unit's signing key, which uses a chosen file or the key already unlocked in this browser. */
 
 import { Fault } from "./faults.js";
 import { openAmong } from "./keys.js";
@@ -7,9 +7,9 @@ import { mark } from "./screens.js";
 import { openKey } from "./signing.js";
 import { at, both, made, tell, WRONG } from "./words.js";
 
-const typed = (field) => at(`${field}-words`);
+const passphraseInput = (field) => at(`${field}-words`);
 
-/** Readies a field for a key's file: beside it stand the open key, and the passphrase where the file needs one. */
+/** Set up a key file field, which shows any unlocked key and asks for a passphrase if the file is encrypted. */
 export function keyField(field, known) {
   const open = made("span", { class: "hint", role: "status" });
   const words = made("input", { id: `${field}-words`, type: "password", autocomplete: "current-password" });
@@ -32,7 +32,11 @@ export function keyField(field, known) {
   look();
 }
 
-/** The key when it is registered and of `unit`, or of any unit; else nothing, `stranger` for another unit's, and the focus where to mend it. */
+/**
+ * Return the chosen key if it is registered and belongs to `unit` (any unit if omitted).
+ *
+ * Otherwise show an error, focus the field to correct and return null. `stranger` is the message for another unit's key.
+ */
 export async function chosenKey(field, known, unit, stranger) {
   const wrong = (words, place = at(field)) => {
     mark(field, words);
@@ -41,18 +45,18 @@ export async function chosenKey(field, known, unit, stranger) {
   };
   const [file] = at(field).files;
   try {
-    const key = file === undefined ? await openAmong(known) : await keyIn(file, typed(field).value, known);
+    const key = file === undefined ? await openAmong(known) : await loadKeyFile(file, passphraseInput(field).value, known);
     if (key === null) return wrong(WRONG.noKey);
     if (unit !== undefined && key.unit !== unit) return wrong(stranger);
     mark(field);
-    typed(field).value = "";
+    passphraseInput(field).value = "";
     return key;
   } catch (error) {
     if (!(error instanceof Fault)) throw error;
-    return error.path === "passphrase" ? wrong(WRONG.passphrase, typed(field)) : wrong(WRONG.key);
+    return error.path === "passphrase" ? wrong(WRONG.passphrase, passphraseInput(field)) : wrong(WRONG.key);
   }
 }
 
-async function keyIn(file, passphrase, known) {
+async function loadKeyFile(file, passphrase, known) {
   return openKey(await readKeyFile(await file.text(), passphrase), known);
 }

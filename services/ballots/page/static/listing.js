@@ -1,4 +1,4 @@
-/** Without a ballot in its address the page lists those that units can register or vote for now. */
+/** The list of ballots that accept registrations or votes, shown when the URL names no ballot. */
 
 import { items, members, oneOf, string } from "./reading.js";
 import { show } from "./screens.js";
@@ -9,7 +9,7 @@ const STATES = {
   open: ["đang nhận phiếu", "votes are taken"],
 };
 
-/** Shows the list in a document; throws the fault for a malformed one. */
+/** Validate and show the list of ballots; throws a Fault if it is malformed. */
 export function listing(document) {
   const { running } = members(document, "list", ["running"]);
   const links = items(running, "list/running").map((each, number) => link(each, `list/running/${number}`));

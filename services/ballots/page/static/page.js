@@ -1,4 +1,4 @@
-/** The page: it asks for the ballot, refuses it or shows its screen, and leads from one to the next. */
+/** The voting page's entry point, which fetches and validates the ballot and moves between the screens. */
 
 import { casting } from "./casting.js";
 import { checking } from "./checking.js";
@@ -11,16 +11,16 @@ import { refuse, say, show } from "./screens.js";
 import { FOREIGN, readSetup } from "./setup.js";
 import { at, both, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, moment, tell } from "./words.js";
 
-const SMALL = 9;
+const SMALL_ROLL_SIZE = 9;
 
-async function fetched(address) {
+async function fetchJson(address) {
   let answer;
   let document;
   try {
     answer = await fetch(address, { cache: "no-store" });
     document = await answer.json();
   } catch {
-    // No connection, or an answer of something that is not the service.
+    // The connection failed, or something other than the service responded.
     throw new Unanswered({ code: address });
   }
   if (answer.status >= 500) throw new Unanswered({ code: address });
@@ -28,16 +28,16 @@ async function fetched(address) {
   return document;
 }
 
-/** The setup as the service gives it now. */
-const fetchSetup = async () => readSetup(await fetched(`/bo-phieu/cuoc.json${location.search}`));
+/** Fetch and validate the ballot's current setup. */
+const fetchSetup = async () => readSetup(await fetchJson(`/bo-phieu/cuoc.json${location.search}`));
 
-/** What the box holds under a tracker, as the service reads the log now. */
-const fetchBox = (tracker) => fetched(`/bo-phieu/hom.json${location.search}&${new URLSearchParams({ ma: tracker })}`);
+/** Fetch the service's current record for a tracker. */
+const fetchBox = (tracker) => fetchJson(`/bo-phieu/hom.json${location.search}&${new URLSearchParams({ ma: tracker })}`);
 
-function describe(setup) {
+function showHeader(setup) {
   at("name").replaceChildren(...both(setup.matter.vi, setup.matter.en));
   tell(at("cycle"), `Năm thi đua ${setup.subject.split("/").at(-1)}`, "year of emulation");
-  // Only where door and pages share this address does the ledger stand here, too.
+  // The link to the ledger works only if the door and the pages share this origin.
   at("ledger").hidden = setup.door !== "";
   at("ledger").href = `/nam/${setup.subject}/bo-phieu/${setup.ballot}`;
   at("fingerprint").textContent = setup.fingerprint;
@@ -48,7 +48,7 @@ function describe(setup) {
 function notes(setup) {
   const [vi, en = ""] = setup.election.description.split(" / ");
   const told = [vi ? made("p", {}, ...both(vi, en)) : ""];
-  if (setup.roll.size < SMALL) {
+  if (setup.roll.size < SMALL_ROLL_SIZE) {
     told.push(made("p", {}, ...both(
       `Chỉ có ${setup.roll.size} đơn vị bỏ phiếu: kết quả gần như nhất trí cũng cho biết nhiều về từng phiếu.`,
       `Only ${setup.roll.size} units vote: a result close to unanimous tells much of each vote.`,
@@ -62,7 +62,7 @@ function notes(setup) {
   at("notes").replaceChildren(...told);
 }
 
-function choosing(setup, encrypting) {
+function showQuestions(setup, encrypting) {
   const { questions } = setup.election;
   const form = at("questions");
   notes(setup);
@@ -98,7 +98,7 @@ async function begin() {
   let setup;
   try {
     if (location.search === "") {
-      listing(await fetched("/bo-phieu/cac-cuoc.json"));
+      listing(await fetchJson("/bo-phieu/cac-cuoc.json"));
       return say();
     }
     setup = await fetchSetup();
@@ -106,14 +106,14 @@ async function begin() {
     if (error instanceof Fault) return refuse(error.path === FOREIGN ? FOREIGN_KEY : MALFORMED, error.message, { instead: true });
     return refuse(["Không lấy được cuộc bỏ phiếu này.", "This ballot cannot be had."], error.message, { instead: true });
   }
-  describe(setup);
+  showHeader(setup);
   say();
   if (setup.state === "closed") {
     checking(setup, fetchSetup, fetchBox)();
     return refuse(CLOSED);
   }
   const encrypting = new Encrypting();
-  return setup.state === "open" ? choosing(setup, encrypting) : registering(setup, encrypting);
+  return setup.state === "open" ? showQuestions(setup, encrypting) : registering(setup, encrypting);
 }
 
 addEventListener("unhandledrejection", ({ reason }) => refuse(BROKEN, reason instanceof Error ? reason.name : ""));

@@ -1,23 +1,23 @@
-/** Proofs that say nothing but that a statement is true (specification 4.5, 4.11). */
+/** Zero-knowledge proofs (Belenios specification 4.5, 4.11). */
 
 import { challenge, G, modQ, P, Q, Table } from "./group.js";
 
 const GENERATOR = new Table(G);
 
-/** The generator to an exponent. */
+/** Raise the group's generator to an exponent. */
 export const powerOfG = (exponent) => GENERATOR.power(exponent);
 
-/** That its author knows the exponent `secret` over the generator. */
+/** Prove knowledge of `secret`, the discrete logarithm of a public key. */
 export async function proveKnowledge(prefix, secret, chance) {
   const mask = await chance(Q);
   const asked = await challenge(prefix, [powerOfG(mask)]);
-  return written(asked, modQ(mask - secret * asked));
+  return proofToJson(asked, modQ(mask - secret * asked));
 }
 
 /**
- * That one branch (opening, claimed number) is true, without saying which.
+ * Prove that one of the (opening, claimed number) branches is true, without revealing which.
  *
- * Every branch is computed in the same way, the true one with a challenge of 0.
+ * All branches go through the same computation; the true one uses a challenge of 0.
  */
 export async function proveOneOf(key, prefix, branches, chance) {
   const truth = branches.findIndex(([known, claim]) => known.number === claim);
@@ -34,12 +34,12 @@ export async function proveOneOf(key, prefix, branches, chance) {
   });
   const whole = await challenge(prefix, commitments);
   return drawn.map(([asked, response], at) => {
-    if (at !== truth) return written(asked, response);
+    if (at !== truth) return proofToJson(asked, response);
     const left = modQ(whole - others);
-    return written(left, modQ(response - branches[at][0].randomness * left));
+    return proofToJson(left, modQ(response - branches[at][0].randomness * left));
   });
 }
 
-function written(asked, response) {
+function proofToJson(asked, response) {
   return { challenge: `${asked}`, response: `${response}` };
 }

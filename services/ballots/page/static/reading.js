@@ -1,10 +1,10 @@
-/** JSON read strictly: every member known and of its kind, nothing twice, nothing written in another way. */
+/** Strict JSON validation, which rejects unknown, duplicate or mistyped fields and non-canonical text. */
 
 import { Fault, need, shown } from "./faults.js";
 
-const MOST_DIGITS = 617;
+const MAX_DIGITS = 617;
 
-/** What sort of JSON value it is, never its content. */
+/** Describe a value's JSON type for an error message, without revealing its content. */
 export function kindOf(value) {
   if (value === null) return "null";
   if (Array.isArray(value)) return "a list";
@@ -12,7 +12,7 @@ export function kindOf(value) {
   return kinds[typeof value] ?? "nothing";
 }
 
-/** The value in a text that is written as canonical JSON; a member named twice is written otherwise. */
+/** Parse canonical JSON, or throw a Fault; text with a duplicate field is not canonical. */
 export function parse(text, path) {
   let value;
   try {
@@ -24,7 +24,7 @@ export function parse(text, path) {
   return value;
 }
 
-/** The object when it has the required members and none but the optional besides. */
+/** Return the value after checking that it is an object with all required fields and otherwise only optional ones. */
 export function members(value, path, required, optional = []) {
   need(value !== null && typeof value === "object" && !Array.isArray(value), path, "an object", kindOf(value));
   for (const name of required) need(Object.hasOwn(value, name), `${path}/${name}`, "a member", "none");
@@ -34,37 +34,37 @@ export function members(value, path, required, optional = []) {
   return value;
 }
 
-/** The list, of `count` items where that is said. */
+/** Return the value after checking that it is an array, with exactly `count` items if `count` is given. */
 export function items(value, path, count) {
   need(Array.isArray(value), path, "a list", kindOf(value));
   need(count === undefined || value.length === count, path, `${count} items`, `${value.length}`);
   return value;
 }
 
-/** The text, when UTF-8 can hold it. */
+/** Return the value after checking that it is a string that can be encoded as UTF-8. */
 export function string(value, path) {
   need(typeof value === "string", path, "text", kindOf(value));
   need(value.isWellFormed(), path, "text that UTF-8 can hold", "a lone surrogate");
   return value;
 }
 
-/** The whole number from `least` to `most`. */
+/** Return the value after checking that it is an integer from `least` to `most` inclusive. */
 export function integer(value, path, least, most) {
   const right = Number.isInteger(value) && value >= least && value <= most;
   need(right, path, `a number from ${least} to ${most}`, kindOf(value));
   return value;
 }
 
-/** One of the words that are known. */
+/** Return the value after checking that it is one of the `known` values. */
 export function oneOf(value, path, known) {
   need(known.includes(value), path, known.join(" | "), kindOf(value));
   return value;
 }
 
-/** The number that a decimal text stands for; no sign, no leading zero. */
+/** Parse a string of decimal digits, without a sign or leading zeros, as a BigInt. */
 export function decimal(value, path) {
   const right =
-    typeof value === "string" && value.length <= MOST_DIGITS && /^(?:0|[1-9][0-9]*)$/.test(value);
+    typeof value === "string" && value.length <= MAX_DIGITS && /^(?:0|[1-9][0-9]*)$/.test(value);
   need(right, path, "a decimal string without leading zero", kindOf(value));
   return BigInt(value);
 }

@@ -1,4 +1,4 @@
-/** Before the box is open: the unit's client makes its voting code and registers the public half. */
+/** The registration screen, on which a unit generates its voting code and registers the public part before voting opens. */
 
 import { Refused } from "./faults.js";
 import { chosenKey, keyField } from "./keyfile.js";
@@ -6,15 +6,15 @@ import { clear, mark, onSubmit, refusal, say, show } from "./screens.js";
 import { signAndSend } from "./sending.js";
 import { at, both, made, tell } from "./words.js";
 
-const REGISTERED = "thidua.ballots.credential-registered.v1";
-const KEEP = ["Hãy chép mã ra giấy, rồi đánh dấu và bấm Đăng ký.", "Write the code down, mark that you did, and register."];
+const CREDENTIAL_REGISTERED_TYPE = "thidua.ballots.credential-registered.v1";
+const WRITE_DOWN_MESSAGE = ["Hãy chép mã ra giấy, rồi đánh dấu và bấm Đăng ký.", "Write the code down, mark that you did, and register."];
 
-const REPLACED = [
+const REPLACED_MESSAGE = [
   "Đơn vị đã đăng ký một mã; mã mới này thay mã đó, mã cũ không còn dùng được.",
   "The unit has registered a code before; this one replaces it, and the old one is worth nothing then.",
 ];
 
-/** Readies the screen and shows it: a first press makes the code, a second one registers it. */
+/** Set up and show the registration screen; the first submission generates the code and the second registers it. */
 export function registering(setup, encrypting) {
   let signer = null;
   let credential = null;
@@ -25,22 +25,22 @@ export function registering(setup, encrypting) {
     if (signer === null) return null;
     credential = await encrypting.ask("register", { uuid: setup.election.uuid, member: signer.unit });
     at("made-code").textContent = credential.code;
-    tell(at("replaced"), ...(setup.roll.get(signer.unit).credential === null ? [] : REPLACED));
+    tell(at("replaced"), ...(setup.roll.get(signer.unit).credential === null ? [] : REPLACED_MESSAGE));
     at("made").hidden = false;
     at("enrol-send").replaceChildren(...both("Đăng ký", "Register"));
-    say(...KEEP);
+    say(...WRITE_DOWN_MESSAGE);
     return at("kept").focus();
   }
 
   async function register() {
     if (!at("kept").checked) {
-      say(...KEEP);
+      say(...WRITE_DOWN_MESSAGE);
       return at("kept").focus();
     }
     say("Đang đăng ký…", "Registering…");
     const data = { ballot: setup.ballot, credential: credential.credential, proof: credential.proof };
     const { door, origin, subject, clock: time } = setup;
-    event ??= { id: crypto.randomUUID(), type: REGISTERED, subject, time, data };
+    event ??= { id: crypto.randomUUID(), type: CREDENTIAL_REGISTERED_TYPE, subject, time, data };
     await signAndSend({ door, origin, event }, signer);
     say();
     at("made-code").textContent = "";

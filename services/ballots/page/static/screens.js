@@ -1,11 +1,11 @@
-/** Which screen is seen, what is refused, and where the focus goes so that a screen reader says it. */
+/** Screen switching, status and error messages, and focus management for screen readers. */
 
 import { Fault, Refused, Unanswered } from "./faults.js";
 import { at, made, MALFORMED, tell, UNANSWERED } from "./words.js";
 
 const SCREENS = ["list", "choose", "confirm", "register", "check", "done"];
 
-/** Shows one screen and puts the focus on its heading. */
+/** Show one screen and focus its heading. */
 export function show(name) {
   for (const each of SCREENS) at(each).hidden = each !== name;
   const heading = at(`${name}-title`);
@@ -13,12 +13,12 @@ export function show(name) {
   heading.focus();
 }
 
-/** Says what happens now, also to screen readers. */
+/** Show a status message and announce it to screen readers. */
 export function say(vi, en) {
   tell(at("status"), vi, en);
 }
 
-/** Shows a refusal in place of every screen, or above the one that is seen. */
+/** Show an error above the current screen or, with `instead`, in place of all screens. */
 export function refuse(words, detail = "", { instead = false } = {}) {
   if (instead) for (const each of SCREENS) at(each).hidden = true;
   say();
@@ -30,7 +30,7 @@ export function refuse(words, detail = "", { instead = false } = {}) {
   box.focus();
 }
 
-/** Says why the page, the service or the door did not go on; whatever is none of these is thrown on. */
+/** Show the message for a Refused, Fault or Unanswered error, and rethrow any other error. */
 export function refusal(error, { malformed = MALFORMED, unanswered = UNANSWERED } = {}) {
   if (error instanceof Refused) {
     const { problem } = error;
@@ -41,7 +41,7 @@ export function refusal(error, { malformed = MALFORMED, unanswered = UNANSWERED 
   throw error;
 }
 
-/** Does a form's work when it is sent, and never twice at a time. */
+/** Run `work` when the form is submitted, ignoring submissions while it is still running. */
 export function onSubmit(form, button, work) {
   let busy = false;
   at(form).addEventListener("submit", async (event) => {
@@ -58,13 +58,13 @@ export function onSubmit(form, button, work) {
   });
 }
 
-/** Takes the last refusal away. */
+/** Hide the last error message. */
 export function clear() {
   at("refused").hidden = true;
   at("refused").replaceChildren();
 }
 
-/** Marks a field as wrong and says why; without words the field is right again. */
+/** Mark a field as invalid and show the reason, or clear the mark if no message is given. */
 export function mark(id, words) {
   at(id).setAttribute("aria-invalid", words ? "true" : "false");
   tell(at(`${id}-wrong`), ...(words ?? []));

@@ -1,19 +1,20 @@
-/** Who can open the count: their record with all its proofs, and the key that it makes (specification 4.5, 4.6). */
+/** Verification of the trustees record and computation of the election key from it (Belenios specification 4.5, 4.6). */
 
 import { need } from "./faults.js";
 import { challenge, element, NAME, P, power, product, Q } from "./group.js";
 import { powerOfG } from "./proofs.js";
 import { decimal, integer, items, kindOf, members, parse, string } from "./reading.js";
 
-const MOST = 100;
-const GROUP = ["threshold", "certs", "coefexps", "signatures", "verification_keys"];
+const MAX_GROUP_SIZE = 100;
+const GROUP_FIELDS = ["threshold", "certs", "coefexps", "signatures", "verification_keys"];
 
 let known = { text: null };
 
 /**
- * The trustees in a text: the key they hold together, and of each group how many are enough.
+ * Verify a trustees record, and return the joint public key and each group's threshold and size.
  *
- * Throws the fault for the first part that does not hold. The last text is remembered: it is read again before the vote is sent.
+ * Throws a Fault at the first invalid part. The last result is cached, because the record is read again before the vote is
+ * sent.
  */
 export async function readTrustees(text) {
   if (known.text === text) return known;
@@ -28,18 +29,18 @@ export async function readTrustees(text) {
 async function readItem(value, path) {
   const [kind, content] = items(value, path, 2);
   if (kind === "Single") {
-    return { key: await readKey(ordered(content, path, ["pok", "public_key"]), path), enough: 1, of: 1 };
+    return { key: await readKey(readOrderedFields(content, path, ["pok", "public_key"]), path), enough: 1, of: 1 };
   }
   need(kind === "Pedersen", path, "Single | Pedersen", "another kind");
-  return readGroup(ordered(content, path, GROUP), path);
+  return readGroup(readOrderedFields(content, path, GROUP_FIELDS), path);
 }
 
-/** A group in which some are enough: certificates, coefficients, approvals and keys, each by its member. */
+/** Verify a threshold group's certificates, coefficients, approvals and keys, each signed by its member. */
 async function readGroup(read, path) {
   const size = items(read.certs, `${path}/certs`).length;
-  need(size > 0 && size <= MOST, `${path}/certs`, `1 to ${MOST} members`, `${size}`);
+  need(size > 0 && size <= MAX_GROUP_SIZE, `${path}/certs`, `1 to ${MAX_GROUP_SIZE} members`, `${size}`);
   const threshold = integer(read.threshold, `${path}/threshold`, 1, size);
-  for (const name of GROUP.slice(1)) items(read[name], `${path}/${name}`, size);
+  for (const name of GROUP_FIELDS.slice(1)) items(read[name], `${path}/${name}`, size);
 
   const signers = [];
   for (const [at, each] of read.certs.entries()) {
@@ -52,19 +53,19 @@ async function readGroup(read, path) {
   for (const [at, each] of read.signatures.entries()) {
     const coefexps = polynomials[at].map(String);
     const message = `certs_sig|${JSON.stringify({ certs: read.certs, coefexps })}`;
-    await signed(message, readProof(each, `${path}/signatures/${at}`), signers[at], `${path}/signatures/${at}`);
+    await verifySignature(message, readProof(each, `${path}/signatures/${at}`), signers[at], `${path}/signatures/${at}`);
   }
   for (const [at, each] of read.verification_keys.entries()) {
     const here = `${path}/verification_keys/${at}`;
-    const key = await readKey(ordered(each, here, ["pok", "public_key", "signature"]), here);
+    const key = await readKey(readOrderedFields(each, here, ["pok", "public_key", "signature"]), here);
     const right = product(polynomials.map((own) => evaluate(own, at + 1)));
     need(key === right, `${here}/public_key`, "the key of this share", "another key");
-    await signed(`${key}`, readProof(each.signature, `${here}/signature`), signers[at], `${here}/signature`);
+    await verifySignature(`${key}`, readProof(each.signature, `${here}/signature`), signers[at], `${here}/signature`);
   }
   return { key: product(polynomials.map(([first]) => first)), enough: threshold, of: size };
 }
 
-/** A member's verification key out of what it certifies. */
+/** Verify a member's certificate and return its verification key. */
 async function readCertificate(value, path, { size, threshold, index }) {
   const { message, proof } = readSigned(value, path);
   const here = `${path}/message`;
@@ -74,34 +75,34 @@ async function readCertificate(value, path, { size, threshold, index }) {
   const context = { group: NAME, size, threshold, index };
   const right = { verification: `${verification}`, encryption: `${encryption}`, context };
   need(message === JSON.stringify(right), here, "this member's certificate", "another");
-  await signed(message, proof, verification, path);
+  await verifySignature(message, proof, verification, path);
   return verification;
 }
 
-/** The coefficients that a member published in the exponent. */
+/** Verify and return a member's signed commitments to its polynomial's coefficients. */
 async function readCoefficients(value, path, signer, count) {
   const { message, proof } = readSigned(value, path);
   const here = `${path}/message`;
   const read = members(parse(message, here), here, ["coefexps"]);
   const found = items(read.coefexps, `${here}/coefexps`, count).map((each, at) => element(each, `${here}/coefexps/${at}`));
-  await signed(message, proof, signer, path);
+  await verifySignature(message, proof, signer, path);
   return found;
 }
 
 async function readKey(read, path) {
   const key = element(read.public_key, `${path}/public_key`);
   const proof = readProof(read.pok, `${path}/pok`);
-  need(await knows(`pok|${NAME}|${key}|`, key, proof), `${path}/pok`, "a proof that holds", "one that does not");
+  need(await isValidKnowledgeProof(`pok|${NAME}|${key}|`, key, proof), `${path}/pok`, "a proof that holds", "one that does not");
   return key;
 }
 
 function readSigned(value, path) {
-  const read = ordered(value, path, ["message", "signature"]);
+  const read = readOrderedFields(value, path, ["message", "signature"]);
   return { message: string(read.message, `${path}/message`), proof: readProof(read.signature, `${path}/signature`) };
 }
 
 function readProof(value, path) {
-  const read = ordered(value, path, ["challenge", "response"]);
+  const read = readOrderedFields(value, path, ["challenge", "response"]);
   return { challenge: scalar(read.challenge, `${path}/challenge`), response: scalar(read.response, `${path}/response`) };
 }
 
@@ -111,18 +112,18 @@ function scalar(value, path) {
   return number;
 }
 
-function ordered(value, path, names) {
+function readOrderedFields(value, path, names) {
   const read = members(value, path, names);
   need(Object.keys(read).join() === names.join(), path, "the canonical order", kindOf(read));
   return read;
 }
 
-async function signed(message, proof, signer, path) {
-  need(await knows(`sigmsg|${message}|`, signer, proof), path, "this member's signature", "one that does not hold");
+async function verifySignature(message, proof, signer, path) {
+  need(await isValidKnowledgeProof(`sigmsg|${message}|`, signer, proof), path, "this member's signature", "one that does not hold");
 }
 
-/** Whether the proof shows that somebody knows the exponent behind a public key. */
-async function knows(prefix, key, { challenge: asked, response }) {
+/** Return whether the proof shows knowledge of the secret for a public key. */
+async function isValidKnowledgeProof(prefix, key, { challenge: asked, response }) {
   return asked === (await challenge(prefix, [(powerOfG(response) * power(key, asked)) % P]));
 }
 

@@ -1,9 +1,9 @@
-/** Vietnamese words with English beside, and what becomes of them on the page. */
+/** The voting page's Vietnamese and English messages, and DOM helpers that display them. */
 
-/** The element with an id. */
+/** Return the element with the given id. */
 export const at = (id) => document.getElementById(id);
 
-/** A new element with text or other nodes in it. */
+/** Create an element with the given attributes and child nodes or text. */
 export function made(tag, attributes = {}, ...inside) {
   const node = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, value);
@@ -11,17 +11,17 @@ export function made(tag, attributes = {}, ...inside) {
   return node;
 }
 
-/** Words in both languages, English marked as such for screen readers. */
+/** Return nodes for a message in both languages, with the English marked up for screen readers. */
 export function both(vi, en) {
   return [vi, " ", made("span", { lang: "en" }, en)];
 }
 
-/** Shows words in an element instead of what was there. */
+/** Replace an element's content with a message in both languages, or clear it if none is given. */
 export function tell(node, vi, en) {
   node.replaceChildren(...(vi ? both(vi, en) : []));
 }
 
-/** A moment as it is said in Vietnam. */
+/** Format a date and time in the Vietnamese locale and time zone. */
 export function moment(date) {
   const how = { timeZone: "Asia/Ho_Chi_Minh", hour: "2-digit", minute: "2-digit", day: "2-digit", month: "2-digit", year: "numeric" };
   return `${new Intl.DateTimeFormat("vi-VN", how).format(date)} (giờ Việt Nam)`;
@@ -34,7 +34,7 @@ const BASES = {
   valid: ["số phiếu hợp lệ", "the valid ballots"],
 };
 
-/** Who passes by the rule that stands in the election's text, and what becomes of who does not vote. */
+/** Describe the election's pass threshold and how a unit that does not vote is counted. */
 export function decision({ base, num, den, op }) {
   const [vi, en] = BASES[base];
   const from = op === ">=" ? ["ít nhất", "at least"] : ["trên", "more than"];
@@ -44,13 +44,13 @@ export function decision({ base, num, den, op }) {
   return [`Đạt khi được ${from[0]} ${num}/${den} ${vi}.${absent[0]}`, `Passes with ${from[1]} ${num}/${den} of ${en}.${absent[1]}`];
 }
 
-/** Of which groups how many must come together before anything is opened. */
+/** Describe how many trustees of each group are needed to decrypt the tally. */
 export function holders(groups) {
   const parts = groups.map(({ enough, of }) => `${enough}/${of}`);
   return [`Tổng số chỉ mở được khi đủ người giữ khóa của mọi nhóm: ${parts.join(", ")}.`, `Opened only by enough trustees of every group: ${parts.join(", ")}.`];
 }
 
-/** What is wrong with a credential, a key file or a prepared vote, for whoever typed or chose it. */
+/** Error messages for an invalid voting code, key file or tracker. */
 export const WRONG = {
   credential: [
     "Mã phiếu gõ chưa đúng: cần đủ 15 ký tự, kể cả ký tự kiểm tra cuối.",
@@ -78,7 +78,7 @@ export const WRONG = {
   otherUnit: ["Khóa ký và mã phiếu là của hai đơn vị khác nhau.", "The key and the code belong to two different units."],
 };
 
-/** Why there is nothing to vote on with this setup. */
+/** Messages for errors that stop voting. */
 export const CLOSED = ["Hòm phiếu đã đóng; không nhận thêm phiếu.", "The box is closed; no more votes are taken."];
 export const MALFORMED = [
   "Trang từ chối dữ liệu của cuộc bỏ phiếu này và không mã hóa gì. Hãy báo cho Ban kiểm phiếu; đừng bỏ phiếu tại đây.",
@@ -101,7 +101,7 @@ export const UNANSWERED = [
   "The door did not answer. Press again: the very same vote is sent, never a second one.",
 ];
 
-/** How a vote stands that was found in the box, and what follows from it. */
+/** Messages for the status of a vote that was found, and what the voter should do next. */
 export const STANDING = {
   counts: ["Phiếu có trong hòm và được tính.", "The vote is in the box, and counts."],
   replaced: ["Phiếu có trong hòm, đã thay bằng phiếu sau của đơn vị.", "The vote is in the box; a later one of the unit replaced it."],
@@ -116,7 +116,7 @@ export const STANDING = {
     "The box is open: your unit can vote again, once the old receipt is kept.",
   ],
 };
-/** What to do for a vote that is not in the box. */
+/** The steps to take if a vote is not found in the ballot box. */
 export const MISSING = [
   ["So lại từng ký tự với bản đã chép, cả chữ hoa và chữ thường. Vừa bỏ xong thì tìm lại sau ít giây.", "Compare every character, capitals too; right after voting try again in some seconds."],
   [

@@ -1,4 +1,4 @@
-/** The worker: it encrypts beside the page, so that the page answers meanwhile. */
+/** The web worker that encrypts votes off the main thread, so that the page stays responsive. */
 
 import { makeBallot } from "./ballot.js";
 import { drawn, drawSeed } from "./chance.js";
@@ -6,7 +6,7 @@ import { drawCode, openCode, proveRegistration } from "./credential.js";
 import { readElection } from "./election.js";
 import { Fault } from "./faults.js";
 
-const WORK = {
+const HANDLERS = {
   async prepare({ text, code, choices }) {
     const election = await readElection(text);
     const credential = await openCode(election.uuid, code);
@@ -24,7 +24,7 @@ const WORK = {
 
 self.addEventListener("message", async ({ data: { number, what, given } }) => {
   try {
-    self.postMessage({ number, told: await WORK[what](given) });
+    self.postMessage({ number, told: await HANDLERS[what](given) });
   } catch (error) {
     const { path, expected, given: found } = error;
     const fault = error instanceof Fault ? { path, expected, given: found } : null;
