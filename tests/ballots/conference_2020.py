@@ -1,7 +1,7 @@
 """
-The conference of 21/11/2020 at Lai Châu, told as far as a test needs it.
+Fixtures for the conference of 21/11/2020 at Lai Châu, up to whichever stage a test needs.
 
-Every step is judged and must be recorded; only what other services say is taken as it stands.
+Every step is judged and must be recorded; only other services' events are added without validation.
 """
 
 from __future__ import annotations
@@ -34,19 +34,21 @@ Data = TypeVar("Data", bound=EventData)
 
 
 def question(about: str, **changed: object) -> Question:
-    """How the cluster votes on a matter, with parts *changed*."""
-    usual: dict[str, dict[str, object]] = {
+    """Return the cluster's default voting rule for a title or office, with *changed* fields overridden."""
+    defaults: dict[str, dict[str, object]] = {
         "co-bo": {"form": "choose", "threshold": TWO_THIRDS, "places": 3},
         "bang-khen-bo": {"form": "agree", "threshold": HALF},
         "chair": {"form": "agree", "threshold": HALF, "places": 1},
         "deputy": {"form": "agree", "threshold": HALF, "places": 1},
     }
-    return Question.model_validate({"about": about, "base": "members", **usual[about], **changed})
+    return Question.model_validate(
+        {"about": about, "base": "members", **defaults[about], **changed}
+    )
 
 
 def book(*questions: Question, version: int = 1, **voting: object) -> u.RulebookAdopted:
-    """The rulebook of 2020 with other *questions* or *voting* rules."""
-    own = {one.about: one for one in questions}
+    """Return the 2020 rulebook with the given *questions* and *voting* rules overridden."""
+    own = {item.about: item for item in questions}
     abouts = ("co-bo", "bang-khen-bo", "chair", "deputy")
     rules = {
         "quorum": TWO_THIRDS,
@@ -62,7 +64,7 @@ def book(*questions: Question, version: int = 1, **voting: object) -> u.Rulebook
 
 @told_once
 def ranked(rulebook: u.RulebookAdopted | None = None) -> Story[Cycle]:
-    """The year up to the ranking of 13 November."""
+    """Return the year's history up to the ranking of 13 November."""
     story = year.prepared(book=rulebook or book())
     story.given("2020-11-13 17:00", "/services/units", year.ranking())
     story.due(at="2020-11-13 17:00")
@@ -71,7 +73,7 @@ def ranked(rulebook: u.RulebookAdopted | None = None) -> Story[Cycle]:
 
 @told_once
 def convened(rulebook: u.RulebookAdopted | None = None) -> Story[Cycle]:
-    """Lai Châu, the chair, has invited."""
+    """Return the history after the chair, Lai Châu, has convened the conference."""
     story = ranked(rulebook)
     invitation = b.ConferenceConvened(
         conference=CONFERENCE, starts=local("2020-11-21 08:00"), place="Lai Châu"
@@ -87,7 +89,7 @@ def attended(
     *,
     by: str = CHAIR,
 ) -> Story[Cycle]:
-    """The conference is open and *present* are there."""
+    """Return the history after the conference has opened with the units *present* attending."""
     story = convened(rulebook)
     absent = None if by == CHAIR else "Cụm trưởng đi công tác"
     opening = b.ConferenceOpened(conference=CONFERENCE, chair_absent=absent)
@@ -103,7 +105,7 @@ def ready(
     *,
     by: str = CHAIR,
 ) -> Story[Cycle]:
-    """Scores are accepted and the counting board is elected: ballots may be opened."""
+    """Return the history after scores are accepted and the counting board is elected, so ballots can be opened."""
     story = attended(present, rulebook, by=by)
     accept(story, "2020-11-21 08:30", b.ScoresAccepted(conference=CONFERENCE, ranking=1), by)
     accept(story, "2020-11-21 08:40", elected_board(), by)
@@ -111,20 +113,20 @@ def ready(
 
 
 def attendance(present: Iterable[str], remote: Iterable[str] = ()) -> b.AttendanceRecorded:
-    """Who is there; all other members are absent."""
+    """Build an attendance record in which all unlisted members are absent."""
     here, far = tuple(present), tuple(remote)
     absent = tuple(unit for unit in UNITS if unit not in {*here, *far})
     return b.AttendanceRecorded(conference=CONFERENCE, present=here, remote=far, absent=absent)
 
 
 def elected_board(*members: b.BoardMember) -> b.CountingBoardElected:
-    """The board of three, or another."""
+    """Build the election of a counting board, by default the usual three members."""
     return b.CountingBoardElected(conference=CONFERENCE, members=members or BOARD)
 
 
 def ballot(about: str, *nominees: str, **changed: object) -> b.BallotOpened:
-    """A paper ballot of the conference, named like its matter; with parts *changed*."""
-    usual: dict[str, object] = {
+    """Build the opening of a paper ballot named after its question, with *changed* fields overridden."""
+    defaults: dict[str, object] = {
         "ballot": about,
         "conference": CONFERENCE,
         "about": about,
@@ -132,16 +134,16 @@ def ballot(about: str, *nominees: str, **changed: object) -> b.BallotOpened:
         "nominees": nominees or UNITS,
         "for_year": 2021 if about in ("chair", "deputy") else None,
     }
-    return b.BallotOpened.model_validate({**usual, **changed})
+    return b.BallotOpened.model_validate({**defaults, **changed})
 
 
 def call(about: str, *nominees: str, **changed: object) -> b.BallotOpened:
-    """A roll call of the conference that ends at eleven."""
+    """Build the opening of a roll call that closes at 11:00."""
     return ballot(about, *nominees, **{"mode": "roll-call", "closes": local(CALL_ENDS), **changed})
 
 
 def slips(name: str, *units: str) -> b.SlipsIssued:
-    """Ten prepared slips handed out to *units* (all seven if none is named)."""
+    """Build the issue of slips to *units* (by default all seven) out of ten prepared."""
     to = units or UNITS
     return b.SlipsIssued(ballot=name, prepared=10, issued_to=to, unused=10 - len(to))
 
@@ -153,8 +155,8 @@ def count(
     counter: str = "uy-vien-1",
     **changed: object,
 ) -> b.CountRecorded:
-    """A count of seven valid slips, *yes* for each nominee; with parts *changed*."""
-    usual: dict[str, object] = {
+    """Build a count of seven valid slips with *yes* votes per nominee and *changed* fields overridden."""
+    defaults: dict[str, object] = {
         "ballot": name,
         "count": number,
         "counters": (counter,),
@@ -163,13 +165,13 @@ def count(
         "valid": 7,
         "marks": {unit: b.Answers(yes=votes) for unit, votes in yes.items()},
     }
-    return b.CountRecorded.model_validate({**usual, **changed})
+    return b.CountRecorded.model_validate({**defaults, **changed})
 
 
 def agreed(
     name: str, yes: Mapping[str, int], number: int = 1, **changed: object
 ) -> b.CountRecorded:
-    """A count of an agree/disagree slip: who did not say yes said no."""
+    """Build a count of agree/disagree slips in which every vote that is not yes is no."""
     valid = changed.get("valid", 7)
     assert isinstance(valid, int)
     marks = {unit: b.Answers(yes=votes, no=valid - votes) for unit, votes in yes.items()}
@@ -177,14 +179,14 @@ def agreed(
 
 
 def boxed(story: Story[Cycle], at: str, name: str, *units: str) -> None:
-    """Slips go out to *units*, the box is sealed and opened again."""
+    """Issue slips to *units*, then seal and reopen the ballot box."""
     head = OF_BOARD["truong-ban"]
     for step in (slips(name, *units), b.BoxSealed(ballot=name), b.BoxOpened(ballot=name)):
         accept(story, at, step, head)
 
 
 def counted(story: Story[Cycle], at: str, first: b.CountRecorded) -> None:
-    """Two equal counts by different members, signed by the head and one more: the ballot is decided."""
+    """Conclude a paper ballot with two matching counts, signed by the board's head and one other member."""
     second = first.model_copy(update={"count": 2, "counters": ("uy-vien-2",)})
     accept(story, at, first, OF_BOARD["uy-vien-1"])
     accept(story, at, second, OF_BOARD["uy-vien-2"])
@@ -193,7 +195,7 @@ def counted(story: Story[Cycle], at: str, first: b.CountRecorded) -> None:
 
 
 def signature(name: str, member: str, number: int = 1) -> b.CountSigned:
-    """A board member's signature under a count."""
+    """Build a board member's signature on a count."""
     return b.CountSigned(ballot=name, count=number, member=member)
 
 
@@ -204,7 +206,7 @@ def voted_on_paper(
     yes: Mapping[str, int],
     by: str = CHAIR,
 ) -> b.OutcomeDecided:
-    """A whole paper ballot of all seven, marking at most so many names; its outcome."""
+    """Run a complete paper ballot of all seven units with the given *yes* counts, and return its outcome."""
     accept(story, at, opening, by)
     boxed(story, at, opening.ballot)
     counted(story, at, count(opening.ballot, yes))
@@ -212,50 +214,50 @@ def voted_on_paper(
 
 
 def cast(name: str, *yes: str, no: Iterable[str] = ()) -> b.VoteCast:
-    """A vote by roll call."""
+    """Build a roll-call vote."""
     marks: b.Marks = {**dict.fromkeys(yes, "yes"), **dict.fromkeys(no, "no")}
     return b.VoteCast(ballot=name, marks=marks)
 
 
 def opinion(name: str, member: str, *yes: str) -> b.WrittenOpinionReceived:
-    """An absent member's opinion, read out by whoever presides."""
+    """Build an absent member's written opinion."""
     marks: b.Marks = dict.fromkeys(yes, "yes")
     return b.WrittenOpinionReceived(ballot=name, member=member, document=year.SHA256, marks=marks)
 
 
 def all_cast(story: Story[Cycle], at: str, name: str, votes: Mapping[str, Iterable[str]]) -> None:
-    """Every voter of *votes* says yes to its names."""
+    """Cast a roll-call vote for each voter in *votes*, agreeing to its listed nominees."""
     for voter, chosen in votes.items():
         accept(story, at, cast(name, *chosen), f"/units/{voter}")
 
 
 def outcome(story: Story[Cycle], name: str) -> b.OutcomeDecided:
-    """What the ballot of that name decided."""
-    found = [one for one in told(story, b.OutcomeDecided) if one.ballot == name]
-    assert len(found) == 1, found
-    return found[0]
+    """Return the outcome of the named ballot."""
+    matches = [item for item in told(story, b.OutcomeDecided) if item.ballot == name]
+    assert len(matches) == 1, matches
+    return matches[0]
 
 
 def tally(story: Story[Cycle], name: str) -> b.TallyPublished:
-    """The figures of the ballot of that name."""
-    (found,) = (one for one in told(story, b.TallyPublished) if one.ballot == name)
-    return found
+    """Return the tally of the named ballot."""
+    (matches,) = (item for item in told(story, b.TallyPublished) if item.ballot == name)
+    return matches
 
 
 def proposed(story: Story[Cycle], title: str = "co-bo") -> tuple[str, ...]:
-    """The units proposed for a title, in their order."""
-    proposals = [one for one in told(story, b.ProposalRecorded) if one.title == title]
-    assert [one.order for one in proposals] == list(range(1, len(proposals) + 1))
-    return tuple(one.unit for one in proposals)
+    """Return the units proposed for a title, in proposal order."""
+    proposals = [item for item in told(story, b.ProposalRecorded) if item.title == title]
+    assert [item.order for item in proposals] == list(range(1, len(proposals) + 1))
+    return tuple(item.unit for item in proposals)
 
 
 def told(story: Story[Cycle], kind: type[Data]) -> list[Data]:
-    """All recorded data of one event type."""
+    """Return the data of all recorded events of one type."""
     return [event.data for event in story.events if isinstance(event.data, kind)]
 
 
 def answer(
     story: Story[Cycle], at: str, data: EventData, source: str = CHAIR, subject: str | None = None
 ) -> Judgement:
-    """What the judge says to *data*, the chair's unless another is named."""
+    """Return the judge's decision on *data*, published by the chair unless *source* is given."""
     return story.when(at, source, data, subject)

@@ -24,36 +24,36 @@ const UNSIGNED = {
   title_vi: "Chưa gửi được: cổng tiếp nhận chưa trả lời",
   detail_vi: "Chưa ký gì. Nội dung vẫn còn trên trang này.",
   fix_vi: "Kiểm tra đường mạng rồi bấm lại sau ít phút.",
-  title_en: "Not sent: the door does not answer",
+  title_en: "Not sent: the door (gateway) is not responding",
   detail_en: "Nothing was signed. What you filled in is still on this page.",
-  fix_en: "See to the connection and press again in some minutes.",
+  fix_en: "Check your connection and try again in a few minutes.",
 };
 const UNKNOWN = {
   code: "ANSWER_PENDING",
   title_vi: "Đã ký, chưa biết sổ đã ghi hay chưa",
   detail_vi: "Văn bản đã ký được giữ trong trình duyệt này.",
   fix_vi: "Đừng nhập lại. Khi có mạng, trang tự gửi lại đúng văn bản đó, không thành hai lần. Kết quả hiện ở đây, hoặc khi anh chị mở lại trang.",
-  title_en: "Signed; whether it is recorded is not known yet",
+  title_en: "Signed, but not yet confirmed as recorded",
   detail_en: "What you signed is kept in this browser.",
-  fix_en: "Do not enter it again. The very same is sent again when the line is back, never twice. The result shows here, or when you come back.",
+  fix_en: "Do not enter it again. It will be resent automatically when the connection returns, and recorded only once. The result appears here, or when you reopen the page.",
 };
 const NEEDS_KEY = {
   code: "SIGN_AGAIN",
   title_vi: "Cần ký lại: máy khác vừa dùng khóa này",
   detail_vi: "Sổ chưa ghi văn bản này.",
   fix_vi: "Mở khóa rồi bấm ký lại; nội dung vẫn còn, không phải nhập lại.",
-  title_en: "To be signed again: another machine has just used this key",
+  title_en: "Sign again: another machine has just used this key",
   detail_en: "The log has not recorded it.",
-  fix_en: "Open the key and sign again; nothing has to be entered anew.",
+  fix_en: "Unlock the key and sign again; you do not need to re-enter anything.",
 };
 const CHANGED = {
   code: "SIGNED_BEFORE",
   title_vi: "Sổ đã ghi bản ký trước khi sửa",
   detail_vi: "Bản vừa sửa chưa được gửi.",
   fix_vi: "Xem bản đã ghi trong biên nhận. Muốn thay thì làm theo cách sửa sau khi ký của việc đó.",
-  title_en: "What was signed before the change is recorded",
+  title_en: "The version signed before your change was recorded",
   detail_en: "The changed text was not sent.",
-  fix_en: "See the receipt for what is recorded. To replace it, do what this step allows after signing.",
+  fix_en: "See the receipt for what is recorded. To replace it, use this step's correction procedure.",
 };
 
 /**

@@ -7,9 +7,9 @@ const STORAGE_UNAVAILABLE = {
   title_vi: "Trình duyệt không cho trang lưu dữ liệu",
   detail_vi: "Chưa ký và chưa gửi gì.",
   fix_vi: "Hãy mở trang ở cửa sổ thường (không phải cửa sổ ẩn danh), kiểm tra chỗ trống trên đĩa, rồi làm lại.",
-  title_en: "The browser lets this page keep nothing",
+  title_en: "The browser does not allow this page to store data",
   detail_en: "Nothing was signed or sent.",
-  fix_en: "Open the page in a normal window (no private one), see that the disk has room, and do it again.",
+  fix_en: "Open the page in a normal window (not a private one), check that the disk has free space, and try again.",
 };
 const STORES = { keys: ["root", "kid"], open: "root", outbox: "id" };
 

@@ -18,16 +18,16 @@ const UPLOAD_STALLED = {
   title_vi: "Chưa gửi xong tệp: đường mạng bị ngắt",
   detail_vi: "Phần đã gửi được giữ lại.",
   fix_vi: "Khi có mạng, hãy chọn lại tệp này: trang gửi tiếp phần còn lại.",
-  title_en: "The file is not sent yet: the line is cut",
+  title_en: "The upload is incomplete: the connection was lost",
   detail_en: "What was sent is kept.",
-  fix_en: "Choose this file again when the line is back: only the rest is sent.",
+  fix_en: "Choose this file again when the connection returns; the upload will resume.",
 };
 const NOT_FETCHED = {
   code: "FILE_NOT_FETCHED",
   title_vi: "Chưa tải được tệp: đường mạng bị ngắt",
   fix_vi: "Hãy bấm lại khi có mạng.",
-  title_en: "The file was not fetched: the line is cut",
-  fix_en: "Press again when the line is back.",
+  title_en: "The download failed: the connection was lost",
+  fix_en: "Try again when the connection returns.",
 };
 
 /** Return the SHA-256 hash of bytes as 64 hexadecimal digits, which is how the log identifies files. */

@@ -40,7 +40,7 @@ class NoSecretBallotError(RejectError):
 
     def __init__(self, subject: str, ballot: str) -> None:
         super().__init__(
-            f"{subject}: không có cuộc bỏ phiếu kín {ballot} / no secret ballot of this name"
+            f"{subject}: không có cuộc bỏ phiếu kín {ballot} / there is no secret ballot with this name"
         )
 
 

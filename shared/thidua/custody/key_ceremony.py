@@ -32,12 +32,12 @@ class OtherKeysError(StopError):
 
     remedy = (
         "Khóa ký có thể đã lộ, hoặc khóa được tạo ở máy khác. Báo chủ trì; hủy cuộc bầu và làm lại. / "
-        "The signing key may be in other hands, or the keys were made on another machine. Have the ballot voided."
+        "The signing key may be compromised, or the keys were generated on another machine. Have the ballot voided."
     )
 
     def __init__(self, owner: int, what: str) -> None:
         super().__init__(
-            f"người giữ khóa {owner}: sổ ghi {what} khác với máy này / the log holds another {what} of this trustee"
+            f"người giữ khóa {owner}: sổ ghi {what} khác với máy này / the log has a different {what} from this trustee"
         )
 
 

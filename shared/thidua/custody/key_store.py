@@ -62,7 +62,7 @@ def passphrase_in_store(name: str, draw: Callable[[int], bytes], *, new: bool) -
         generated = draw(_PASSPHRASE_BYTES).hex()
         store.set_password(SERVICE, name, generated)
         if store.get_password(SERVICE, name) != generated:
-            raise NoKeyStoreError("nó không giữ những gì được giao / it does not keep what it gets")
+            raise NoKeyStoreError("nó không giữ những gì được giao / it does not save its entries")
         return generated
 
 
@@ -91,5 +91,5 @@ def _secure_backend() -> KeyringBackend:
         raise NoKeyStoreError("chưa cài / not installed: thidua[keystore]") from None
     store = keyring.get_keyring()
     if store.priority < _MIN_SECURE_PRIORITY:
-        raise NoKeyStoreError(f"máy không có kho khóa an toàn / no safe one: {store.name}")
+        raise NoKeyStoreError(f"máy không có kho khóa an toàn / no secure key store: {store.name}")
     return store

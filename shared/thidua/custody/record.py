@@ -111,7 +111,7 @@ class Record:
 class NewerRecordError(StopError):
     """The journal has an unknown entry, written by a newer version of the program."""
 
-    remedy = "Dùng bản thidua mới hơn, chính bản đã ghi nhật ký này. / Use the newer thidua that wrote it."
+    remedy = "Dùng bản thidua mới hơn, chính bản đã ghi nhật ký này. / Use the newer version of thidua that wrote the journal."
 
     def __init__(self, op: str) -> None:
         super().__init__(f"nhật ký có dòng lạ / the journal has an unknown line: {op[:40]}")
@@ -120,7 +120,7 @@ class NewerRecordError(StopError):
 class ShareDestroyedError(RejectError):
     """The trustee's key share was destroyed and can no longer decrypt anything."""
 
-    remedy = "Những người giữ khóa còn lại của nhóm mở kết quả. / The other trustees of the group can still open the count."
+    remedy = "Những người giữ khóa còn lại của nhóm mở kết quả. / The other trustees of the group can still decrypt the tally."
 
     def __init__(self, uuid: str) -> None:
         super().__init__(
@@ -149,7 +149,7 @@ class OtherElectionError(StopError):
 
     def __init__(self, confirmed: str, given: str) -> None:
         super().__init__(
-            f"mã băm cuộc bầu khác với mã băm đã xác nhận / another fingerprint than the one confirmed: "
+            f"mã băm cuộc bầu khác với mã băm đã xác nhận / the fingerprint differs from the confirmed one: "
             f"{confirmed} → {given}"
         )
         self.confirmed = confirmed
@@ -161,7 +161,7 @@ class SecondTallyError(RejectError):
 
     remedy = (
         "Hai tổng khác nhau của một cuộc bầu làm lộ phiếu. Báo ngay cho các người giữ khóa khác. / "
-        "Two sums of one election open single ballots. Tell the other trustees at once."
+        "Decrypting two tallies of one election reveals individual votes. Notify the other trustees immediately."
     )
 
     def __init__(self, uuid: str, first: str, second: str) -> None:
@@ -178,7 +178,7 @@ class OtherHistoryError(StopError):
 
     remedy = (
         "Bản cũ hơn thì lấy bản mới. Nếu không, giữ cả hai: hai mã xác nhận này cùng nhau là bằng chứng. / "
-        "Of an older copy get the newer one; else keep both: their signed checkpoints together are the proof."
+        "If this copy is older, get a newer one. Otherwise keep both: their signed checkpoints prove the conflict."
     )
 
     def __init__(self, seen: Seen, size: int) -> None:

@@ -49,7 +49,7 @@ class NotYetError(RetryError):
 class VoidedError(RejectError):
     """The election was voided, so its votes stay encrypted."""
 
-    remedy = "Phiếu giữ nguyên niêm; bỏ phiếu lại bằng khóa mới. / The votes stay sealed; it is held again with new keys."
+    remedy = "Phiếu giữ nguyên niêm; bỏ phiếu lại bằng khóa mới. / The votes stay encrypted; hold the ballot again with new keys."
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"cuộc bỏ phiếu đã hủy / the ballot is void: {reason}")

@@ -56,18 +56,18 @@ class WrongPassphraseError(RejectError):
 class ShortPassphraseError(RejectError):
     """A new passphrase is too short to protect a secret for years."""
 
-    remedy = "Nên dùng bốn từ trở lên, không phải tên hay ngày sinh. / Four words or more, no name or birthday."
+    remedy = "Nên dùng bốn từ trở lên, không phải tên hay ngày sinh. / Use at least four words, and avoid names and birthdays."
 
     def __init__(self) -> None:
         super().__init__(
-            f"câu mật khẩu phải có ít nhất {SHORTEST} ký tự / a passphrase has at least {SHORTEST} characters"
+            f"câu mật khẩu phải có ít nhất {SHORTEST} ký tự / a passphrase must have at least {SHORTEST} characters"
         )
 
 
 class SealedFormError(RejectError):
     """The data is not an encrypted secret of the expected kind."""
 
-    remedy = "Tệp này không do lệnh thidua tạo ra, hoặc đã hỏng. / Not a file of this program, or a damaged one."
+    remedy = "Tệp này không do lệnh thidua tạo ra, hoặc đã hỏng. / The file is damaged or was not created by thidua."
 
     def __init__(self, path: str, expected: str) -> None:
         super().__init__(f"{path}: cần / expected {expected}")

@@ -38,7 +38,7 @@ SHARE: Final = "share.sealed"
 class NoTrusteeError(RejectError):
     """No trustee key has been generated in this folder."""
 
-    remedy = "Chạy trước: thidua trustee init / Make the key first."
+    remedy = "Chạy trước: thidua trustee init / Generate the key first with thidua trustee init."
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: chưa có khóa nào / no key was made here")
@@ -47,7 +47,7 @@ class NoTrusteeError(RejectError):
 class TrusteeTakenError(RejectError):
     """The folder already holds the keys of another election or trustee position."""
 
-    remedy = "Mỗi cuộc bầu một khóa mới, một thư mục riêng. / Every election has new keys in a folder of its own."
+    remedy = "Mỗi cuộc bầu một khóa mới, một thư mục riêng. / Generate new keys in a separate folder for each election."
 
     def __init__(self, folder: Path, uuid: str) -> None:
         super().__init__(

@@ -38,7 +38,7 @@ Fate: TypeAlias = Literal["open", "opened", "cast"]
 class NoCredentialError(RejectError):
     """No voting credential has been generated in this folder."""
 
-    remedy = "Chạy trước, khi chưa mở bỏ phiếu: thidua ballot credential / Make one before the ballot opens."
+    remedy = "Chạy trước, khi chưa mở bỏ phiếu: thidua ballot credential / Run thidua ballot credential before the ballot opens."
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: chưa có mã bỏ phiếu / no credential was made here")
@@ -47,10 +47,10 @@ class NoCredentialError(RejectError):
 class NothingPreparedError(RejectError):
     """There is no prepared vote to cast or challenge."""
 
-    remedy = "Lập phiếu: thidua ballot cast --prepare / Prepare one first."
+    remedy = "Lập phiếu: thidua ballot cast --prepare / Prepare a ballot first with thidua ballot cast --prepare."
 
     def __init__(self) -> None:
-        super().__init__("không có phiếu nào chờ quyết định / no prepared ballot waits")
+        super().__init__("không có phiếu nào chờ quyết định / there is no prepared ballot")
 
 
 class BallotOpenedError(RejectError):
@@ -60,7 +60,7 @@ class BallotOpenedError(RejectError):
 
     def __init__(self, tracker: str) -> None:
         super().__init__(
-            f"{tracker}: phiếu này đã mở để kiểm tra, không bao giờ được gửi / was opened and is never cast"
+            f"{tracker}: phiếu này đã mở để kiểm tra, không bao giờ được gửi / this ballot was opened for checking and cannot be cast"
         )
 
 
@@ -71,7 +71,7 @@ class BallotCastError(RejectError):
 
     def __init__(self, tracker: str) -> None:
         super().__init__(
-            f"{tracker}: phiếu này đã gửi, không mở ra được / was cast and is never opened"
+            f"{tracker}: phiếu này đã gửi, không mở ra được / this ballot was cast and cannot be opened"
         )
 
 
@@ -85,7 +85,7 @@ class OtherCredentialError(RejectError):
 
     def __init__(self) -> None:
         super().__init__(
-            "danh sách cử tri không có mã bỏ phiếu của máy này / the roll does not hold this machine's credential"
+            "danh sách cử tri không có mã bỏ phiếu của máy này / this machine's credential is not on the voter roll"
         )
 
 

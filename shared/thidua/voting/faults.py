@@ -16,7 +16,7 @@ class BallotFaultError(RejectError):
 
     remedy = (
         "Bản ghi này không được tính; hãy lập lại từ đầu. / "
-        "The record does not count; have its author make a new one."
+        "The record is not counted; its author must create a new one."
     )
 
     def __init__(self, path: str, expected: str, given: str) -> None:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Reached:
-    """A stage, its folder, and what was noted on the way."""
+    """A saved stage of the election, with its folder, closing time and vote trackers."""
 
     folder: Path
     stage: Stage
@@ -27,7 +27,7 @@ class Reached:
 
 @pytest.fixture(scope="session")
 def at_opening(tmp_path_factory: pytest.TempPathFactory) -> Reached:
-    """All trustees have confirmed, all units have registered, the box is open."""
+    """Return the stage at which all trustees have confirmed, all units have registered and voting is open."""
     folder = tmp_path_factory.mktemp("opening")
     with founded(folder) as town:
         town.make_keys()
@@ -40,7 +40,7 @@ def at_opening(tmp_path_factory: pytest.TempPathFactory) -> Reached:
 
 @pytest.fixture(scope="session")
 def at_closing(at_opening: Reached, tmp_path_factory: pytest.TempPathFactory) -> Reached:
-    """Everybody has voted, the first unit twice, and the box is closed."""
+    """Return the stage at which every unit has voted (the first one twice) and voting is closed."""
     folder = tmp_path_factory.mktemp("closing")
     with gone_on(folder, at_opening.folder, at_opening.stage, at_opening.closes) as town:
         trackers = town.vote_all()
@@ -51,13 +51,13 @@ def at_closing(at_opening: Reached, tmp_path_factory: pytest.TempPathFactory) ->
 
 @pytest.fixture
 def opened(at_opening: Reached, tmp_path: Path) -> Iterator[Town]:
-    """A town whose box is open."""
+    """Yield a test environment in which voting is open."""
     with gone_on(tmp_path, at_opening.folder, at_opening.stage, at_opening.closes) as town:
         yield town
 
 
 @pytest.fixture
 def closed(at_closing: Reached, tmp_path: Path) -> Iterator[Town]:
-    """A town whose box is closed; nothing was decrypted yet."""
+    """Yield a test environment in which voting is closed and nothing has been decrypted."""
     with gone_on(tmp_path, at_closing.folder, at_closing.stage, at_closing.closes) as town:
         yield town

@@ -1,7 +1,7 @@
 """
-A log of three members at their conference, with the real judges, a door and an archive over HTTP on loopback.
+A test server with the real judges, a door and an archive on loopback, for a conference of three members.
 
-The arrival of what is sent is the house's own clock, one second later each time.
+The server's simulated clock advances by one second for each event.
 """
 
 from __future__ import annotations
@@ -39,12 +39,12 @@ CYCLE = "BNV/KHOI-3/2023"
 CONFERENCE = "hn"
 FIRST = datetime(2023, 1, 3, tzinfo=UTC)
 UNTIL = "thidua.ballots.ballot-opened.v1"
-"""The scenario is played up to its first ballot."""
+"""The event type at which the scenario stops: the opening of its first ballot."""
 
 
 @dataclass(frozen=True)
 class Stage:
-    """A house as it once stood."""
+    """A snapshot of the test server's log, clock and replies."""
 
     founding: Founding
     raw: tuple[bytes, ...]
@@ -53,7 +53,7 @@ class Stage:
 
 
 class House(PureDoor):
-    """The judges as a door that publishers' clients can ask, and the archive of what they wrote."""
+    """An in-process door backed by the real judges, with an archive of the resulting log."""
 
     def __init__(self, founding: Founding, folder: Path, stage: Stage | None = None) -> None:
         super().__init__(founding)
@@ -74,21 +74,21 @@ class House(PureDoor):
 
     @property
     def stage(self) -> Stage:
-        """Where it stands, for another house to go on from."""
+        """A snapshot from which another test server can resume."""
         return Stage(self.founding, tuple(self.raw), self.now, dict(self.said))
 
     def seal(self) -> None:
-        """Seal what was written."""
+        """Seal all log entries written so far into the archive."""
         self.archive.seal(list(enumerate(self.raw, 1)))
 
     def pass_to(self, moment: datetime) -> None:
-        """Let time go by: whatever falls due until *moment* happens."""
+        """Advance the clock to *moment* and record the events that become due."""
         self.now = moment
         self._settle(to_ms(moment))
         self.seal()
 
     def take(self, jws: str) -> Reply:
-        """Judge what was sent, once."""
+        """Judge a signed event and return the reply; a repeated event gets the same reply."""
         event_hash = parse_jws(jws).hash
         if event_hash not in self.said:
             self.now += timedelta(seconds=1)
@@ -101,7 +101,7 @@ class House(PureDoor):
 
 
 def begun(folder: Path) -> tuple[House, Player]:
-    """The year of three members up to its conference; the player has everybody's keys."""
+    """Play the three-member scenario up to its first ballot; return the server and the player that holds all keys."""
     scenario = read_scenario(THREE)
     ends = next(at for at, line in enumerate(scenario.lines) if line.type == UNTIL)
     begun = replace(scenario, lines=scenario.lines[:ends], numbers=scenario.numbers[:ends])
@@ -116,7 +116,7 @@ def begun(folder: Path) -> tuple[House, Player]:
 
 @contextmanager
 def served(house: House) -> Iterator[str]:
-    """Where the house answers: the door under ``/``, the archive under ``/archive/``."""
+    """Serve the door at ``/`` and the archive at ``/archive/``, and yield the base URL."""
 
     class Answering(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -124,32 +124,32 @@ def served(house: House) -> Iterator[str]:
             tokens = json.loads(body) if body.startswith("[") else [body]
             replies = [house.take(token) for token in tokens]
             if not body.startswith("["):
-                return self._say(replies[0].status, replies[0].document)
-            told = [{"http_status": one.status, **one.document} for one in replies]
-            return self._say(200, {"results": told})
+                return self._send_json(replies[0].status, replies[0].document)
+            payload = [{"http_status": result.status, **result.document} for result in replies]
+            return self._send_json(200, {"results": payload})
 
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             if url.path.startswith("/archive/"):
-                return self._file(house.archive.public / url.path.removeprefix("/archive/"))
+                return self._send_file(house.archive.public / url.path.removeprefix("/archive/"))
             if url.path.endswith("/head"):
                 service = parse_qs(url.query)["service"][0]
                 kid = url.path.removeprefix("/v1/keys/").removesuffix("/head")
                 head = house.head(kid, service)
                 heads = {service: {"seq": head.seq, "hash": head.hash if head.seq else None}}
-                return self._say(200, {"kid": kid, "heads": heads})
+                return self._send_json(200, {"kid": kid, "heads": heads})
             reply = house.said.get(url.path.rpartition("/")[2], Reply(404, {"code": "UNKNOWN"}))
-            return self._say(reply.status, reply.document)
+            return self._send_json(reply.status, reply.document)
 
-        def _file(self, path: Path) -> None:
+        def _send_file(self, path: Path) -> None:
             if not path.is_file():
-                return self._say(404, {})
-            return self._bytes(200, path.read_bytes(), "application/octet-stream")
+                return self._send_json(404, {})
+            return self._send_bytes(200, path.read_bytes(), "application/octet-stream")
 
-        def _say(self, status: int, told: Any) -> None:
-            self._bytes(status, json.dumps(told).encode(), "application/json")
+        def _send_json(self, status: int, payload: Any) -> None:
+            self._send_bytes(status, json.dumps(payload).encode(), "application/json")
 
-        def _bytes(self, status: int, body: bytes, media: str) -> None:
+        def _send_bytes(self, status: int, body: bytes, media: str) -> None:
             self.send_response(status)
             self.send_header("content-type", media)
             self.send_header("content-length", str(len(body)))

@@ -1,4 +1,4 @@
-"""People at their own machines: each runs the commands in a folder of its own, with its own key and passphrase."""
+"""Simulated command-line users, each with a separate folder, key and passphrase."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Told:
-    """What a command said."""
+    """The exit code and output of a command."""
 
     code: int
     out: str
@@ -28,40 +28,40 @@ class Told:
 
     @property
     def document(self) -> dict[str, Any]:
-        found: dict[str, Any] = json.loads(self.out)
-        return found
+        parsed: dict[str, Any] = json.loads(self.out)
+        return parsed
 
 
 @dataclass
 class Person:
-    """Who sits at *folder*."""
+    """A command-line user who works in *folder*."""
 
     folder: Path
 
     def run(self, *words: str, keyboard: str = "") -> Told:
-        """One command, as it is typed; *keyboard* is what is answered to its questions."""
+        """Run a ``thidua`` command with *keyboard* as its standard input."""
         out, err = StringIO(), StringIO()
-        with pytest.MonkeyPatch.context() as here, chdir(self.folder):
-            here.setattr(sys, "argv", ["thidua", *words])
-            here.setattr(sys, "stdin", StringIO(keyboard))
-            here.setattr(custody, "COST", CHEAP)
-            here.setenv("XDG_CONFIG_HOME", str(self.folder / "none"))
-            here.setenv("COLUMNS", "200")
+        with pytest.MonkeyPatch.context() as patch, chdir(self.folder):
+            patch.setattr(sys, "argv", ["thidua", *words])
+            patch.setattr(sys, "stdin", StringIO(keyboard))
+            patch.setattr(custody, "COST", CHEAP)
+            patch.setenv("XDG_CONFIG_HOME", str(self.folder / "none"))
+            patch.setenv("COLUMNS", "200")
             with redirect_stdout(out), redirect_stderr(err), pytest.raises(SystemExit) as ended:
                 app.main()
         return Told(int(ended.value.code or 0), out.getvalue(), err.getvalue())
 
     def secretly(self, *words: str, keyboard: str = "") -> Told:
-        """A command that needs the passphrase."""
+        """Run a command with the user's passphrase file."""
         return self.run(*words, "--passphrase-file", "passphrase", keyboard=keyboard)
 
     def send(self, event: dict[str, Any]) -> Told:
-        """An event from a file."""
+        """Write an event to a file and submit it with ``thidua event send``."""
         (self.folder / "event.json").write_text(json.dumps(event))
         return self.run("event", "send", "event.json")
 
     def settle(self, source: str, settings: dict[str, str]) -> None:
-        """Say once who sits here, and where the door and the archive are."""
+        """Write the user's ``thidua.toml`` with its source and the given settings."""
         values = {
             "source": source,
             "key_file": "key.pem",

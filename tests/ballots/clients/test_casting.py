@@ -160,7 +160,10 @@ def test_a_challenged_ballot_shows_its_choices_to_another_device_and_is_never_ca
     assert told.document["tracker"] == tracker
     refused = voter.run("ballot", "cast", CYCLE, BALLOT, tracker)
     assert (refused.code, said(opened, s.SecretVoteCast)) == (3, [])
-    assert "không bao giờ được gửi / was opened and is never cast" in refused.err
+    assert (
+        "không bao giờ được gửi / this ballot was opened for checking and cannot be cast"
+        in refused.err
+    )
 
 
 def test_a_cast_ballot_is_never_opened(opened: Town) -> None:

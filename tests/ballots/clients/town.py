@@ -1,4 +1,4 @@
-"""A house, and everybody's machine around it; a stage that took long to reach is kept and gone on from."""
+"""A test environment of a server and its command-line users, which can resume from a saved stage."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ DRAFT = {
 
 @dataclass
 class Town:
-    """Everybody of the year, at work."""
+    """A test server and all the users who take part in a secret ballot."""
 
     house: House
     url: str
@@ -65,35 +65,35 @@ class Town:
 
     @property
     def ballot(self) -> str:
-        """The name of the ballot at hand."""
+        """The name of the current ballot."""
         return str(self.draft["ballot"])
 
     def trustees(self) -> list[tuple[Person, tuple[str, ...]]]:
-        """The five trustees: two offices of the authority, three units."""
+        """Return the five trustees (two offices of the authority and three units) with their command options."""
         authority = [(self.people["BNV"], office) for office in OFFICES]
         return authority + [(self.people[unit], ()) for unit in UNITS]
 
     def say(self, who: str, wire_type: str, data: dict[str, object]) -> None:
-        """An event of *who* that has no command of its own."""
+        """Submit an event that has no dedicated command, as the user *who*."""
         event = {"type": f"thidua.ballots.{wire_type}.v1", "subject": CYCLE, "data": data}
         done(self.people[who].send(event))
 
     def make_keys(self) -> None:
-        """The draft, and all rounds of the key generation."""
+        """Draft the election and run all rounds of key generation."""
         self.say("SOA", "election-drafted", self.draft)
         for _round in range(4):
             for person, office in self.trustees():
                 done(person.secretly("trustee", "init", CYCLE, self.ballot, *office))
 
     def fingerprint(self) -> str:
-        """What one trustee reads out to the others."""
-        told = self.people["SOC"].run("trustee", "confirm", CYCLE, self.ballot, keyboard="?\n")
-        assert told.code == 4, told
-        [line] = [line for line in told.out.splitlines() if "fingerprint" in line]
+        """Return the election fingerprint that one trustee would read out to the others."""
+        result = self.people["SOC"].run("trustee", "confirm", CYCLE, self.ballot, keyboard="?\n")
+        assert result.code == 4, result
+        [line] = [line for line in result.out.splitlines() if "fingerprint" in line]
         return line.split("\t")[1]
 
     def confirm(self) -> None:
-        """Everybody confirms the fingerprint and passes the drill."""
+        """Have every trustee confirm the fingerprint and pass the decryption drill."""
         heard = self.fingerprint()
         for person, office in self.trustees():
             done(
@@ -104,29 +104,29 @@ class Town:
             done(person.secretly("trustee", "drill", CYCLE, self.ballot, *office))
 
     def register(self) -> None:
-        """Every unit makes its credential."""
+        """Have every unit generate and register its credential."""
         for unit in UNITS:
             done(self.people[unit].secretly("ballot", "credential", CYCLE, self.ballot))
 
     def open(self) -> None:
-        """The box is open for two hours."""
+        """Open the ballot for two hours."""
         self.closes = (self.house.now + timedelta(hours=2)).replace(microsecond=0)
         drafted = {name: self.draft[name] for name in ("ballot", "conference", "about", "nominees")}
         closes = format_instant(self.closes)
         self.say("SOA", "ballot-opened", {**drafted, "mode": "secret", "closes": closes})
 
     def vote(self, unit: str, text: str) -> str:
-        """*unit* votes without being asked; its tracker."""
+        """Cast a vote for *unit* without prompts and return its tracker."""
         path = self.people[unit].folder / "choices.json"
         path.write_text(text)
         options = ("--choices", "choices.json", "--yes", "--json")
-        told = done(self.people[unit].secretly("ballot", "cast", CYCLE, self.ballot, *options))
+        result = done(self.people[unit].secretly("ballot", "cast", CYCLE, self.ballot, *options))
         path.unlink()
-        tracker: str = told.document["tracker"]
+        tracker: str = result.document["tracker"]
         return tracker
 
     def vote_all(self) -> list[str]:
-        """Three votes, and the first unit again; their trackers."""
+        """Cast a vote for each unit and a second one for the first unit, and return the trackers."""
         return [
             self.vote("SOA", '{"SOA": "no", "SOB": "no"}'),
             self.vote("SOB", '{"SOA": "no", "SOB": "yes"}'),
@@ -135,33 +135,33 @@ class Town:
         ]
 
     def close(self) -> None:
-        """Time goes by until the box is closed."""
+        """Advance the clock to the ballot's closing time."""
         assert self.closes is not None
         self.house.pass_to(self.closes)
 
     def minute(self) -> None:
-        """The conference approves its ranking and issues its minutes."""
+        """Approve the ranking and issue the conference's minutes."""
         minutes = {"conference": CONFERENCE, "document": "0" * 64, "divergences": []}
         self.say("SOA", "ranking-approved", {"conference": CONFERENCE, "ranking": 1})
         self.say("SOA", "minutes-issued", minutes)
 
 
-def done(told: Told) -> Told:
-    """A command that must have done what it was asked."""
-    assert told.code == 0, told
-    return told
+def done(result: Told) -> Told:
+    """Assert that a command succeeded and return its result."""
+    assert result.code == 0, result
+    return result
 
 
 def said(town: Town, kind: type) -> list:
-    """What the log says of one kind."""
+    """Return the data of all recorded events of one type."""
     entries = [read_entry(position, raw) for position, raw in enumerate(town.house.raw, 1)]
     data = [recorded_event(entry).data for entry in entries if entry.is_recorded]
-    return [one for one in data if isinstance(one, kind)]
+    return [item for item in data if isinstance(item, kind)]
 
 
 @contextmanager
 def founded(folder: Path) -> Iterator[Town]:
-    """A new town; SOB and SOC read the archive over HTTP, the others from its folder."""
+    """Yield a new environment in which SOB and SOC read the archive over HTTP and the others from its folder."""
     house, player = begun(folder / "house")
     with served(house) as url:
         town = Town(house, url, folder)
@@ -171,7 +171,7 @@ def founded(folder: Path) -> Iterator[Town]:
 
 @contextmanager
 def gone_on(folder: Path, other: Path, stage: Stage, closes: datetime | None) -> Iterator[Town]:
-    """A town that goes on from a *stage* that was reached in the folder *other*."""
+    """Yield an environment that resumes from a *stage* saved in the folder *other*."""
     shutil.copytree(other, folder, dirs_exist_ok=True)
     house = House(stage.founding, folder / "house", stage)
     with served(house) as url:
@@ -182,7 +182,7 @@ def gone_on(folder: Path, other: Path, stage: Stage, closes: datetime | None) ->
 
 
 def move_in(town: Town, player: Player, sits: Callable[[str, Path], Person]) -> None:
-    """Everybody gets a folder with the key that the *player* made; *sits* says by name who works there."""
+    """Create each user's folder with the key from *player*; *sits* builds the user from its name and folder."""
     for name, source in SOURCES.items():
         home = town.folder / name
         home.mkdir()

@@ -1,8 +1,8 @@
 """
-The seed year 2020 as the ballots service hears of it, up to the conference's proposals.
+Fixtures for the example year 2020 as the ballots service sees it, from the registry to the awards.
 
-Only the events this part of the service rests on: the registry, the year's rules, registrations,
-pledge and ranking of the worked example, and the proposals as the ballots made them.
+They include only the events on which the award process depends: the registry, the year's rules,
+registrations, the pledge, the worked example's ranking, and the proposals.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ HOLIDAYS: Final = {
 
 
 def regulation(**changed: object) -> u.RegulationIssued:
-    """The ministry's rules of 2020, without the limits that the ballots service does not look at."""
+    """Return the ministry's 2020 regulation, without the limits that the ballots service ignores."""
     before = date(2020, 12, 5)
     own: dict[str, object] = {
         "deadlines": Deadlines(
@@ -67,7 +67,7 @@ def regulation(**changed: object) -> u.RegulationIssued:
 
 
 def rulebook(**required: object) -> u.RulebookAdopted:
-    """The cluster's rulebook, with what it requires of a unit."""
+    """Return the cluster's rulebook with the given eligibility requirements."""
     half = Share(num=1, den=2, op="more-than")
     line = Criterion(code="I", group="I", name_vi="Chuyên môn", maximum=Decimal(100))
     return u.RulebookAdopted(
@@ -93,7 +93,7 @@ def rulebook(**required: object) -> u.RulebookAdopted:
 
 
 def ranking(version: int = 1, *units: str) -> u.RankingConsolidated:
-    """The ranking of the worked example, of all units or only of *units*."""
+    """Return the worked example's ranking, restricted to *units* if any are given."""
     shown = units or UNITS
     rows = tuple(
         u.Standing(
@@ -115,7 +115,7 @@ def ranking(version: int = 1, *units: str) -> u.RankingConsolidated:
 
 @told_once
 def founded(rules: u.RegulationIssued | None = None) -> Story[Cycle]:
-    """A story with the registry of the seven, the calendars, the salary and the year's regulation."""
+    """Return a history with the seven units' registry, the calendars, the base salary and the year's regulation."""
     story = Story(JUDGE, authority="BVHTTDL", cycle=CYCLE)
     tell(story, "2019-12-02 08:00", u.AuthorityEstablished(authority="BVHTTDL", name_vi="Bộ"))
     for number, holidays in HOLIDAYS.items():
@@ -145,7 +145,7 @@ def founded(rules: u.RegulationIssued | None = None) -> Story[Cycle]:
 
 
 def join(story: Story[Cycle], code: str, since: date = date(2008, 3, 1)) -> None:
-    """A unit enters the registry and the cluster."""
+    """Register a unit and add it to the cluster."""
     unit = year.unit(code, NAMES.get(code, code), since)
     member = u.MembershipStarted(cluster="BGPB", unit=code, valid_from=since, basis="QĐ 1")
     tell(story, "2019-12-02 08:30", unit)
@@ -160,7 +160,7 @@ def prepared(
     registered: tuple[str, ...] = UNITS,
     signed: tuple[str, ...] = UNITS,
 ) -> Story[Cycle]:
-    """The year up to the eve of the ranking: registrations and the concluded pledge."""
+    """Return the history just before the ranking, with the registrations and the concluded pledge."""
     story = founded(rules)
     for code in registered:
         aims = (u.Aim(title="co-bo"),)
@@ -177,7 +177,7 @@ def prepared(
 
 @told_once
 def proposed() -> Story[Cycle]:
-    """The year after the conference: ranked, approved, and all seven proposed."""
+    """Return the history after the conference, with an approved ranking and all seven units proposed."""
     story = prepared()
     story.given("2020-11-13 17:00", "/services/units", ranking())
     story.due(at="2020-11-13 17:00")
@@ -193,7 +193,7 @@ def proposed() -> Story[Cycle]:
 
 @told_once
 def appraised(*units: str) -> Story[Cycle]:
-    """The year with the dossiers of *units* (all seven if none is named) found qualified."""
+    """Return the history after the dossiers of *units* (by default all seven) are appraised as qualified."""
     story = proposed()
     for unit in units or UNITS:
         accept(story, "2020-12-02 08:00", submitted(unit), f"/units/{unit}")
@@ -205,7 +205,7 @@ def appraised(*units: str) -> Story[Cycle]:
 
 @told_once
 def voted() -> Story[Cycle]:
-    """The year after the council of 28/01/2021: 20 of 24 present, all seven proposals carried."""
+    """Return the history after the council of 28/01/2021 approved all seven proposals, with 20 of 24 present."""
     story = appraised()
     accept(story, "2021-01-28 16:00", council("co-bo", dict.fromkeys(FLAG, 18)))
     accept(story, "2021-01-28 16:00", council("bang-khen-bo", dict.fromkeys(CERTIFICATE, 17)))
@@ -214,7 +214,7 @@ def voted() -> Story[Cycle]:
 
 @told_once
 def awarded() -> Story[Cycle]:
-    """The year after the decisions of 05/02/2021."""
+    """Return the history after the award decisions of 05/02/2021."""
     story = voted()
     for unit, title in PROPOSED.items():
         accept(story, "2021-02-05 10:00", award(unit, title))
@@ -222,24 +222,24 @@ def awarded() -> Story[Cycle]:
 
 
 def submitted(unit: str, *given: str) -> b.DossierSubmitted:
-    """A unit's dossier for the title it is proposed for, or for other titles."""
+    """Build a unit's dossier submission, by default for the title for which it is proposed."""
     document = b.Document(kind="to-trinh", name="Tờ trình", sha256=SHA256)
     return b.DossierSubmitted(unit=unit, titles=given or (PROPOSED[unit],), documents=(document,))
 
 
 def received(unit: str, postmark: date, on: date) -> b.DossierReceived:
-    """The authority's attestation of a dossier's postmark and arrival."""
+    """Build the authority's record of a dossier's postmark and receipt date."""
     return b.DossierReceived(unit=unit, postmark=postmark, received_on=on)
 
 
 def returned(unit: str) -> b.DossierReturned:
-    """A dossier returned for want of the council's minutes."""
+    """Build the return of a dossier that lacks the council's minutes."""
     missing = ("Biên bản họp Hội đồng Thi đua - Khen thưởng của Sở",)
     return b.DossierReturned(unit=unit, missing=missing, reason="Hồ sơ thiếu biên bản")
 
 
 def completed(unit: str) -> b.DossierCompleted:
-    """What was missing."""
+    """Build the completion of a returned dossier with the missing minutes."""
     document = b.Document(kind="bien-ban", name="Biên bản họp Hội đồng", sha256=SHA256)
     return b.DossierCompleted(unit=unit, documents=(document,))
 
@@ -247,7 +247,7 @@ def completed(unit: str) -> b.DossierCompleted:
 def council(
     title: str, votes: dict[str, int], *, present: int = 20, agrees: tuple[str, ...] = ()
 ) -> b.CouncilVoted:
-    """The council's vote of 28/01/2021 on one title."""
+    """Build the council's vote of 28/01/2021 on one title."""
     return b.CouncilVoted(
         title=title,
         held_on=date(2021, 1, 28),
@@ -258,7 +258,7 @@ def council(
 
 
 def award(unit: str, title: str, reward: int | None = None) -> b.AwardDecided:
-    """The minister's decision of 05/02/2021."""
+    """Build the minister's award decision of 05/02/2021."""
     return b.AwardDecided(
         unit=unit,
         award=title,
@@ -269,23 +269,23 @@ def award(unit: str, title: str, reward: int | None = None) -> b.AwardDecided:
 
 
 def tell(story: Story[Cycle], at: str, data: EventData, unit: str | None = None) -> None:
-    """*data* stands in the log, said by a unit or by the ministry."""
+    """Add *data* to the log without validation, published by *unit* or else by the ministry."""
     story.given(at, MINISTRY if unit is None else f"/units/{unit}", data)
 
 
 def accept(story: Story[Cycle], at: str, data: EventData, source: str = MINISTRY) -> None:
-    """*data* is judged and must be recorded."""
+    """Submit *data* and assert that it is recorded."""
     judgement = story.when(at, source, data)
     assert isinstance(judgement, Recorded), judgement
 
 
 def refusal(story: Story[Cycle], at: str, data: EventData, source: str = MINISTRY) -> Refused:
-    """*data* is judged and must be refused; the refusal."""
+    """Submit *data*, assert that it is refused and return the refusal."""
     judgement = story.when(at, source, data)
     assert isinstance(judgement, Refused), judgement
     return judgement
 
 
 def code_of(judgement: Judgement) -> Code | None:
-    """The refusal's code, ``None`` when the event was recorded."""
+    """Return the refusal's code, or ``None`` if the event was recorded."""
     return judgement.code if isinstance(judgement, Refused) else None

@@ -1,4 +1,4 @@
-"""Between everybody's client and the real door: it gives arrivals, and here the blows fall while an event is on its way."""
+"""A proxy in front of the real door that assigns arrival times and injects crashes while events are in flight."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ if TYPE_CHECKING:
     from services.tools.scenarios.processes import System
 
 ASKED = ("content-type", "prefer", "accept")
-"""What of a request's head is passed on."""
+"""The request headers that the proxy forwards."""
 
 
 @dataclass
 class Postbox:
     """
-    What clients take for the door of *system*; each new event arrives a second after the one before.
+    A fault-injecting proxy for the door of *system*; each new event arrives one second after the previous one.
 
-    ``blows`` are, by wire type, what happens beside its events on their way, in order; ``None`` is nothing. While a
-    ``client`` is named it is killed with its next event: before that has left, or when it has arrived but nobody
-    has said so, in turn.
+    ``blows`` maps a wire type to the failures to inject for its successive events, with ``None`` for no
+    failure. If ``client`` is set, that process is killed at its next event: alternately after the event is
+    forwarded but before the response, and before it is forwarded.
     """
 
     system: System
@@ -48,10 +48,10 @@ class Postbox:
     _arrivals: dict[str, datetime] = field(default_factory=dict)
 
     def publish(self, body: bytes, head: Mapping[str, str]) -> tuple[int, bytes]:
-        """What the door answers to events; status 0 when whoever sent them is gone."""
+        """Forward events to the door and return its response, or status 0 if the client was killed."""
         text = body.decode()
         tokens = [parse_jws(one) for one in (json.loads(text) if text.startswith("[") else [text])]
-        # What was sent before and whose answer got lost may stand before it in a batch, with an older arrival.
+        # A batch may start with an event whose earlier response was lost, which has an older arrival time.
         arrival = max(self._arrival(token.hash) for token in tokens)
         headers = {**head, "thidua-arrival": format_instant(arrival)}
         client, self.client = self.client, None
@@ -66,7 +66,7 @@ class Postbox:
         blow = waiting.pop(0) if waiting else None
         if blow is None:
             return self._forward("POST", "/v1/events", content=body, headers=headers)
-        striking = threading.Thread(target=self._strike, args=(blow, tokens[0].kid))
+        striking = threading.Thread(target=self._inject_failure, args=(blow, tokens[0].kid))
         striking.start()
         try:
             return self._forward("POST", "/v1/events", content=body, headers=headers)
@@ -74,18 +74,18 @@ class Postbox:
             striking.join()
 
     def ask(self, path: str, head: Mapping[str, str]) -> tuple[int, bytes]:
-        """What the door answers to a question, or the archive."""
+        """Forward a GET request to the door or the archive and return the response."""
         return self._forward("GET", path, headers=head)
 
-    def _strike(self, blow: Callable[[], None], what: str) -> None:
+    def _inject_failure(self, blow: Callable[[], None], what: str) -> None:
         self.struck.append(what)
         try:
             blow()
-        except Exception as error:  # noqa: BLE001 - the test that started the blow reads it
+        except Exception as error:  # noqa: BLE001 - the test that injected the failure checks it
             self.faults.append(f"{what}: {error!r}")
 
     def _arrival(self, event: str) -> datetime:
-        """When an event arrives: the same however often it is sent."""
+        """Return an event's arrival time, which stays the same when the event is resent."""
         if event not in self._arrivals:
             self.now += timedelta(seconds=1)
             self._arrivals[event] = self.now
@@ -94,28 +94,28 @@ class Postbox:
     def _forward(self, method: str, path: str, **request: Any) -> tuple[int, bytes]:
         name = "reporting" if path.startswith("/archive/") else "door"
         try:
-            told = httpx.request(method, self.system.url(name) + path, timeout=60, **request)
+            response = httpx.request(method, self.system.url(name) + path, timeout=60, **request)
         except httpx.HTTPError as error:
             return 503, json.dumps({"code": "BUSY", "detail": repr(error)}).encode()
-        return told.status_code, told.content
+        return response.status_code, response.content
 
 
 @contextmanager
 def answered(postbox: Postbox) -> Iterator[str]:
-    """Where the *postbox* is."""
+    """Serve *postbox* over HTTP and yield its URL."""
 
     class Answering(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["content-length"]))
-            self._say(*postbox.publish(body, self._head()))
+            self._respond(*postbox.publish(body, self._forwarded_headers()))
 
         def do_GET(self) -> None:
-            self._say(*postbox.ask(self.path, self._head()))
+            self._respond(*postbox.ask(self.path, self._forwarded_headers()))
 
-        def _head(self) -> dict[str, str]:
+        def _forwarded_headers(self) -> dict[str, str]:
             return {name: self.headers[name] for name in ASKED if name in self.headers}
 
-        def _say(self, status: int, body: bytes) -> None:
+        def _respond(self, status: int, body: bytes) -> None:
             if status == 0:
                 self.close_connection = True
                 return

@@ -1,4 +1,4 @@
-"""A town whose log is kept by real processes, which are killed at chosen stages, as are two of its trustees."""
+"""A secret ballot environment of real processes, in which services and two trustees are killed at chosen stages."""
 
 from __future__ import annotations
 
@@ -39,24 +39,24 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.sandbox import Sandbox
 
-"""Seconds for everything to be as it should again after a blow."""
+"""The seconds allowed for recovery after an injected failure."""
 PAUSE: Final = threading.Event()
-"""Never set: to wait on it is to let time pass."""
+"""An event that is never set, so waiting on it only lets time pass."""
 KEPT: Final = "outbox flush"
-"""What a command says whose event is not delivered yet."""
+"""The text that a command prints when its event has not been delivered yet."""
 UNSENT: Final = 7
 ROUNDS: Final = 9
-"""In which five trustees make their keys, when each message of two of them takes two tries."""
+"""The rounds that five trustees need for key generation when two of them need two attempts per message."""
 COMMAND: Final = "from thidua.cli.app import main; main()"
 SECRETLY: Final = ("init", "drill", "decrypt")
 SPARED: Final = "van-phong"
-"""The office of the authority whose commands are left alone: one trustee of each group is killed."""
+"""The authority's office whose commands are never killed, so that only one trustee per group is."""
 LAST: Final = 4
-"""What comes before the last of five trustees has spoken."""
+"""The number of trustee messages that precede the last of the five trustees' messages."""
 
 
 class RealHouse:
-    """What a town needs of its house, over the processes of a sandbox."""
+    """An adapter that gives a sandbox's real processes the interface of the in-process test server."""
 
     def __init__(self, box: Sandbox, postbox: Postbox, policy: Policy) -> None:
         self.box, self.postbox, self.policy = box, postbox, policy
@@ -66,16 +66,16 @@ class RealHouse:
 
     @property
     def now(self) -> datetime:
-        """The latest arrival."""
+        """The arrival time of the latest event."""
         return self.postbox.now
 
     @property
     def raw(self) -> list[bytes]:
-        """The log."""
+        """The raw log entries."""
         return [entry.raw for entry in self.box.entries()]
 
     def calm(self) -> None:
-        """Return when every process has followed the log to its end, and it is sealed."""
+        """Wait until every process has caught up with the log and the log is sealed."""
         last: list[object] = []
 
         def is_calm() -> bool:
@@ -90,36 +90,36 @@ class RealHouse:
         wait_until(is_calm, lambda: f"calm: {last[0]}")
 
     def close(self) -> None:
-        """Ask no more."""
+        """Close the door client."""
         self._door.close()
 
 
 @dataclass
 class Steady(Person):
-    """Who runs a command again when it says so, once all is calm."""
+    """A user who waits for the system to recover and retries a command whose event was not delivered."""
 
     house: RealHouse
 
     def run(self, *words: str, keyboard: str = "") -> Told:
         self.house.calm()
-        told = super().run(*words, keyboard=keyboard)
+        result = super().run(*words, keyboard=keyboard)
         sends = words[:2] in (("ballot", "cast"), ("event", "send"))
         deadline = time.monotonic() + PATIENCE
-        kept = KEPT in told.err
+        kept = KEPT in result.err
         while kept and time.monotonic() < deadline:
             self.house.calm()
             if sends:
                 sent = super().run("outbox", "flush")
-                told, kept = replace(told, code=sent.code, err=sent.err), sent.code == UNSENT
+                result, kept = replace(result, code=sent.code, err=sent.err), sent.code == UNSENT
             else:
-                told = super().run(*words, keyboard=keyboard)
-                kept = KEPT in told.err
-        return told
+                result = super().run(*words, keyboard=keyboard)
+                kept = KEPT in result.err
+        return result
 
 
 @dataclass
 class Mortal(Steady):
-    """Whose trustee's command is killed while its event is on the way, each time, and then started again."""
+    """A user whose trustee commands are killed while their event is in flight and then run again."""
 
     mortal: tuple[str, ...] = SECRETLY
     deaths: int = 0
@@ -130,7 +130,7 @@ class Mortal(Steady):
         return super().run(*words, keyboard=keyboard)
 
     def _die(self, words: tuple[str, ...]) -> None:
-        """Run it as a process of its own, which the postbox kills; one that has nothing to say ends by itself."""
+        """Run the command in a subprocess for the proxy to kill; a command that sends no event exits normally."""
         self.house.calm()
         environment = {**os.environ, "XDG_CONFIG_HOME": str(self.folder / "none")}
         process = subprocess.Popen(
@@ -148,23 +148,23 @@ class Mortal(Steady):
 
 @dataclass
 class Siege(Town):
-    """The town under blows."""
+    """A secret ballot environment with injected failures."""
 
     house: RealHouse
 
     def make_keys(self) -> None:
-        """All rounds of the key generation; whoever was killed after it had spoken finds that it has to wait."""
+        """Run all rounds of key generation; a trustee killed after publishing just waits for the others."""
         self.say("SOA", "election-drafted", self.draft)
         for _round in range(ROUNDS):
             for person, office in self.trustees():
-                told = person.secretly("trustee", "init", CYCLE, self.ballot, *office)
-                assert told.code in (0, UNSENT), told
+                result = person.secretly("trustee", "init", CYCLE, self.ballot, *office)
+                assert result.code in (0, UNSENT), result
             if self.ballot in [one.ballot for one in said(self, s.ElectionFixed)]:
                 return
-        raise AssertionError(told)
+        raise AssertionError(result)
 
     def pass_to(self, moment: datetime) -> None:
-        """The authority moves the sandbox's clock just past *moment*."""
+        """Advance the sandbox's clock to just after *moment*, as the authority."""
         self.house.postbox.now = max(self.house.now, moment)
         data = {"to": format_instant(self.house.now + timedelta(seconds=1))}
         event = {"type": ClockAdvanced.TYPE, "subject": "BNV", "data": data}
@@ -176,14 +176,14 @@ class Siege(Town):
         self.pass_to(self.closes)
 
     def lose(self, *names: str) -> None:
-        """What trustees (``SOC:5``) of this ballot keep is gone with their machines; they never come back."""
+        """Simulate the permanent loss of the named trustees' (``SOC:5``) key folders."""
         for name in names:
             who, _, owner = name.partition(":")
             kept = Path("custody", self.draft["uuid"], f"trustee-{owner}")
             (self.people[who].folder / kept).rename(self.folder / f"lost-{self.ballot}-{owner}")
 
     def destroy(self, owners: dict[str, tuple[str, ...]]) -> None:
-        """The shares that are left are destroyed."""
+        """Destroy the remaining key shares."""
         for name, office in owners.items():
             words = ("trustee", "destroy", CYCLE, self.ballot, "--confirm", self.ballot, *office)
             done(self.people[name].run(*words))
@@ -192,7 +192,7 @@ class Siege(Town):
 def blows(
     box: Sandbox, chance: random.Random, stages: frozenset[str], most: int
 ) -> dict[str, list[Callable[[], None] | None]]:
-    """What is killed at each of the *stages*, by the type of its event: at the first *most* of them."""
+    """Return the failures to inject for the first *most* events of each type in *stages*."""
 
     def service() -> None:
         PAUSE.wait(chance.uniform(0, 0.03))
@@ -239,7 +239,7 @@ def besieged(
     mortal: tuple[str, ...],
     most: int = LAST + 1,
 ) -> Iterator[Siege]:
-    """The year of three members before its first ballot; one trustee of each group is killed in *mortal* commands."""
+    """Yield the three-member year before its first ballot; one trustee per group is killed in *mortal* commands."""
     whole = read_scenario(THREE)
     ends = next(at for at, line in enumerate(whole.lines) if line.type == UNTIL)
     scenario = replace(whole, lines=whole.lines[:ends], numbers=whole.numbers[:ends])

@@ -1,7 +1,7 @@
 """
-A secret ballot of the conference of 2020, told as far as a test needs it; every step is judged.
+Fixtures for a secret ballot at the 2020 conference, up to whichever stage a test needs; every step is judged.
 
-The trustees are two offices of the ministry, of which one is enough, and three members of which two are.
+The trustee groups are one of two offices of the ministry, and two of three members.
 """
 
 from __future__ import annotations
@@ -53,8 +53,8 @@ THREE = ("LCA", "LCH", "LSN")
 
 
 def draft(about: str = "co-bo", *nominees: str, **changed: object) -> s.ElectionDrafted:
-    """The draft of a secret ballot on the flag among three, or on another matter; with parts *changed*."""
-    usual: dict[str, object] = {
+    """Build a secret ballot's draft, by default on the flag title among three units, with *changed* fields overridden."""
+    defaults: dict[str, object] = {
         "ballot": NAME,
         "conference": CONFERENCE,
         "about": about,
@@ -67,19 +67,19 @@ def draft(about: str = "co-bo", *nominees: str, **changed: object) -> s.Election
         "decrypt_hours": 48,
         "complaint_days": 30,
     }
-    return s.ElectionDrafted.model_validate({**usual, **changed})
+    return s.ElectionDrafted.model_validate({**defaults, **changed})
 
 
 @cache
 def custody(drafted: s.ElectionDrafted) -> tuple[Custody, tuple[s.TrusteeEvent, ...]]:
-    """The trustees of a draft and all that they say up to their keys, the same in every test."""
+    """Return a draft's simulated trustees and their key generation messages, which are the same in every test."""
     hands = Custody(drafted, Random(7).randrange)
     return hands, tuple(hands.key_generation())
 
 
 @dataclass
 class Held:
-    """A secret ballot in a story, with the hands of its trustees and voters."""
+    """A secret ballot in a test history, with its simulated trustees and voters."""
 
     story: Story[Cycle]
     draft: s.ElectionDrafted
@@ -87,7 +87,7 @@ class Held:
     voters: Voters
 
     def branch(self) -> Held:
-        """The same, to go on in another way; this one stays as it is."""
+        """Return an independent copy that a test can continue without changing this one."""
         voters = replace(
             self.voters,
             chance=deepcopy(self.voters.chance),
@@ -99,82 +99,82 @@ class Held:
 
     @property
     def election(self) -> Election:
-        """As it was fixed."""
+        """The election as fixed in the log."""
         fixed = self.story.state.elections[self.draft.ballot].fixed
         assert fixed is not None
         return read_election(fixed.election)
 
     @property
     def state(self) -> b.BallotOpened | object:
-        """The public half."""
+        """The ballot's non-cryptographic state."""
         return self.story.state.ballots[self.draft.ballot]
 
     def opening(self, **changed: object) -> b.BallotOpened:
-        """The opening as it was drafted, until half past nine."""
-        usual: dict[str, object] = {
+        """Build the opening that matches the draft and closes at 09:30."""
+        defaults: dict[str, object] = {
             "mode": "secret",
             "ballot": self.draft.ballot,
             "closes": local(CLOSES),
             "previous": self.draft.previous,
             "for_year": self.draft.for_year,
         }
-        return conf.ballot(self.draft.about, *self.draft.nominees, **{**usual, **changed})
+        return conf.ballot(self.draft.about, *self.draft.nominees, **{**defaults, **changed})
 
     def keyed(self) -> Held:
-        """All keys are made."""
-        for one in custody(self.draft)[1]:
-            accept(self.story, DRAFTED, one, self.hands.source(one.owner))
+        """Run key generation for all trustees."""
+        for message in custody(self.draft)[1]:
+            accept(self.story, DRAFTED, message, self.hands.source(message.owner))
         return self
 
     def drilled(self) -> Held:
-        """Every trustee has tried its share."""
+        """Have every trustee pass the decryption drill."""
         for seat in self.hands.seats:
             accept(self.story, DRAFTED, self.drill(seat.owner), seat.source)
         return self
 
     def drill(self, owner: int) -> s.TrusteeDrillPassed:
-        """What trustee *owner* says once it has tried its share."""
+        """Build the decryption drill event of trustee number *owner*."""
         known = self.election
         return self.hands.drill(self.draft.ballot, known.uuid, known.fingerprint, owner)
 
     def registered(self, units: Iterable[str] = UNITS) -> Held:
-        """Credentials of *units*."""
+        """Register credentials for *units*."""
         for unit in units:
             accept(self.story, DRAFTED, self.voters.register(unit), f"/units/{unit}")
         return self
 
     def opened(self) -> Held:
-        """The box is open."""
+        """Open the ballot."""
         accept(self.story, OPENED, self.opening(), CHAIR)
         return self
 
     def vote(self, unit: str, *yes: str, no: Iterable[str] = ()) -> s.SecretVoteCast:
-        """The next encrypted vote of *unit*."""
+        """Build the next encrypted vote of *unit*."""
         marks = {**dict.fromkeys(yes, "yes"), **dict.fromkeys(no, "no")}
         asked = self.story.state.ballots[self.draft.ballot].question
         choices = choices_of(self.draft.form, asked, self.draft.nominees, marks)
         return self.voters.vote(unit, self.election, choices)
 
     def all_vote(self, votes: Mapping[str, Iterable[str]], at: str = VOTED) -> Held:
-        """Every voter of *votes* says yes to its names."""
+        """Cast a vote for each voter in *votes*, agreeing to its listed nominees."""
         for unit, yes in votes.items():
             accept(self.story, at, self.vote(unit, *yes), f"/units/{unit}")
         return self
 
     def closed(self, at: str = AFTER) -> Held:
-        """Time has closed the box."""
+        """Advance the clock so that the ballot closes."""
         self.story.due(at=at)
         return self
 
     def decryption(self, owner: int) -> s.PartiallyDecrypted:
-        """What trustee *owner* contributes."""
+        """Build the partial decryption of trustee number *owner*."""
         added = self.story.state.elections[self.draft.ballot].tally
         assert added is not None
         tally = tally_in(added.tally, added.counted)
         return self.hands.decrypt(self.draft.ballot, self.election, tally, owner)
 
     def counted(self, *owners: int) -> Held:
-        """Trustees 1, 3 and 5, or others, have opened the count."""
+        """Submit the partial decryptions of *owners*, by default trustees 1, 3 and 5."""
         for owner in owners or (1, 3, 5):
             accept(self.story, AFTER, self.decryption(owner), self.hands.source(owner))
         return self
@@ -183,7 +183,7 @@ class Held:
 def drafted(
     data: s.ElectionDrafted | None = None, *about: Question, story: Story[Cycle] | None = None
 ) -> Held:
-    """The draft stands; nobody has made a key."""
+    """Return a secret ballot that is drafted but has no keys yet."""
     given = data or draft()
     story = story or ready(rulebook=book(*about))
     accept(story, DRAFTED, given, CHAIR)
@@ -192,12 +192,12 @@ def drafted(
 
 
 def fixed(data: s.ElectionDrafted | None = None, *about: Question) -> Held:
-    """All keys are made."""
+    """Return a secret ballot whose key generation is complete."""
     return _fixed(data or draft(), *about).branch()
 
 
 def is_open(data: s.ElectionDrafted | None = None, *about: Question) -> Held:
-    """All seven have registered, and the box is open."""
+    """Return an open secret ballot for which all seven units have registered."""
     return _is_open(data or draft(), *about).branch()
 
 

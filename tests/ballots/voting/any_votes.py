@@ -1,4 +1,4 @@
-"""Strategies for whole conferences: ballots that come to an outcome, with anything else in between."""
+"""Hypothesis strategies for whole conferences: ballots that reach an outcome, interleaved with arbitrary events."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from thidua.deciding import Recorded, Refused
 from thidua.testing.story import Story
 
 Step = tuple[str, EventData] | None
-"""Who says what; ``None`` is an hour after which time has closed what it closes."""
+"""A publisher and its event data, or ``None`` to advance the clock by an hour."""
 NAMED: Final = ("mot", "hai", "ba", "bon")
 ABOUTS: Final = ("co-bo", "bang-khen-bo", "chair", "deputy")
 STANDING: Final = ("LCA", "LCH", "LSN", "HGI")
@@ -44,7 +44,7 @@ figures = st.integers(0, 8)
 
 @st.composite
 def rulebooks(draw: st.DrawFn, version: int = 1) -> u.RulebookAdopted:
-    """A rulebook with any thresholds, bases, forms, places and rounds."""
+    """Generate a rulebook with arbitrary thresholds, bases, forms, places and rounds."""
     questions = []
     for about in ABOUTS:
         changed: dict[str, object] = {
@@ -67,22 +67,24 @@ def rulebooks(draw: st.DrawFn, version: int = 1) -> u.RulebookAdopted:
     )
 
 
-def _opened(name: str, about: str, named: tuple[str, ...], mode: str) -> b.BallotOpened:
+def _ballot_opening(name: str, about: str, named: tuple[str, ...], mode: str) -> b.BallotOpened:
     return conf.ballot(about, *named, ballot=name, mode=mode)
 
 
-def _again(name: str, about: str, named: tuple[str, ...], previous: str) -> b.BallotOpened:
+def _further_round(name: str, about: str, named: tuple[str, ...], previous: str) -> b.BallotOpened:
     return conf.ballot(about, *named, ballot=name, mode="roll-call", previous=previous)
 
 
-def _counted(name: str, number: int, counter: str, said: list[int]) -> b.CountRecorded:
-    issued, returned, valid, *yes = said
-    given = {unit: b.Answers(yes=votes) for unit, votes in zip(STANDING, yes, strict=True)}
+def _count_record(name: str, number: int, counter: str, numbers: list[int]) -> b.CountRecorded:
+    issued, returned, valid, *yes = numbers
+    answers_by_unit = {
+        unit: b.Answers(yes=votes) for unit, votes in zip(STANDING, yes, strict=True)
+    }
     changed: dict[str, object] = {"issued": issued, "returned": returned, "valid": valid}
-    return conf.count(name, {}, number, counter, marks=given, **changed)
+    return conf.count(name, {}, number, counter, marks=answers_by_unit, **changed)
 
 
-def _left(code: str) -> u.MembershipEnded:
+def _membership_end(code: str) -> u.MembershipEnded:
     return u.MembershipEnded(cluster="BGPB", unit=code, last_day=date(2020, 11, 20), basis="QĐ 3")
 
 
@@ -94,8 +96,8 @@ anything: st.SearchStrategy[Step] = st.one_of(
     st.tuples(
         presiding,
         st.one_of(
-            st.builds(_opened, names, abouts, nominees, st.sampled_from(("paper", "roll-call"))),
-            st.builds(_again, names, abouts, nominees, names),
+            st.builds(_ballot_opening, names, abouts, nominees, st.sampled_from(("paper", "roll-call"))),
+            st.builds(_further_round, names, abouts, nominees, names),
             st.builds(b.BallotVoided, ballot=names, reason=st.just(WHY)),
             st.builds(b.BallotExtended, ballot=names, closes=st.just(conf.local(conf.CALL_ENDS)),
                       reason=st.just(WHY)),
@@ -118,7 +120,7 @@ anything: st.SearchStrategy[Step] = st.one_of(
                       unused=figures),
             st.builds(b.BoxSealed, ballot=names),
             st.builds(b.BoxOpened, ballot=names),
-            st.builds(_counted, names, st.integers(1, 4), counters,
+            st.builds(_count_record, names, st.integers(1, 4), counters,
                       st.lists(figures, min_size=7, max_size=7)),
             st.builds(b.CountSigned, ballot=names, count=st.integers(1, 3), member=counters),
             st.builds(b.CountDisputed, ballot=names, count=st.integers(1, 3), member=counters,
@@ -127,18 +129,18 @@ anything: st.SearchStrategy[Step] = st.one_of(
     ),
     st.tuples(
         st.just(MINISTRY),
-        st.builds(_left, st.sampled_from(("DBN", "CBG")))
+        st.builds(_membership_end, st.sampled_from(("DBN", "CBG")))
         | st.builds(b.QuotaSet, title=st.just("co-bo"), quota=st.integers(0, 4), basis=st.just("CV")),
     ),
     st.tuples(st.just("/units/LCH"), rulebooks(version=2)),
 )  # fmt: skip
-"""Any step, mostly out of place."""
+"""A strategy for an arbitrary step, usually one that is invalid at that point."""
 
 
-def _calls(draw: st.DrawFn, opened: list[tuple[str, str]]) -> list[Step]:
-    """Roll calls side by side, most of the members' votes, their end, and a further round of each."""
+def _roll_call_steps(draw: st.DrawFn, opened: list[tuple[str, str]]) -> list[Step]:
+    """Generate concurrent roll calls with most members' votes, their closing, and a further round of each."""
     steps: list[Step] = [
-        (CHAIR, _opened(name, about, STANDING, "roll-call")) for name, about in opened
+        (CHAIR, _ballot_opening(name, about, STANDING, "roll-call")) for name, about in opened
     ]
     likely = draw(st.lists(st.sampled_from(STANDING), min_size=1, max_size=2, unique=True))
     stray = draw(st.sampled_from(STANDING))
@@ -149,18 +151,18 @@ def _calls(draw: st.DrawFn, opened: list[tuple[str, str]]) -> list[Step]:
     steps += [*draw(st.lists(anything, max_size=2)), None]
     for name, about in opened:
         again = f"{name}-2"
-        steps.append((CHAIR, _again(again, about, STANDING, name)))
+        steps.append((CHAIR, _further_round(again, about, STANDING, name)))
         steps += [(f"/units/{unit}", conf.cast(again, stray)) for unit in UNITS]
     return [*steps, None]
 
 
-def _paper(draw: st.DrawFn, name: str, about: str) -> list[Step]:
-    """A paper ballot, counted twice alike and signed."""
+def _paper_ballot_steps(draw: st.DrawFn, name: str, about: str) -> list[Step]:
+    """Generate a paper ballot with two matching counts and the board's signatures."""
     yes = {unit: draw(st.integers(0, 7)) for unit in STANDING}
     first = draw(st.sampled_from((conf.count, conf.agreed)))(name, yes)
     second = first.model_copy(update={"count": 2, "counters": ("uy-vien-2",)})
     return [
-        (CHAIR, _opened(name, about, STANDING, "paper")),
+        (CHAIR, _ballot_opening(name, about, STANDING, "paper")),
         (HEAD, conf.slips(name)),
         (HEAD, b.BoxSealed(ballot=name)),
         *draw(st.lists(anything, max_size=2)),
@@ -174,7 +176,7 @@ def _paper(draw: st.DrawFn, name: str, about: str) -> list[Step]:
 
 @st.composite
 def stories(draw: st.DrawFn) -> list[Step]:
-    """Every matter is voted on in some order, one or two at a time; whatever is said in between."""
+    """Generate ballots on all questions in any order, one or two at a time, with arbitrary events in between."""
     matters = list(zip(NAMED, draw(st.permutations(ABOUTS)), strict=True))
     steps: list[Step] = []
     while matters:
@@ -182,17 +184,17 @@ def stories(draw: st.DrawFn) -> list[Step]:
         several = draw(st.integers(1, 2))
         now, matters = matters[:several], matters[several:]
         if several == 2 or draw(st.booleans()):
-            steps += _calls(draw, now)
+            steps += _roll_call_steps(draw, now)
         else:
-            steps += _paper(draw, *now[0])
+            steps += _paper_ballot_steps(draw, *now[0])
     return steps
 
 
 def held(rulebook: u.RulebookAdopted, steps: list[Step]) -> Story[Cycle]:
     """
-    The conference under *rulebook* after *steps*, a minute apart; every judgement is one of the two.
+    Play *steps* a minute apart under *rulebook*, asserting that each is either recorded or refused.
 
-    Roll calls end after forty minutes; a further round is among those it was ordered for.
+    Roll calls close after forty minutes, and a further round uses the nominees for which it was ordered.
     """
     story = ready(rulebook=rulebook)
     at = story.events[-1].rx

@@ -1,4 +1,4 @@
-"""Desks for tests: a cheap passphrase, chance that is the same in every run, and a process that dies when told."""
+"""Trustee and voter desks for tests, with cheap key derivation, deterministic randomness and simulated crashes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ QUESTION = (approve("Danh hiệu?", ["A", "B"]),)
 
 
 class Killed(BaseException):
-    """The process is killed."""
+    """A simulated kill of the process."""
 
 
 def draw(count: int) -> bytes:
@@ -28,7 +28,7 @@ def draw(count: int) -> bytes:
 
 
 def dying(after: int, seed: int = 1) -> Chance:
-    """Chance that kills the process at its draw number *after*."""
+    """Return a random number function that simulates a crash after *after* calls."""
     left, random = after, Random(seed)
 
     def below(bound: int) -> int:
@@ -50,12 +50,12 @@ def voter(folder: Path) -> VoterDesk:
 
 
 def opened(voters: int = 3) -> Held:
-    """An election that is open, with one key of a single trustee."""
+    """Return an open election with a single trustee."""
     return found(voters, QUESTION)
 
 
 def seated(folder: Path, held: Held) -> TrusteeDesk:
-    """The desk of the trustee of *held*, its share kept and the election not yet confirmed."""
+    """Return the desk of the trustee of *held*, with its key share stored and the election not yet confirmed."""
     desk = trustee(folder)
     desk.make(GROUP, held.election.uuid, (3, 2, 1), PASSPHRASE, Random(1).randrange)
     desk.keep_share(held.secrets[1], PASSPHRASE)
@@ -63,7 +63,7 @@ def seated(folder: Path, held: Held) -> TrusteeDesk:
 
 
 def together(parties: list[Party], chance: Chance) -> tuple[list[int], Trustees]:
-    """What a key generation among *parties* comes to."""
+    """Run key generation among *parties* and return their secret keys and the trustees record."""
     certificates = [party.certificate(chance) for party in parties]
     exponents = [party.exponents() for party in parties]
     secrets = [

@@ -1,4 +1,4 @@
-"""Key stores for tests, as keyring asks its backends to be written: one in memory, and ones that are of no use."""
+"""Keyring backends for tests: a working in-memory store and several unusable ones."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class MemoryStore(KeyringBackend):
-    """Keeps what it gets."""
+    """A key store that keeps its entries in memory."""
 
     priority = 5
 
@@ -33,20 +33,20 @@ class MemoryStore(KeyringBackend):
 
 
 class PlainStore(MemoryStore):
-    """Would keep everything unencrypted."""
+    """A key store whose priority marks it as unencrypted."""
 
     priority = 0.5
 
 
 class LockedStore(MemoryStore):
-    """Its owner did not unlock it."""
+    """A key store that is locked."""
 
     def get_password(self, service: str, username: str) -> str | None:
         raise KeyringLocked(f"{service} {username}")
 
 
 class ForgetfulStore(MemoryStore):
-    """Keeps nothing, and says nothing of it."""
+    """A key store that silently discards its entries."""
 
     def set_password(self, service: str, username: str, password: str) -> None:
         """Do nothing."""
@@ -54,7 +54,7 @@ class ForgetfulStore(MemoryStore):
 
 @contextmanager
 def with_store(store: KeyringBackend) -> Iterator[None]:
-    """This machine's key store is *store*."""
+    """Temporarily use *store* as the system key store."""
     before = keyring.get_keyring()
     keyring.set_keyring(store)
     try:

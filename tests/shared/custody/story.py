@@ -1,4 +1,4 @@
-"""A small secret ballot told by events alone: trustees 1 of 2 and 2 of 3, three voters, one of whom votes twice."""
+"""The events of a small secret ballot: trustee groups of 1 of 2 and 2 of 3, and three voters, one of whom votes twice."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ FROZEN = Frozen(
 
 @dataclass
 class Story:
-    """Events so far; *folder* holds the trustees' desks."""
+    """The events of a secret ballot so far; *folder* holds the trustees' desks."""
 
     folder: Path
     events: list[Event] = field(default_factory=list)
@@ -133,38 +133,38 @@ class Story:
             election, trustees = check_fixed(self.told, self.told)
             desk = self.desk(place.owner)
             desk.confirm(election)
-            said = drilled(self.told, trustees, place, desk, PASSPHRASE, chance(place.owner))
-            self.say(place.source, said)
+            data = drilled(self.told, trustees, place, desk, PASSPHRASE, chance(place.owner))
+            self.say(place.source, data)
 
     def register(self, unit: str, seed: int) -> None:
         draw = chance(seed)
         credential = open_credential(GROUP, UUID, draw_credential(draw))
         self.credentials[unit] = credential
         proof = prove_registration(GROUP, UUID, unit, credential, draw)
-        said = s.CredentialRegistered(
+        data = s.CredentialRegistered(
             ballot=BALLOT, credential=str(credential.public), proof=s.Proof(**proof.document())
         )
-        self.say(f"/units/{unit}", said)
+        self.say(f"/units/{unit}", data)
 
     def open(self, election: Election) -> None:
         roll = [credential.public for credential in self.credentials.values()]
-        said = s.ElectionOpened(
+        data = s.ElectionOpened(
             ballot=BALLOT,
             fingerprint=election.fingerprint,
             credentials=hex_hash(roll_text(roll)),
             registered=len(roll),
             timestamp=1_700_000_000,
         )
-        self.say(SERVICE, said)
+        self.say(SERVICE, data)
 
     def cast(self, election: Election, unit: str, choices, sequence: int = 1) -> Ballot:
         ballot = make_ballot(
             election, self.credentials[unit], choices, chance(100 + len(self.events))
         )
-        said = s.SecretVoteCast(
+        data = s.SecretVoteCast(
             ballot=BALLOT, vote=ballot.text, tracker=ballot.tracker, sequence=sequence
         )
-        self.say(f"/units/{unit}", said)
+        self.say(f"/units/{unit}", data)
         return ballot
 
     def close(self, election: Election) -> None:
@@ -176,7 +176,7 @@ class Story:
 
 @cache
 def closed() -> Story:
-    """The story up to the closing; whoever changes it changes a copy of its events."""
+    """Return the cached history up to the ballot's closing; copy its events before changing them."""
     story = Story(Path(mkdtemp(prefix="story-")))
     story.say("/units/LCA", DRAFT)
     story.generate()
@@ -193,18 +193,18 @@ def closed() -> Story:
 
 
 def changed(kind: type[EventData], change: Callable[[Event], Event | None], at: int = 0) -> Told:
-    """The story with its event number *at* of one *kind* changed, or left out."""
+    """Return the ballot's state after changing or omitting the event number *at* of one *kind*."""
     story = closed()
-    found = [event for event in story.events if isinstance(event.data, kind)][at]
+    target = [event for event in story.events if isinstance(event.data, kind)][at]
     events = []
     for event in story.events:
-        new = change(event) if event is found else event
+        new = change(event) if event is target else event
         events += [new] if new is not None else []
     return told_of(SUBJECT, events).named(BALLOT)
 
 
 def with_data(**members: object) -> Callable[[Event], Event]:
-    """The event with other members of its data."""
+    """Return a function that overrides the given fields of an event's data."""
     return lambda event: event._replace(data=event.data.model_copy(update=members))
 
 

@@ -141,7 +141,7 @@ def test_nothing_is_decrypted_of_an_election_that_was_not_confirmed(tmp_path: Pa
 def test_nothing_is_decrypted_or_confirmed_under_another_fingerprint(tmp_path: Path) -> None:
     other = replace(HELD.election, fingerprint="another")
     desk = confirmed(tmp_path)
-    with pytest.raises(OtherElectionError, match="another fingerprint"):
+    with pytest.raises(OtherElectionError, match="the fingerprint differs"):
         desk.decrypt(other, TALLIES[0], PASSPHRASE, chance())
     with pytest.raises(OtherElectionError):
         desk.confirm(other)

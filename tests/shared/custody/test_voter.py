@@ -83,7 +83,7 @@ def test_a_challenged_ballot_is_shown_to_another_device_and_never_cast(tmp_path:
     shown = voter(tmp_path).open(tracker, PASSPHRASE)
     check_challenge(ELECTION, shown.ballot, [(0, 1)], shown.seed)
     assert voter(tmp_path).open(tracker, PASSPHRASE) == shown
-    with pytest.raises(BallotOpenedError, match="is never cast"):
+    with pytest.raises(BallotOpenedError, match="cannot be cast"):
         voter(tmp_path).cast(tracker)
     again = desk.prepare(ELECTION, [(0, 1)], PASSPHRASE, chance(2))
     assert again != tracker

@@ -1,4 +1,4 @@
-"""Every single-field change of a record, for the rule that none of them is accepted."""
+"""Generators of every single-field change to a record, for testing that none is accepted."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Path = tuple[str | int, ...]
 
 
 def fault_in(call: Callable[..., object], *given: object) -> BallotFaultError | None:
-    """What *call* refuses *given* with; None when it accepts."""
+    """Return the BallotFaultError that *call* raises for the given arguments, or ``None`` if it succeeds."""
     try:
         call(*given)
     except BallotFaultError as fault:
@@ -42,7 +42,7 @@ def replaced(document: Any, path: Path, value: Any) -> Any:
 
 
 def plausible(leaf: Any) -> Any:
-    """Another value of the same kind: an element stays in the group, a scalar below q."""
+    """Return a different, well-formed value: an element stays in the group, and a scalar stays below q."""
     if isinstance(leaf, int):
         return leaf + 1
     if leaf.isdigit():
@@ -58,7 +58,7 @@ def plausible(leaf: Any) -> Any:
 
 
 def malformed(leaf: Any) -> list[Any]:
-    """Other writings of the same value, and values that stand for none."""
+    """Return non-canonical encodings of a value, and values of the wrong type."""
     if isinstance(leaf, str) and leaf.isdigit():
         number = int(leaf)
         order = GROUP.p if number >= GROUP.q else GROUP.q
@@ -78,7 +78,7 @@ def malformed_changes(document: Any) -> Iterator[tuple[str, str]]:
 
 
 def misshapen(document: Any, path: Path = ()) -> Iterator[tuple[str, Any]]:
-    """A member or an item more, one less, the members in another order; at every depth."""
+    """Yield variants with an extra, missing or reordered field or item, at every depth."""
     here = "/".join(map(str, path))
     if isinstance(document, dict):
         yield f"{here} one more", {**document, "more": 1}

@@ -1,4 +1,4 @@
-"""Archives in which everything is well formed and chained, and one thing is a fraud."""
+"""Election archives that are well formed and correctly chained but each contain one fraud."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def opened(voters: int = 4) -> Held:
 
 
 def finish(held: Held, ballots: Sequence[Ballot], *, closing: bool = True) -> None:
-    """The rest of an honest election over *ballots*."""
+    """Complete the election honestly, counting only *ballots*."""
     held.tally = add_up(held.election, last_of_each(ballots))
     if closing:
         held.writer.end_ballots()
@@ -111,4 +111,4 @@ ATTACKS = {
     tally_of_other_ballots: "event 6/encrypted_tally",
     old_ballot_replayed: "ballot 6",
 }
-"""Frauds that belenios-tool 2.0 accepts, and where our verifier stops."""
+"""The frauds that belenios-tool 2.0 accepts, each with the path at which this project's verifier rejects it."""

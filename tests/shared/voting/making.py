@@ -1,4 +1,4 @@
-"""Whole elections for tests, with chance that is the same in every run."""
+"""Builders of complete elections for tests, with deterministic randomness."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def chance(seed: int = 7) -> Chance:
 
 
 def generate(size: int, threshold: int, draw: Chance) -> tuple[list[int], Pedersen]:
-    """The whole key generation of a group, all members in one process."""
+    """Run a group's whole key generation in one process, and return the secret keys and the group's record."""
     parties = [draw_party(GROUP, size, threshold, at, draw) for at in range(1, size + 1)]
     certificates = [party.certificate(draw) for party in parties]
     exponents = [party.exponents() for party in parties]
@@ -67,7 +67,11 @@ def generate(size: int, threshold: int, draw: Chance) -> tuple[list[int], Peders
 
 
 def appoint(shape, draw: Chance) -> tuple[dict[int, int], Trustees]:
-    """*shape*: per item 1 for a single trustee, (n, k) for a group; the secrets by owner."""
+    """
+    Create trustees and return their secrets by trustee number and their record.
+
+    Each item of *shape* is 1 for a single trustee or (n, k) for a group.
+    """
     secrets: list[int] = []
     items = []
     for item in shape:
@@ -84,7 +88,7 @@ def appoint(shape, draw: Chance) -> tuple[dict[int, int], Trustees]:
 
 @dataclass
 class Held:
-    """An election in progress; every step is also written into the archive."""
+    """An election in progress that writes every step to its archive."""
 
     election: Election
     trustees: Trustees
@@ -121,7 +125,7 @@ class Held:
 
 
 def found(voters: int, questions=FORMS, shape=(1,), seed: int = 7, more=None) -> Held:
-    """An election that is open: nobody has voted."""
+    """Create an open election in which nobody has voted yet."""
     draw = chance(seed)
     secrets, trustees = appoint(shape, draw)
     election = draft_election(

@@ -158,7 +158,7 @@ function showReceipt(setup, { tracker, member }, receipt, check) {
     made("img", { class: "qr", src: qr, alt: `Mã QR của mã tra cứu ${tracker}`, width: "192", height: "192" }),
     made("p", {}, ...both(
       `Vị trí trong nhật ký: ${receipt.position}. Hãy giữ mã này: tìm thấy nó trong hòm là phiếu còn nguyên.`,
-      "Keep the tracker: as long as it is found in the box, the vote is there unaltered.",
+      "Keep the tracker: if you can find it in the ballot box, your vote is there unaltered.",
     )),
     made("p", {}, made("a", { href: receiptPage(setup, receipt) }, ...both("Biên nhận", "Receipt"))),
     made("p", {}, made("a", { href: `${setup.door}/v1/receipts/${receipt.hash}?signed=true`, download: "bien-nhan.jws" }, ...both(

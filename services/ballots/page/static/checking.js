@@ -111,7 +111,7 @@ export function checking(setup, fetchSetup, fetchBox) {
     at("receipt").replaceChildren(
       made("p", {}, `${found.name} (${found.unit}). `, ...both(
         "Đã ký xác nhận: phiếu của đơn vị có trong hòm. Trang kết quả và biên bản kiểm phiếu đếm xác nhận này.",
-        "Signed: your unit found its vote in the box. The result's page and the counting minutes count it.",
+        "Your unit has confirmed that its vote is in the ballot box. The results page and the counting minutes include this confirmation.",
       )),
       made("p", {}, made("code", { id: "tracker" }, found.tracker)),
       made("p", {}, ...both(`Vị trí trong nhật ký: ${receipt.position}.`, "Its position in the log.")),

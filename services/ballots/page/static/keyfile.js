@@ -26,7 +26,7 @@ export function keyField(field, known) {
   });
   const look = async () => {
     const key = await openAmong(known);
-    tell(open, ...(key === null ? [] : [`Đang mở khóa ${key.kid}: không cần chọn tệp.`, "This key is open; no file is needed."]));
+    tell(open, ...(key === null ? [] : [`Đang mở khóa ${key.kid}: không cần chọn tệp.`, "This key is unlocked; no file is needed."]));
   };
   addEventListener("focus", look);
   look();

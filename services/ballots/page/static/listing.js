@@ -5,8 +5,8 @@ import { show } from "./screens.js";
 import { at, both, made, tell } from "./words.js";
 
 const STATES = {
-  registering: ["đang đăng ký mã phiếu", "voting codes are registered"],
-  open: ["đang nhận phiếu", "votes are taken"],
+  registering: ["đang đăng ký mã phiếu", "open for registration of voting codes"],
+  open: ["đang nhận phiếu", "open for voting"],
 };
 
 /** Validate and show the list of ballots; throws a Fault if it is malformed. */

@@ -36,13 +36,13 @@ const fetchBox = (tracker) => fetchJson(`/bo-phieu/hom.json${location.search}&${
 
 function showHeader(setup) {
   at("name").replaceChildren(...both(setup.matter.vi, setup.matter.en));
-  tell(at("cycle"), `Năm thi đua ${setup.subject.split("/").at(-1)}`, "year of emulation");
+  tell(at("cycle"), `Năm thi đua ${setup.subject.split("/").at(-1)}`, "emulation year");
   // The link to the ledger works only if the door and the pages share this origin.
   at("ledger").hidden = setup.door !== "";
   at("ledger").href = `/nam/${setup.subject}/bo-phieu/${setup.ballot}`;
   at("fingerprint").textContent = setup.fingerprint;
   at("sandbox").hidden = !setup.sandbox;
-  if (setup.closes) tell(at("closes"), `Nhận phiếu đến ${moment(setup.closes)}`, "votes are taken until then");
+  if (setup.closes) tell(at("closes"), `Nhận phiếu đến ${moment(setup.closes)}`, "voting closes at this time");
 }
 
 function notes(setup) {
@@ -51,12 +51,12 @@ function notes(setup) {
   if (setup.roll.size < SMALL_ROLL_SIZE) {
     told.push(made("p", {}, ...both(
       `Chỉ có ${setup.roll.size} đơn vị bỏ phiếu: kết quả gần như nhất trí cũng cho biết nhiều về từng phiếu.`,
-      `Only ${setup.roll.size} units vote: a result close to unanimous tells much of each vote.`,
+      `Only ${setup.roll.size} units vote: a nearly unanimous result reveals a lot about each vote.`,
     )));
   }
   told.push(made("p", {}, ...both(...holders(setup.trustees.groups))));
   const again = setup.repeat === "last"
-    ? ["Bỏ lại được trước khi đóng hòm; phiếu cuối cùng được tính.", "You can vote again before the closing; the last vote counts."]
+    ? ["Bỏ lại được trước khi đóng hòm; phiếu cuối cùng được tính.", "You can vote again until the ballot closes; the last vote counts."]
     : ["Chỉ bỏ được một lần; không thay phiếu.", "You vote once; the vote cannot be replaced."];
   told.push(made("p", {}, ...both(...decision(setup.election.rule))), made("p", {}, ...both(...again)));
   at("notes").replaceChildren(...told);
@@ -77,7 +77,7 @@ function showQuestions(setup, encrypting) {
     const summary = at("wrong");
     summary.hidden = !wrong.includes(true);
     summary.replaceChildren(
-      made("p", {}, ...both("Chưa chọn đúng quy định ở:", "Not yet chosen as the rule asks:")),
+      made("p", {}, ...both("Chưa chọn đúng quy định ở:", "Correct your selection for these questions:")),
       made("ul", {}, wrong.flatMap((is, number) =>
         is ? [made("li", {}, made("a", { href: `#q${number}` }, questions[number].title))] : [])),
     );
@@ -88,7 +88,7 @@ function showQuestions(setup, encrypting) {
 }
 
 async function begin() {
-  say("Đang lấy dữ liệu cuộc bỏ phiếu…", "Getting the ballot…");
+  say("Đang lấy dữ liệu cuộc bỏ phiếu…", "Loading the ballot…");
   if (!globalThis.isSecureContext || !globalThis.crypto?.subtle) {
     return refuse([
       "Trang chỉ mã hóa được qua https. Hãy mở lại bằng địa chỉ https.",
@@ -104,7 +104,7 @@ async function begin() {
     setup = await fetchSetup();
   } catch (error) {
     if (error instanceof Fault) return refuse(error.path === FOREIGN ? FOREIGN_KEY : MALFORMED, error.message, { instead: true });
-    return refuse(["Không lấy được cuộc bỏ phiếu này.", "This ballot cannot be had."], error.message, { instead: true });
+    return refuse(["Không lấy được cuộc bỏ phiếu này.", "This ballot could not be loaded."], error.message, { instead: true });
   }
   showHeader(setup);
   say();

@@ -7,11 +7,11 @@ import { signAndSend } from "./sending.js";
 import { at, both, made, tell } from "./words.js";
 
 const CREDENTIAL_REGISTERED_TYPE = "thidua.ballots.credential-registered.v1";
-const WRITE_DOWN_MESSAGE = ["Hãy chép mã ra giấy, rồi đánh dấu và bấm Đăng ký.", "Write the code down, mark that you did, and register."];
+const WRITE_DOWN_MESSAGE = ["Hãy chép mã ra giấy, rồi đánh dấu và bấm Đăng ký.", "Write the code down, tick the box, and press Register."];
 
 const REPLACED_MESSAGE = [
   "Đơn vị đã đăng ký một mã; mã mới này thay mã đó, mã cũ không còn dùng được.",
-  "The unit has registered a code before; this one replaces it, and the old one is worth nothing then.",
+  "Your unit has already registered a code. This one replaces it, and the old one will no longer work.",
 ];
 
 /** Set up and show the registration screen; the first submission generates the code and the second registers it. */
@@ -48,7 +48,7 @@ export function registering(setup, encrypting) {
     at("done-title").replaceChildren(...both("Mã phiếu đã được đăng ký.", "The voting code is registered."));
     const { name, unit } = setup.roll.get(signer.unit);
     at("receipt").replaceChildren(made("p", {}, `${name} (${unit}). `, ...both(
-      "Trang không giữ mã; chỉ còn bản giấy của đơn vị.", "The page keeps no copy; the paper one is all there is.",
+      "Trang không giữ mã; chỉ còn bản giấy của đơn vị.", "The page does not keep the code; your paper copy is the only one.",
     )));
     return show("done");
   }

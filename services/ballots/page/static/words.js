@@ -39,7 +39,7 @@ export function decision({ base, num, den, op }) {
   const [vi, en] = BASES[base];
   const from = op === ">=" ? ["ít nhất", "at least"] : ["trên", "more than"];
   const absent = base === "members"
-    ? [" Đơn vị không bỏ phiếu tính như không đồng ý.", " Who does not vote counts as not agreeing."]
+    ? [" Đơn vị không bỏ phiếu tính như không đồng ý.", " A unit that does not vote counts as disagreeing."]
     : ["", ""];
   return [`Đạt khi được ${from[0]} ${num}/${den} ${vi}.${absent[0]}`, `Passes with ${from[1]} ${num}/${den} of ${en}.${absent[1]}`];
 }
@@ -47,81 +47,81 @@ export function decision({ base, num, den, op }) {
 /** Describe how many trustees of each group are needed to decrypt the tally. */
 export function holders(groups) {
   const parts = groups.map(({ enough, of }) => `${enough}/${of}`);
-  return [`Tổng số chỉ mở được khi đủ người giữ khóa của mọi nhóm: ${parts.join(", ")}.`, `Opened only by enough trustees of every group: ${parts.join(", ")}.`];
+  return [`Tổng số chỉ mở được khi đủ người giữ khóa của mọi nhóm: ${parts.join(", ")}.`, `Decrypting the totals requires enough trustees from every group: ${parts.join(", ")}.`];
 }
 
 /** Error messages for an invalid voting code, key file or tracker. */
 export const WRONG = {
   credential: [
     "Mã phiếu gõ chưa đúng: cần đủ 15 ký tự, kể cả ký tự kiểm tra cuối.",
-    "The code is mistyped: 15 letters are needed, the last one checks the others.",
+    "The code is mistyped: it must have 15 characters, including the final check character.",
   ],
   stranger: ["Mã phiếu này không có trong danh sách cử tri của cuộc bỏ phiếu.", "This code is not on the roll of this ballot."],
   twice: [
     "Đơn vị đã bỏ phiếu; theo quy chế phiếu không được thay.",
     "The unit has voted, and by the rulebook its vote cannot be replaced.",
   ],
-  noKey: ["Hãy mở khóa ký trên bàn làm việc, hoặc chọn tệp khóa của đơn vị.", "Open your key on the desk, or choose your unit's key file."],
+  noKey: ["Hãy mở khóa ký trên bàn làm việc, hoặc chọn tệp khóa của đơn vị.", "Unlock your key on the desk, or choose your unit's key file."],
   passphrase: ["Sai câu mật khẩu của tệp khóa. Hãy gõ lại.", "Wrong passphrase for this key file. Type it again."],
   key: [
     "Tệp không phải khóa ký (PKCS #8 PEM) của một đơn vị trong danh sách.",
-    "The file is no key (PKCS #8 in PEM) that is registered for a unit of the roll.",
+    "The file is not the registered key (PKCS #8 in PEM) of a unit on the voter roll.",
   ],
   tracker: [
     "Mã tra cứu chưa đúng dạng: cần đủ 43 ký tự A–Z a–z 0–9 + /.",
-    "This is no tracker: 43 characters A–Z a–z 0–9 + / are needed.",
+    "The tracker is not valid: it must have 43 characters from A–Z a–z 0–9 + /.",
   ],
   notYours: [
     "Khóa ký không phải của đơn vị đã bỏ phiếu này; chỉ đơn vị đó xác nhận được.",
-    "The key is not of the unit whose vote this is; that unit alone confirms it.",
+    "The key does not belong to the unit that cast this vote; only that unit can confirm it.",
   ],
   otherUnit: ["Khóa ký và mã phiếu là của hai đơn vị khác nhau.", "The key and the code belong to two different units."],
 };
 
 /** Messages for errors that stop voting. */
-export const CLOSED = ["Hòm phiếu đã đóng; không nhận thêm phiếu.", "The box is closed; no more votes are taken."];
+export const CLOSED = ["Hòm phiếu đã đóng; không nhận thêm phiếu.", "The ballot box is closed; no more votes are accepted."];
 export const MALFORMED = [
   "Trang từ chối dữ liệu của cuộc bỏ phiếu này và không mã hóa gì. Hãy báo cho Ban kiểm phiếu; đừng bỏ phiếu tại đây.",
-  "The page refuses what it was given for this ballot and encrypts nothing. Tell the counting board; do not vote here.",
+  "This ballot's data is invalid, so nothing was encrypted. Tell the counting board; do not vote here.",
 ];
 export const FOREIGN_KEY = [
   "Khóa mã hóa của cuộc bỏ phiếu không phải khóa chung của những người giữ khóa: có người khác mở được phiếu. Trang không mã hóa gì. Hãy báo cho Ban kiểm phiếu; đừng bỏ phiếu tại đây.",
-  "The election's key is not the one that its trustees hold together: somebody else could open votes. Nothing was encrypted. Tell the counting board; do not vote here.",
+  "The election's key is not the trustees' joint key, so somebody else could decrypt votes. Nothing was encrypted. Tell the counting board; do not vote here.",
 ];
 export const BROKEN = [
   "Trang gặp sự cố; phiếu chưa chắc đã được bỏ. Hãy tải lại trang; bỏ lại không thành hai phiếu được tính.",
-  "The page broke down, and the vote may not be cast. Load the page again; voting again never makes two votes count.",
+  "An error occurred, and your vote may not have been cast. Reload the page; voting again never counts twice.",
 ];
 export const OTHER_RECEIPT = [
   "Biên nhận không mang mã tra cứu của phiếu đã lập. Hãy chép mã này, tìm nó trong hòm phiếu và báo cho Ban kiểm phiếu.",
-  "The receipt does not name this vote's tracker. Note the tracker down, look for it in the box, and tell the counting board.",
+  "The receipt does not contain this vote's tracker. Note the tracker down, look for it in the box, and tell the counting board.",
 ];
 export const UNANSWERED = [
   "Cổng tiếp nhận chưa trả lời. Hãy bấm lại: trang gửi đúng phiếu đó, không thành hai phiếu.",
-  "The door did not answer. Press again: the very same vote is sent, never a second one.",
+  "The door (gateway) did not respond. Press again: the same vote is resent and does not count twice.",
 ];
 
 /** Messages for the status of a vote that was found, and what the voter should do next. */
 export const STANDING = {
   counts: ["Phiếu có trong hòm và được tính.", "The vote is in the box, and counts."],
-  replaced: ["Phiếu có trong hòm, đã thay bằng phiếu sau của đơn vị.", "The vote is in the box; a later one of the unit replaced it."],
+  replaced: ["Phiếu có trong hòm, đã thay bằng phiếu sau của đơn vị.", "The vote is in the box, but the unit's later vote replaced it."],
   void: ["Phiếu có trong hòm, nhưng cuộc bỏ phiếu đã hủy.", "The vote is in the box, but the ballot is void."],
   stranger: [
     "Hãy tìm và xác nhận phiếu sau. Nếu đơn vị không bỏ lại thì báo ngay cho Ban kiểm phiếu: có người khác giữ mã và khóa của đơn vị.",
     "Look for the later one. If your unit cast none, tell the counting board at once: somebody else holds your code and key.",
   ],
-  checked: ["Đơn vị đã xác nhận phiếu này; không cần làm gì thêm.", "Your unit has confirmed this vote; nothing more is to be done."],
+  checked: ["Đơn vị đã xác nhận phiếu này; không cần làm gì thêm.", "Your unit has confirmed this vote; no further action is needed."],
   again: [
     "Hòm còn mở: đơn vị bỏ lại được, sau khi đã cất biên nhận cũ.",
-    "The box is open: your unit can vote again, once the old receipt is kept.",
+    "The box is open: your unit can vote again after saving the old receipt.",
   ],
 };
 /** The steps to take if a vote is not found in the ballot box. */
 export const MISSING = [
-  ["So lại từng ký tự với bản đã chép, cả chữ hoa và chữ thường. Vừa bỏ xong thì tìm lại sau ít giây.", "Compare every character, capitals too; right after voting try again in some seconds."],
+  ["So lại từng ký tự với bản đã chép, cả chữ hoa và chữ thường. Vừa bỏ xong thì tìm lại sau ít giây.", "Check every character, including upper and lower case. If you have just voted, try again in a few seconds."],
   [
     "Vẫn không có thì báo ngay cho Ban kiểm phiếu và đơn vị chủ trì, và cho họ xem mã tra cứu cùng biên nhận có chữ ký.",
-    "Still not there: tell the counting board and the chair at once, and show them the tracker and the signed receipt.",
+    "If the vote is still missing, tell the counting board and the chair at once, and show them the tracker and the signed receipt.",
   ],
   [
     "Biên nhận chứng minh được: cổng đã ký rằng phiếu ở trong nhật ký. Ai cũng kiểm lại được trên bản kho lưu bằng lệnh dưới đây.",
@@ -130,9 +130,9 @@ export const MISSING = [
 ];
 export const OTHER_BOX = [
   "Câu trả lời không khớp mã tra cứu hoặc cuộc bỏ phiếu này; chưa xác nhận gì. Hãy chụp màn hình, giữ biên nhận và báo cho Ban kiểm phiếu.",
-  "The answer fits neither this tracker nor this ballot; nothing was confirmed. Keep a picture of this and the receipt, and tell the counting board.",
+  "The response does not match this tracker or this ballot; nothing was confirmed. Take a screenshot, keep the receipt, and tell the counting board.",
 ];
 export const UNANSWERED_CHECK = [
   "Chưa có trả lời. Hãy bấm lại: xác nhận không thành hai lần.",
-  "No answer. Press again: nothing is confirmed twice.",
+  "There was no response. Press again; the confirmation is not recorded twice.",
 ];
