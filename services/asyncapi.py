@@ -1,8 +1,8 @@
 """
-The AsyncAPI 3 document: every stream of the log, who follows it, and what a publisher adds and reads.
+The AsyncAPI 3 document: the log's Redis streams, their consumers, and the messages that publishers send and receive.
 
-Who follows what is told by FastStream from the apps themselves; what scripts write stands here.
-``make golden`` writes the document down.
+FastStream derives the consumers from the apps; the writes done by Lua scripts are listed here. ``make
+golden`` saves the document.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ NAMES: Final = Names()
 ORIGIN: Final = "sandbox/border-2020"
 RX_MS: Final = 1_584_669_600_123
 KEY: Final = SigningKey(Algorithm.EDDSA, Ed25519PrivateKey.from_private_bytes(bytes(32)))
-"""Signs the example, so that it is the same every time; 32 zero bytes are nobody's secret."""
+"""The fixed, non-secret key (32 zero bytes) that signs the example event, so that the output is reproducible."""
 JWS: Final = sign(
     json.dumps(
         {
@@ -66,8 +66,8 @@ JWS: Final = sign(
     "LCA/2020-1",
 )
 HASH: Final = parse_jws(JWS).hash
-_LATE: Final = {"deadline": "2020-03-30 00:00", "received": "2020-03-30T01:00:00+07:00"}
-_SAID: Final = {
+_DEADLINE_FACTS: Final = {"deadline": "2020-03-30 00:00", "received": "2020-03-30T01:00:00+07:00"}
+_EXAMPLE_ENVELOPE: Final = {
     "hash": HASH,
     "kid": "LCA/2020-1",
     "seq": 1,
@@ -77,16 +77,22 @@ _SAID: Final = {
     "subject": "BVHTTDL/BGPB/2020",
 }
 
-ABOUT: Final = (
+DESCRIPTION: Final = (
     "Sự kiện đã ký đi vào qua cổng, được dịch vụ xét và ghi vào nhật ký. Các luồng là Redis Streams; không dùng "
     "consumer group. / Signed events enter through the door, are judged by the service that owns their type, and "
-    "stand in the log. All streams are Redis Streams read without consumer groups; a message is the fields of one "
-    "stream entry. Publishers who speak HTTP need none of this: POST /v1/events takes the same JWS."
+    "are stored in the log. All streams are Redis Streams read without consumer groups; a message is the fields of one "
+    "stream entry. Publishers that use HTTP need none of this: POST /v1/events accepts the same JWS."
 )
-SERVER: Final = "Redis ≥ 6.2 or Valkey; the address is the deployment's (THIDUA_REDIS_URL)."
+SERVER_DESCRIPTION: Final = (
+    "Redis ≥ 6.2 or Valkey; the address is the deployment's (THIDUA_REDIS_URL)."
+)
 
 _CHANNELS: Final = {
-    "log": (NAMES.log, "The log: id `<position>-0`, positions dense from 1.", ("entry",)),
+    "log": (
+        NAMES.log,
+        "The log: id `<position>-0`, with consecutive positions from 1.",
+        ("entry",),
+    ),
     "answers": (
         NAMES.answers,
         "Answers to events that did not enter the log, the latest ten thousand.",
@@ -94,65 +100,69 @@ _CHANNELS: Final = {
     ),
     "in": (
         NAMES.incoming("{publisher}"),
-        "A publisher's own stream: add one field `e` with a compact JWS under any id. Drained in order; trimmed when taken.",
+        "A publisher's own stream: add one field `e` with a compact JWS under any id. Entries are read in order and then trimmed.",
         ("event",),
     ),
     "receipts": (
         NAMES.receipts("{publisher}"),
-        "What became of a publisher's events, the latest thousand; the log itself can tell it again.",
+        "The outcomes of a publisher's latest thousand events. They can also be read from the log.",
         ("receipt", "answer"),
     ),
 } | {
     f"inbox-{service}": (
         NAMES.inbox(service),
-        f"What {service} has to judge, in order of arrival; written by the door and by wake-ups, trimmed when judged.",
+        f"The events that {service} has to judge, in order of arrival; written by the door and by wake-ups, trimmed when judged.",
         ("arrival", "wake-up"),
     )
     for service in SERVICES
 }
-"""Channel → key in Redis, what it is, which messages."""
+"""The Redis key, description and message names of each channel."""
 
-_BY_HAND: Final = (
-    ("door", "receive", "in", "The door drains every registered publisher's stream."),
-    ("door", "send", "receipts", "The door answers what it did not let in."),
-    *(("door", "send", f"inbox-{one}", "Admission, and wake-ups.") for one in SERVICES),
-    *((one, "send", f"inbox-{one}", "Wake-ups at deadlines.") for one in SERVICES),
-    *((one, "send", "log", "Judged batches, in one atomic append.") for one in SERVICES),
-    *((one, "send", "receipts", "With each append.") for one in SERVICES),
-    *((one, "send", "answers", "Events that could not enter the log.") for one in SERVICES),
+_MANUAL_OPERATIONS: Final = (
+    ("door", "receive", "in", "The door reads every registered publisher's stream."),
+    ("door", "send", "receipts", "The door reports the events that it rejected."),
+    *(("door", "send", f"inbox-{service}", "Admission, and wake-ups.") for service in SERVICES),
+    *((service, "send", f"inbox-{service}", "Wake-ups at deadlines.") for service in SERVICES),
+    *((service, "send", "log", "Judged batches, in one atomic append.") for service in SERVICES),
+    *((service, "send", "receipts", "With each append.") for service in SERVICES),
+    *((service, "send", "answers", "Events that could not enter the log.") for service in SERVICES),
 )
-"""What scripts and streams of publishers to come do, which no app can tell beforehand."""
+"""The operations that FastStream cannot derive: writes by Lua scripts and reads of future publishers' streams."""
 
 
 def document() -> Json:
-    """The document of all processes together; the same bytes at every call."""
-    said = {name: _of_process(broker) for name, broker in _brokers().items()}
+    """Build the combined AsyncAPI document of all processes. The result is deterministic."""
+    specs = {name: _process_spec(broker) for name, broker in _brokers().items()}
     operations = [
-        *(one for name, told in said.items() for one in _followers(name, told)),
-        *_BY_HAND,
+        *(
+            operation
+            for name, spec in specs.items()
+            for operation in _reader_operations(name, spec)
+        ),
+        *_MANUAL_OPERATIONS,
     ]
-    door = said["door"]
+    door = specs["door"]
     return {
         "asyncapi": door["asyncapi"],
         "info": door["info"],
         "defaultContentType": door["defaultContentType"],
-        "servers": {"redis": {**door["servers"]["development"], "description": SERVER}},
-        "channels": {name: _channel(*told) for name, told in _CHANNELS.items()},
+        "servers": {"redis": {**door["servers"]["development"], "description": SERVER_DESCRIPTION}},
+        "channels": {name: _channel(*definition) for name, definition in _CHANNELS.items()},
         "operations": {
-            f"{who}-{action}-{channel}": _operation(action, channel, sentence)
-            for who, action, channel, sentence in sorted(operations)
+            f"{process}-{action}-{channel}": _operation(action, channel, sentence)
+            for process, action, channel, sentence in sorted(operations)
         },
         "components": {"messages": _messages(), "schemas": _schemas()},
     }
 
 
 def document_text() -> str:
-    """The document as it is kept."""
+    """Return the AsyncAPI document as the JSON text that is committed to the repository."""
     return json.dumps(document(), ensure_ascii=False, indent=1) + "\n"
 
 
 def _brokers() -> dict[str, Any]:
-    """The broker of every process, made as it is when it runs; none connects."""
+    """Create each process's broker as it is configured at run time, without connecting."""
     key = SecretStr(KEY.to_pem().decode())
     deciding = ServiceSettings(origin=ORIGIN, signing_key=key)
     reading = ReportingSettings(
@@ -169,26 +179,36 @@ def _brokers() -> dict[str, Any]:
     }
 
 
-def _of_process(broker: Any) -> Json:
-    """What FastStream says of one process."""
+def _process_spec(broker: Any) -> Json:
+    """Return the AsyncAPI document that FastStream generates for one process's broker."""
     title = "Thi đua: các luồng sự kiện / the streams"
-    told = AsyncAPI(broker, title=title, version="1", description=ABOUT)
-    said: Json = told.to_specification().to_jsonable()
-    return said
+    generator = AsyncAPI(broker, title=title, version="1", description=DESCRIPTION)
+    spec: Json = generator.to_specification().to_jsonable()
+    return spec
 
 
-def _followers(process: str, said: Json) -> Iterable[tuple[str, str, str, str]]:
-    """Every follower of a process by the stream it follows; where it has several, each has its own name."""
+def _reader_operations(process: str, spec: Json) -> Iterable[tuple[str, str, str, str]]:
+    """Yield an operation for each stream reader of a process. Several readers of one stream keep their own names."""
     channel_of = {key: name for name, (key, _, _) in _CHANNELS.items()}
-    for title, operation in said["operations"].items():
-        channel = said["channels"][unquote(operation["channel"]["$ref"].rsplit("/", 1)[-1])]
-        who = title.partition(":")[0]
+    for title, operation in spec["operations"].items():
+        channel = spec["channels"][unquote(operation["channel"]["$ref"].rsplit("/", 1)[-1])]
+        reader = title.partition(":")[0]
         name = channel_of[channel["address"]]
-        yield process if who == FOLLOW else who, operation["action"], name, channel["description"]
+        yield (
+            process if reader == FOLLOW else reader,
+            operation["action"],
+            name,
+            channel["description"],
+        )
 
 
 def _channel(key: str, description: str, messages: tuple[str, ...]) -> Json:
-    """A channel; the braces of a key's hash tag are no parameter, so the tag becomes the value of one."""
+    """
+    Build an AsyncAPI channel.
+
+    The braces of the key's hash tag would be read as a parameter, so the whole tag becomes a parameter's
+    value.
+    """
     parameters: Json = {
         "partition": {
             "description": "Hash tag of the log's partition; its braces belong to the key's name.",
@@ -215,11 +235,11 @@ def _operation(action: str, channel: str, summary: str) -> Json:
 
 
 def _message(
-    title: str, summary: str, fields: Json, *examples: Json, beside: Json | None = None
+    title: str, summary: str, fields: Json, *examples: Json, optional: Json | None = None
 ) -> Json:
-    """A message: the fields of one stream entry, and what may stand *beside* them."""
+    """Build an AsyncAPI message from the required *fields* of a stream entry and any *optional* ones."""
     payload = _object(fields)
-    payload["properties"] |= beside or {}
+    payload["properties"] |= optional or {}
     return {
         "title": title,
         "summary": summary,
@@ -235,8 +255,10 @@ def _messages() -> Json:
     raw = JWS.encode()
     entries = (
         write_recorded(RX_MS, "pledges/1", raw),
-        write_refused(RX_MS, "pledges/1", Code.DEADLINE_PASSED, _LATE, raw),
-        write_said(RX_MS, "pledges/1", Code.SCHEMA_INVALID, {"path": "/data/version"}, _SAID),
+        write_refused(RX_MS, "pledges/1", Code.DEADLINE_PASSED, _DEADLINE_FACTS, raw),
+        write_said(
+            RX_MS, "pledges/1", Code.SCHEMA_INVALID, {"path": "/data/version"}, _EXAMPLE_ENVELOPE
+        ),
     )
     expected = {"kid": "LCA/2021-1", "expected_seq": 4, "expected_prev": HASH, "given_seq": 6}
     answer = problem(Code.CHAIN_EXPECTED, expected, event=HASH)
@@ -244,23 +266,23 @@ def _messages() -> Json:
         "traceparent": {
             "type": "string",
             "pattern": "^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$",
-            "description": "W3C Trace Context, where the door traces; no part of what is signed or judged.",
+            "description": "W3C Trace Context, present if the door has tracing enabled; neither signed nor judged.",
         }
     }
     return {
         "event": _message(
-            "Sự kiện / event", "One signed event.", {"e": jws}, {"e": JWS}, beside=trace
+            "Sự kiện / event", "One signed event.", {"e": jws}, {"e": JWS}, optional=trace
         ),
         "arrival": _message(
             "Sự kiện đến / arrival",
-            "An event that passed the door, with its arrival.",
+            "An event that the door admitted, with its arrival time.",
             {"rx": rx, "jws": jws},
             {"rx": str(RX_MS), "jws": JWS},
-            beside=trace,
+            optional=trace,
         ),
         "wake-up": _message(
             "Đến hạn / wake-up",
-            "Something is due for this subject; not signed, a doubled one does nothing.",
+            "Something is due for this subject; the message is unsigned, and a duplicate has no effect.",
             {"rx": rx, "wake": {"type": "string", "description": "The subject."}},
             {"rx": str(RX_MS), "wake": "BVHTTDL/BGPB/2020"},
         ),
@@ -272,7 +294,7 @@ def _messages() -> Json:
         ),
         "receipt": _message(
             "Biên nhận / receipt",
-            "The event stands in the log, recorded or refused.",
+            "The event is stored in the log, recorded or refused.",
             {
                 "hash": event_hash,
                 "position": {"type": "string", "pattern": "^[0-9]+$"},
@@ -286,7 +308,7 @@ def _messages() -> Json:
         ),
         "answer": _message(
             "Trả lời / answer",
-            "The event did not enter the log: the problem document that a request would get; every code stands at /v1/refusals.",
+            "The event did not enter the log: the problem document that a request would get; all codes are listed at /v1/refusals.",
             {"hash": event_hash, "answer": _json_text("Answer")},
             {"hash": HASH, "answer": json.dumps(answer, ensure_ascii=False)},
         ),
@@ -294,7 +316,7 @@ def _messages() -> Json:
 
 
 def _json_text(schema: str) -> Json:
-    """A string that holds JSON of a schema of this document."""
+    """Return the schema of a string that contains JSON matching one of this document's schemas."""
     return {
         "type": "string",
         "contentMediaType": "application/json",
@@ -305,24 +327,31 @@ def _json_text(schema: str) -> Json:
 def _schemas() -> Json:
     envelope = Envelope.model_json_schema(ref_template="#/components/schemas/{model}")
     nested = envelope.pop("$defs")
-    types = {name: [str(role) for role in one.data.ROLES] for name, one in CONTRACTS.items()}
+    types = {
+        name: [str(role) for role in contract.data.ROLES] for name, contract in CONTRACTS.items()
+    }
     envelope["properties"]["type"] = {"type": "string", "enum": list(types)}
     envelope["x-published-by"] = types
     code = {"type": "string", "pattern": "^[A-Z_]+$"}
-    facts = {"type": "object", "description": "Facts for machines, by name; never a form's values."}
+    facts = {
+        "type": "object",
+        "description": "Machine-readable details, by name; never values that failed schema validation.",
+    }
     refused = _object({"code": code, "facts": facts})
     head = {
         "v": {"const": 1},
         "rx": {"type": "string", "format": "date-time", "examples": [format_ms(RX_MS)]},
         "by": {"type": "string", "pattern": "^[a-z]{2,20}/[0-9]{1,4}$"},
     }
-    said = _object({name: {"type": "integer" if name == "seq" else "string"} for name in _SAID})
+    said = _object(
+        {name: {"type": "integer" if name == "seq" else "string"} for name in _EXAMPLE_ENVELOPE}
+    )
     jws = {"$ref": "#/components/schemas/Jws"}
     return {
         "Jws": {
             "type": "string",
             "pattern": r"^[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+$",
-            "description": "Compact JWS (RFC 7515) with the header members alg, kid and typ `thidua-event+jws`; its "
+            "description": "Compact JWS (RFC 7515) with the header fields alg, kid and typ `thidua-event+jws`; its "
             "payload is an Event.",
             "examples": [JWS],
         },
@@ -335,7 +364,7 @@ def _schemas() -> Json:
             "examples": [HASH],
         },
         "Entry": {
-            "description": "Recorded; refused for state or rule; refused for its form, then without its values.",
+            "description": "A recorded event, an event refused by a rule, or an event that failed schema validation (stored without its values).",
             "oneOf": [
                 _object({**head, "jws": jws}),
                 _object({**head, "refused": refused, "jws": jws}),

@@ -1,7 +1,7 @@
 """
-Which process answers which path of the public site.
+The routing table that maps each path of the public site to the process that serves it.
 
-`make golden` writes this table for the proxy in `deploy/`; the sandbox's own proxy reads it directly.
+`make golden` generates the proxy configuration in `deploy/` from it; the sandbox's proxy reads it directly.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ Process: TypeAlias = Literal["web", "door", "ballots"]
 
 
 class Route(NamedTuple):
-    """A path and everything below it. With a slash at the end: only what is below it."""
+    """A route for a path and everything below it. A path with a trailing slash matches only what is below it."""
 
     path: str
     process: Process | None
-    """``None`` for paths that only the operator's own network may reach."""
+    """The process that serves the path, or ``None`` if the path is restricted to the operator's network."""
 
 
 ROUTES: Final = (
@@ -36,22 +36,22 @@ ROUTES: Final = (
     Route("/health", None),
     Route("/asyncapi", None),
 )
-"""All other paths are answered by ``web``: pages, desk, their API, the archive."""
+"""The explicit routes. ``web`` serves all other paths: the pages, the workspace, their API and the archive."""
 
 PROXY: Final = Path(__file__).parents[1] / "deploy" / "proxy" / "routes.conf"
 
 
 def process_of(path: str) -> Process | None:
-    """The process that answers *path*; ``None`` if the public site does not serve it."""
+    """Return the process that serves *path*, or ``None`` if the path is not public."""
     for route in ROUTES:
-        above = route.path.rstrip("/")
-        if path.startswith(f"{above}/") or path == route.path:
+        prefix = route.path.rstrip("/")
+        if path.startswith(f"{prefix}/") or path == route.path:
             return route.process
     return "web"
 
 
 def for_proxy() -> str:
-    """The table as lines of nginx's ``map``, from a path to a process."""
+    """Render the routing table as the body of an nginx ``map`` from paths to processes."""
     lines = ["# Written by `make golden` out of services/routing.py."]
     for path, process in ROUTES:
         pattern = f"^{path}" if path.endswith("/") else f"^{path}(/|$)"

@@ -1,4 +1,4 @@
-"""The emulation-cluster ledger for publishers and auditors: signed events, a log, its proof."""
+"""The library for publishers and auditors of an emulation cluster's ledger: signed events, the log and its proofs."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""Time on the wire (UTC, milliseconds, ``Z``), local days (+07:00), and the one wall clock."""
+"""Time handling: wire timestamps (UTC, milliseconds, ``Z``), local dates (+07:00), and the system clock."""
 
 from __future__ import annotations
 
@@ -8,39 +8,39 @@ from functools import lru_cache
 from time import time_ns
 from typing import Final
 
-_AHEAD: Final = timedelta(hours=7)
-LOCAL: Final = timezone(_AHEAD, "Asia/Ho_Chi_Minh")
-"""Vietnam's time: +07:00 the year round, so that replay needs no time zone database."""
+_UTC_OFFSET: Final = timedelta(hours=7)
+LOCAL: Final = timezone(_UTC_OFFSET, "Asia/Ho_Chi_Minh")
+"""Vietnam's time zone as a fixed +07:00 offset, so that replaying the log needs no time zone database."""
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MILLISECOND: Final = timedelta(milliseconds=1)
 _MINUTE_MS: Final = 60_000
 _INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z", re.ASCII)
-_NO_ZONE: Final = -len("+00:00")
-_NO_INSTANT: Final = "an instant is written as 2020-11-21T01:00:00.000Z"
+_ZONE_SUFFIX_START: Final = -len("+00:00")
+_INVALID_INSTANT_MESSAGE: Final = "an instant is written as 2020-11-21T01:00:00.000Z"
 _RFC3339: Final = re.compile(
     r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)", re.ASCII
 )
 
 
 def format_instant(moment: datetime) -> str:
-    """*moment* as it stands in the log: ``2020-11-21T01:00:00.000Z``, cut to milliseconds."""
-    return f"{moment.astimezone(UTC).isoformat(timespec='milliseconds')[:_NO_ZONE]}Z"
+    """Format *moment* as a log timestamp, truncated to milliseconds: ``2020-11-21T01:00:00.000Z``."""
+    return f"{moment.astimezone(UTC).isoformat(timespec='milliseconds')[:_ZONE_SUFFIX_START]}Z"
 
 
 def parse_instant(text: str) -> datetime:
-    """The moment that `format_instant` wrote; ValueError for any other text."""
+    """Parse a timestamp written by `format_instant`, raising ValueError for any other text."""
     if not _INSTANT.fullmatch(text):
-        raise ValueError(_NO_INSTANT)
+        raise ValueError(_INVALID_INSTANT_MESSAGE)
     return datetime.fromisoformat(text)
 
 
 @lru_cache(maxsize=16)
 def parse_rfc3339(text: str) -> datetime:
     """
-    The moment of a publisher's ``time``, in UTC; digits beyond microseconds are dropped.
+    Parse an RFC 3339 timestamp into UTC, dropping digits beyond microseconds.
 
-    Raises ValueError for anything but RFC 3339 with a zone.
+    Raise ValueError if the text is not RFC 3339 with a time zone.
     """
     match = _RFC3339.fullmatch(text)
     if match is None:
@@ -56,24 +56,24 @@ def parse_rfc3339(text: str) -> datetime:
 
 
 def to_ms(moment: datetime) -> int:
-    """Whole milliseconds since 1970, cut, never rounded up."""
+    """Convert a datetime to whole milliseconds since the Unix epoch, rounding down."""
     return (moment - _EPOCH) // _MILLISECOND
 
 
 def from_ms(ms: int) -> datetime:
-    """The moment *ms* milliseconds after 1970, in UTC."""
+    """Convert milliseconds since the Unix epoch to a UTC datetime."""
     return _EPOCH + timedelta(milliseconds=ms)
 
 
-# The events of one request arrive in one millisecond.
+# Cached because all events of one request share an arrival time.
 @lru_cache(maxsize=16)
 def format_ms(ms: int) -> str:
-    """Milliseconds as they stand in the log."""
+    """Format milliseconds since the Unix epoch as a log timestamp."""
     minute, rest = divmod(ms, _MINUTE_MS)
     return f"{_minute_text(minute)}{_SECONDS[rest // 1000]}{_MILLISECONDS[rest % 1000]}"
 
 
-# Entries come by the thousand, and those of one minute one after another.
+# Cached because entries are processed in bulk and consecutive ones usually share a minute.
 @lru_cache(maxsize=256)
 def _minute_text(minute: int) -> str:
     return f"{_EPOCH + timedelta(minutes=minute):%Y-%m-%dT%H:%M:}"
@@ -81,11 +81,11 @@ def _minute_text(minute: int) -> str:
 
 @lru_cache(maxsize=16)
 def parse_ms(text: str) -> int:
-    """The milliseconds of an instant of the log; ValueError for any other text."""
+    """Parse a log timestamp into milliseconds since the Unix epoch, raising ValueError for any other text."""
     try:
         rest = _SECOND_MS[text[17:20]] + _MILLISECOND_MS[text[20:]]
     except KeyError:
-        raise ValueError(_NO_INSTANT) from None
+        raise ValueError(_INVALID_INSTANT_MESSAGE) from None
     return _minute_ms(text[:17]) + rest
 
 
@@ -101,33 +101,33 @@ _MILLISECOND_MS: Final = {text: ms for ms, text in enumerate(_MILLISECONDS)}
 
 
 def local_day(moment: datetime) -> date:
-    """The day it is in Vietnam at *moment*."""
+    """Return the date in Vietnam at *moment*."""
     if moment.tzinfo is UTC:
-        return (moment + _AHEAD).date()
+        return (moment + _UTC_OFFSET).date()
     return moment.astimezone(LOCAL).date()
 
 
 def start_of_local_day(day: date) -> datetime:
-    """The moment, in UTC, at which *day* begins in Vietnam."""
+    """Return the UTC time at which *day* begins in Vietnam."""
     return datetime.combine(day, time.min, LOCAL).astimezone(UTC)
 
 
 def end_of_local_day(day: date) -> datetime:
-    """The moment, in UTC, at which *day* is over in Vietnam; no longer part of it."""
+    """Return the UTC time at which *day* ends in Vietnam. The bound is exclusive."""
     return start_of_local_day(day) + timedelta(days=1)
 
 
 class WallClock:
-    """The system's clock; only composition roots hold one."""
+    """The system clock. Only composition roots create one."""
 
     def now(self) -> datetime:
-        """The present moment in UTC, in whole milliseconds."""
+        """Return the current UTC time, truncated to milliseconds."""
         return from_ms(self.now_ms())
 
     def now_ms(self) -> int:
-        """The present moment in milliseconds since 1970."""
+        """Return the current time in milliseconds since the Unix epoch."""
         return to_ms(datetime.now(UTC))
 
     def now_ns(self) -> int:
-        """The present moment in nanoseconds since 1970, as spans are timed."""
+        """Return the current time in nanoseconds since the Unix epoch, for span timestamps."""
         return time_ns()

@@ -12,21 +12,21 @@ class ThiduaError(Exception):
     """Base class of all errors that this package raises on purpose."""
 
     remedy = "Đọc thông báo; chưa ghi gì. / Read the message; nothing was written."
-    """What to do about it, in one sentence for the person at the terminal."""
+    """One sentence of advice for the user on how to resolve the error."""
 
     def diagnostics(self) -> str:
-        """What to do about the error; subclasses override it when that depends on the details."""
+        """Return advice on how to resolve the error. Subclasses override this if it depends on the details."""
         return self.remedy
 
 
 class RetryError(ThiduaError):
-    """Temporary: the same call can succeed a little later."""
+    """A temporary error: the same call may succeed later."""
 
     remedy = "Thử lại sau ít phút; chưa ghi gì. / Try again in a moment; nothing was written."
 
 
 class RejectError(ThiduaError):
-    """Permanent: the input is invalid, and its sender must correct it."""
+    """A permanent error: the input is invalid and its sender must correct it."""
 
     remedy = (
         "Bên gửi phải sửa rồi ký lại; gửi lại y nguyên cũng vô ích. / "
@@ -35,7 +35,7 @@ class RejectError(ThiduaError):
 
 
 class StopError(ThiduaError):
-    """Fatal: continuing could do damage. The process stops, and an operator must investigate."""
+    """A fatal error: continuing could cause damage, so the process stops and an operator must investigate."""
 
     remedy = (
         "Để tiến trình dừng và so sổ với kho lưu. / "
@@ -56,7 +56,7 @@ class GateClosedError(RetryError):
 
     remedy = (
         "Kho lưu mở sổ sau khi so xong; xem tiến trình của kho lưu có chạy không. / "
-        "The archive opens the log after comparing it; see that the archive is running."
+        "The archive opens the log after comparing it; check that the archive is running."
     )
 
     def __init__(self, reason: str) -> None:
@@ -65,7 +65,7 @@ class GateClosedError(RetryError):
 
 
 class MalformedError(RejectError):
-    """Bytes that cannot be parsed; raised for every malformed input."""
+    """The input cannot be parsed. Every kind of malformed input raises this error."""
 
     def __init__(self, code: Code, path: str, given: str, expected: str) -> None:
         where = path or "the whole input"
@@ -129,7 +129,7 @@ class LogTrimmedError(StopError):
 
     def __init__(self, begins: int, fault: str = "no archive is set") -> None:
         super().__init__(
-            f"the log begins at position {begins}, what stands before is in the archive: {fault}"
+            f"the log begins at position {begins}, earlier entries are in the archive: {fault}"
         )
         self.begins = begins
 
@@ -143,5 +143,5 @@ class SettingsError(StopError):
         self.fault = fault
 
     def diagnostics(self) -> str:
-        """Names the environment variable to correct."""
+        """Return advice that names the environment variable to correct."""
         return f"Sửa {self.name} trong biến môi trường rồi chạy lại. / Correct {self.name} in the environment and start again."

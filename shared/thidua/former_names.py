@@ -1,8 +1,8 @@
 """
-Names of earlier releases: a program that imports them gets the very objects that stand elsewhere today.
+Import aliases for the module names of earlier releases, which resolve to the same objects at their new locations.
 
-A row of the table moves a module with all it holds, or, with a colon, one name. ``shared/thidua-stubs`` tells
-type checkers the same; ``make golden`` writes it from the table.
+Each row of the table maps a whole module or, with a colon, a single name. ``make golden`` generates the
+matching type stubs in ``shared/thidua-stubs`` from the table.
 """
 
 from __future__ import annotations
@@ -75,43 +75,43 @@ MOVED: Final = {
 
 
 class FormerNames:
-    """Finds a module by its former name when no other finder does; it is loaded once, whatever it is called."""
+    """A fallback import finder that resolves former module names. Each module is loaded only once, under either name."""
 
     @staticmethod
     def find_spec(
         name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Where the module stands that had this name."""
+        """Return the import spec for a former module name, or ``None`` for any other name."""
         del path, target
         if name not in MOVED:
             return None
-        return ModuleSpec(name, cast("Loader", FormerNames()), origin=_today(name).origin)
+        return ModuleSpec(name, cast("Loader", FormerNames()), origin=_current_spec(name).origin)
 
     @staticmethod
     def create_module(spec: ModuleSpec) -> ModuleType:
-        """Today's module itself, with the names that it had."""
+        """Import the module at its current location and add its former attribute names to it."""
         module = import_module(MOVED[spec.name])
-        for former, today in MOVED.items():
+        for former, current in MOVED.items():
             if former.startswith(f"{spec.name}:"):
-                home, _, name = today.partition(":")
-                setattr(module, former.partition(":")[2], getattr(import_module(home), name))
+                module_name, _, name = current.partition(":")
+                setattr(module, former.partition(":")[2], getattr(import_module(module_name), name))
         spec.loader_state = module.__spec__
         return module
 
     @staticmethod
     def exec_module(module: ModuleType) -> None:
-        """Give the module its own spec back: the import system has put that of the former name in its place."""
+        """Restore the module's own spec, which the import system has replaced with that of the former name."""
         if module.__spec__ is not None:
             module.__spec__ = module.__spec__.loader_state
 
     @staticmethod
     def get_code(name: str) -> CodeType | None:
-        """What ``python -m`` runs under a former name."""
-        spec = _today(name)
+        """Return the code that ``python -m`` runs for a former module name."""
+        spec = _current_spec(name)
         return cast("InspectLoader", spec.loader).get_code(spec.name)
 
 
-def _today(name: str) -> ModuleSpec:
+def _current_spec(name: str) -> ModuleSpec:
     spec = find_spec(MOVED[name])
     if spec is None:
         raise ModuleNotFoundError(name=name)

@@ -1,9 +1,9 @@
 """
-A file that only grows: every append is one line with its checksum, on the disk before it returns.
+An append-only journal file. Each append is one checksummed line and is fsynced before the call returns.
 
-A process killed or a machine that lost power in the middle of an append leaves a last line that does
-not check; it was never acknowledged and is cut at the next append. Any other line that does not check
-means that somebody else wrote into the file, and nothing is done with it.
+A crash or power loss during an append leaves a last line with a bad checksum. That line was never
+acknowledged and is truncated by the next append. A bad checksum on any other line means that something else
+modified the file, which is then left untouched.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ __all__ = [
     "sync_folder",
 ]
 
-_CHECKSUM: Final = 8
+_CHECKSUM_LENGTH: Final = 8
 
 
 class JournalDamagedError(StopError):
-    """A line before the last one does not check: the file was changed by something else."""
+    """A journal line other than the last has a bad checksum, so something else has modified the file."""
 
     remedy = (
         "Giữ nguyên tệp, khôi phục từ bản sao lưu. / "
@@ -48,18 +48,16 @@ class JournalDamagedError(StopError):
 
 
 class JournalUnwritableError(RetryError):
-    """The file cannot be written: no room, no right, or a broken disk."""
+    """The journal cannot be written because of a full disk, missing permissions or a disk failure."""
 
-    remedy = (
-        "Chưa có gì được ghi nhận. / Nothing was taken; make room or mend the right, then repeat."
-    )
+    remedy = "Chưa có gì được ghi nhận. / Nothing was saved. Free up space or fix the permissions, then retry."
 
     def __init__(self, path: Path, reason: str) -> None:
         super().__init__(f"{path}: không ghi được / cannot be written: {reason}")
 
 
 class LockedError(RetryError):
-    """Another process holds the lock that allows one holder only."""
+    """Another process holds the exclusive lock."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(f"{path}: tiến trình khác đang giữ / held by another process")
@@ -67,9 +65,9 @@ class LockedError(RetryError):
 
 class Journal:
     """
-    Records of one file, in the order of their appends; several processes may share it.
+    An append-only file of JSON records, which several processes may share.
 
-    ``read`` goes on where it last ended. ``append`` must be called while holding ``locked()``.
+    ``read`` resumes where it last stopped. ``append`` must be called while holding ``locked()``.
     """
 
     def __init__(self, path: Path) -> None:
@@ -78,21 +76,21 @@ class Journal:
 
     @contextmanager
     def locked(self) -> Iterator[None]:
-        """Hold the file for a moment, waiting for whoever holds it; raises ``JournalUnwritableError``."""
+        """Hold the short-term write lock, waiting for it if necessary. May raise ``JournalUnwritableError``."""
         with held(self.path.with_suffix(".lock"), wait=True):
             yield
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Be the one process that acts on the file for longer; raises ``LockedError`` when another does."""
+        """Hold the long-term exclusive lock on the journal, raising ``LockedError`` if another process has it."""
         with held(self.path.with_suffix(".busy"), wait=False):
             yield
 
     def read(self) -> list[dict[str, Any]]:
         """
-        The records appended since the last time.
+        Return the records appended since the last call.
 
-        Raises ``JournalDamagedError`` when a line that others follow does not check.
+        Raise ``JournalDamagedError`` if a line with a bad checksum is followed by a valid one.
         """
         try:
             with self.path.open("rb") as file:
@@ -103,12 +101,12 @@ class Journal:
         except OSError as error:
             raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
         records: list[dict[str, Any]] = []
-        # Release 0.1.0 ended lines as Windows does there; inside a line neither byte can stand.
+        # Release 0.1.0 wrote CRLF line endings on Windows. Neither byte can occur inside a line.
         lines = fresh.splitlines(keepends=True)
         for number, line in enumerate(lines):
-            batch = _checked(line)
+            batch = _parse_line(line)
             if batch is None:
-                if any(_checked(later) is not None for later in lines[number + 1 :]):
+                if any(_parse_line(later) is not None for later in lines[number + 1 :]):
                     raise JournalDamagedError(self.path, self._offset)
                 break
             records += batch
@@ -117,9 +115,9 @@ class Journal:
 
     def append(self, records: list[dict[str, Any]]) -> None:
         """
-        Write *records* as one line, all or none; when it returns they are on the disk.
+        Append *records* atomically as one line and fsync the file.
 
-        Call it under ``locked()`` and after ``read()``. A torn last line is cut first.
+        Call this under ``locked()`` and after ``read()``. An incomplete last line is truncated first.
         """
         text = json.dumps(records, ensure_ascii=False, separators=(",", ":")).encode()
         line = b"%08x %s\n" % (zlib.crc32(text), text)
@@ -129,7 +127,7 @@ class Journal:
             try:
                 os.ftruncate(file, self._offset)
                 os.lseek(file, self._offset, os.SEEK_SET)
-                _write(file, line, self._offset)
+                _write_and_sync(file, line, self._offset)
             finally:
                 os.close(file)
             if is_new:
@@ -139,11 +137,11 @@ class Journal:
         self._offset += len(line)
 
 
-def _write(file: int, line: bytes, offset: int) -> None:
+def _write_and_sync(file: int, line: bytes, offset: int) -> None:
     try:
-        left = memoryview(line)
-        while left:
-            left = left[os.write(file, left) :]
+        remaining = memoryview(line)
+        while remaining:
+            remaining = remaining[os.write(file, remaining) :]
         os.fsync(file)
     except OSError:
         with suppress(OSError):
@@ -151,9 +149,9 @@ def _write(file: int, line: bytes, offset: int) -> None:
         raise
 
 
-def _checked(line: bytes) -> list[dict[str, Any]] | None:
-    """The records of a line with its end; ``None`` when it does not check."""
-    checksum, text = line[:_CHECKSUM], line[_CHECKSUM + 1 :].rstrip(b"\r\n")
+def _parse_line(line: bytes) -> list[dict[str, Any]] | None:
+    """Return the records in a journal line, or ``None`` if the line is unterminated or its checksum is wrong."""
+    checksum, text = line[:_CHECKSUM_LENGTH], line[_CHECKSUM_LENGTH + 1 :].rstrip(b"\r\n")
     if not line.endswith((b"\n", b"\r")) or checksum != b"%08x" % zlib.crc32(text):
         return None
     records: list[dict[str, Any]] = json.loads(text)
@@ -162,7 +160,7 @@ def _checked(line: bytes) -> list[dict[str, Any]] | None:
 
 @contextmanager
 def held(path: Path, *, wait: bool) -> Iterator[None]:
-    """Hold the lock file *path*; raises ``LockedError`` when another does and nobody is to *wait*."""
+    """Hold the lock file *path*, raising ``LockedError`` if it is already locked and *wait* is false."""
     with ExitStack() as stack:
         try:
             stack.enter_context(locked(path, wait=wait))

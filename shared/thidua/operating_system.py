@@ -1,4 +1,4 @@
-"""What differs between Linux, macOS and Windows: files, folders, locks and consoles. Nothing else of ours assumes a system."""
+"""All platform-specific code for Linux, macOS and Windows: files, folders, locks and console encodings."""
 
 from __future__ import annotations
 
@@ -11,36 +11,39 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-_BYTES: Final = getattr(os, "O_BINARY", 0)
-"""Windows opens a descriptor as text otherwise, and turns every line feed written into two bytes."""
-_AS_IT_IS: Final = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
-"""No link is followed and no pipe waited for; Windows has neither flag, and its callers check what they opened."""
+_BINARY_FLAG: Final = getattr(os, "O_BINARY", 0)
+"""The binary mode flag. Without it, Windows opens descriptors in text mode and writes each line feed as CRLF."""
+_UNTRUSTED_FLAGS: Final = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
+"""The flags that avoid following symlinks and blocking on pipes. Windows has neither, so callers check what they opened."""
 _PRIVATE_FOLDER: Final = 0o700
 _PRIVATE_FILE: Final = 0o600
-_LETTERS: Final = "ếởữđ–…"
-"""Some of what Vietnamese and our messages need; code pages 1258 and 1252 lack most of it."""
+_SAMPLE_CHARACTERS: Final = "ếởữđ–…"
+"""Sample characters needed for Vietnamese text and messages. Code pages 1258 and 1252 lack most of them."""
 
 
 def open_untrusted(path: Path) -> int:
-    """A descriptor to read what a stranger has put at *path*."""
-    return os.open(path, os.O_RDONLY | _BYTES | _AS_IT_IS)
+    """Open an untrusted file for reading, without following symlinks, and return its descriptor."""
+    return os.open(path, os.O_RDONLY | _BINARY_FLAG | _UNTRUSTED_FLAGS)
 
 
 def open_private(path: Path, *, new: bool = False) -> int:
     """
-    A descriptor to read and write a file that its owner alone reads; it is made when it is not there.
+    Open or create a file that only its owner can access, and return a read-write descriptor.
 
-    With *new* raises ``FileExistsError`` for one that is there.
+    With *new*, raise ``FileExistsError`` if the file already exists.
     """
-    return os.open(path, os.O_RDWR | os.O_CREAT | _BYTES | (os.O_EXCL if new else 0), _PRIVATE_FILE)
+    return os.open(
+        path, os.O_RDWR | os.O_CREAT | _BINARY_FLAG | (os.O_EXCL if new else 0), _PRIVATE_FILE
+    )
 
 
 @contextmanager
 def locked(path: Path, *, wait: bool) -> Iterator[None]:
     """
-    Hold the lock file *path*, made with its folder; the system lets go of it when the process ends, however that comes.
+    Hold an exclusive lock on the file *path*, creating it and its folder if necessary.
 
-    Raises ``BlockingIOError`` when another holds it and nobody is to *wait*.
+    The operating system releases the lock when the process ends, however it ends. Raise ``BlockingIOError``
+    if the file is already locked and *wait* is false.
     """
     path.parent.mkdir(parents=True, exist_ok=True, mode=_PRIVATE_FOLDER)
     file = open_private(path)
@@ -53,15 +56,15 @@ def locked(path: Path, *, wait: bool) -> Iterator[None]:
 
 def write_every_letter(*streams: Any) -> None:
     """
-    Let no letter of a message end a command: a stream whose code page lacks Vietnamese letters writes UTF-8.
+    Switch streams that cannot encode Vietnamese to UTF-8, so that printing a message never raises an error.
 
-    Windows gives such a code page to whatever is no console: a file, a pipe, a scheduled task.
+    Windows uses such a code page for any output that is not a console: a file, a pipe or a scheduled task.
     """
     for stream in streams:
         if not hasattr(stream, "reconfigure"):
             continue
         try:
-            _LETTERS.encode(stream.encoding)
+            _SAMPLE_CHARACTERS.encode(stream.encoding)
         except UnicodeEncodeError:
             stream.reconfigure(encoding="utf-8")
         stream.reconfigure(errors="backslashreplace")
@@ -71,12 +74,12 @@ if sys.platform == "win32":
     import msvcrt
 
     def sync_folder(folder: Path) -> None:
-        """Nothing to do: folders cannot be opened, and the system makes new names last itself."""
+        """Do nothing: Windows cannot open a folder for syncing and persists new directory entries by itself."""
 
     def _lock(file: int, *, wait: bool) -> None:
         while True:
             try:
-                # LK_LOCK gives up after ten seconds; somebody may hold the file for longer.
+                # LK_LOCK gives up after ten seconds, but the lock may be held for longer.
                 msvcrt.locking(file, msvcrt.LK_LOCK if wait else msvcrt.LK_NBLCK, 1)
             except OSError:
                 if not wait:
@@ -87,7 +90,7 @@ else:
     import fcntl
 
     def sync_folder(folder: Path) -> None:
-        """Make the names of new files last."""
+        """Flush a folder's directory entries to disk, so that new files survive a crash."""
         descriptor = os.open(folder, os.O_RDONLY)
         try:
             os.fsync(descriptor)

@@ -1,4 +1,4 @@
-"""Text as people's programs save it and as it comes through a pipe: byte order marks, UTF-16, letters lost on the way."""
+"""Decoding of text from users' files and pipes: byte order marks, UTF-16, and detection of encoding damage."""
 
 from __future__ import annotations
 
@@ -7,25 +7,25 @@ import re
 from contextlib import suppress
 from typing import Final
 
-# UTF-32 first: its mark begins with that of UTF-16.
-_MARKS: Final = (
+# UTF-32 comes before UTF-16 because its byte order mark starts with the UTF-16 one.
+_BYTE_ORDER_MARKS: Final = (
     (codecs.BOM_UTF8, "utf-8"),
     (codecs.BOM_UTF32_LE, "utf-32-le"),
     (codecs.BOM_UTF16_LE, "utf-16-le"),
     (codecs.BOM_UTF16_BE, "utf-16-be"),
 )
-_PAGES: Final = ("latin-1", "cp1252", "cp1258", "cp437")
-_LOST: Final = re.compile(r"\?[^\W\d_]|\?\?")
-"""A question mark inside a word; one behind it may be a question."""
+_CODE_PAGES: Final = ("latin-1", "cp1252", "cp1258", "cp437")
+_LOST_LETTER: Final = re.compile(r"\?[^\W\d_]|\?\?")
+"""The pattern for a question mark inside a word, which suggests a lost letter. A trailing one may be punctuation."""
 
 
 def as_utf8(raw: bytes) -> bytes:
     """
-    The bytes of a text file in UTF-8 and without a byte order mark.
+    Convert a text file's bytes to UTF-8 without a byte order mark.
 
-    Notepad and PowerShell save UTF-16 or begin a file with a mark. A file without one stays as it is, whatever it holds.
+    Notepad and PowerShell save UTF-16 or add a byte order mark. A file without a mark is returned unchanged.
     """
-    for mark, encoding in _MARKS:
+    for mark, encoding in _BYTE_ORDER_MARKS:
         if raw.startswith(mark):
             with suppress(UnicodeDecodeError):
                 return raw[len(mark) :].decode(encoding).encode()
@@ -34,13 +34,14 @@ def as_utf8(raw: bytes) -> bytes:
 
 def has_lost_letters(text: str) -> bool:
     """
-    Whether *text* went through a code page that lacks Vietnamese letters.
+    Return whether *text* was damaged by a code page that lacks Vietnamese letters.
 
-    PowerShell 5 pipes a question mark for each of them; a program that takes UTF-8 for a code page makes two or three signs of one.
+    PowerShell 5 pipes a question mark for each such letter, and a program that decodes UTF-8 as a code page
+    turns one letter into two or three characters.
     """
-    if "\ufffd" in text or any(_LOST.search(w) for w in text.split() if "://" not in w):
+    if "\ufffd" in text or any(_LOST_LETTER.search(w) for w in text.split() if "://" not in w):
         return True
-    for page in _PAGES:
+    for page in _CODE_PAGES:
         with suppress(UnicodeError):
             if text.encode(page).decode() != text:
                 return True

@@ -1,4 +1,4 @@
-"""The log: entries at dense positions, written by one atomic append and never changed."""
+"""The event log: immutable entries at consecutive positions, written by atomic appends."""
 
 from thidua.log.entry import (
     Entry,

@@ -1,13 +1,13 @@
--- Admit events, dry runs and wake-ups to inboxes; the arrival is set here and never goes back.
+-- Add events, dry runs and wake-ups to inboxes. The arrival time is set here and never decreases.
 -- KEYS 1 open, 2 clock, 3 offsets
--- ARGV prefix, sandbox '1' or '0', what the clock should say in ms and how far it may be from that ('' when not known),
+-- ARGV prefix, sandbox '1' or '0', the expected clock time in ms and the allowed deviation ('' if unknown),
 --      drained publisher or '', its expected offset, its new offset,
---      how many entries may wait in an inbox (0 without bound),
---      '' or, when one is traced, 55 characters for each item: its traceparent, or blanks,
---      n lines 'SERVICE SUBJECT ARRIVAL KIND' (the arrival in ms counts in a sandbox; the kind is 'jws', 'dry' or 'wake')
---      and n of what is admitted, each of both ended by a line feed, which no item has inside,
---      n, n x (event hash, answer), n, n x (event hash, position, outcome, code): told to the drained publisher
--- Per item: the inbox id, or 'clock <ms>' when a sandbox subject has seen a later arrival; then what the clock said.
+--      the maximum inbox length (0 for no limit),
+--      '' or, if any item is traced, 55 characters for each item: its traceparent, or blanks,
+--      n lines 'SERVICE SUBJECT ARRIVAL KIND' (the arrival, in ms, is used only in a sandbox; the kind is 'jws', 'dry' or 'wake')
+--      and n item contents; each line and content ends with a line feed, which items never contain,
+--      n, n x (event hash, answer), n, n x (event hash, position, outcome, code): sent to the drained publisher
+-- Returns, per item, the inbox id or 'clock <ms>' if a sandbox subject already has a later arrival; then the clock time.
 local prefix, sandbox, expected, apart, publisher = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5]
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
 if redis.call('GET', KEYS[1]) ~= run then return {'gate'} end

@@ -2,12 +2,12 @@
 -- KEYS 1 log, 2 open, 3 heads, 4 chains, 5 offsets, 6 inbox, 7 answers, 8 said
 -- ARGV prefix, service, expected offset, new offset, position followed to,
 --      n, n x (subject, head), n, n x (chain, before, after),
---      n, n entries and n lines 'ID-KEY PUBLISHER HASH OUTCOME CODE CHAIN SUBJECT…' with '-' for what is not there,
---      each of both ended by a line feed, which no entry has inside,
+--      n, n entries and n lines 'ID-KEY PUBLISHER HASH OUTCOME CODE CHAIN SUBJECT…' with '-' for absent values,
+--      each entry and line ends with a line feed, which entries never contain,
 --      n, n x (number of the entry, erasable bytes),
 --      n, n x (publisher, event hash, answer),
---      n, n x (number of the entry, traceparent): kept in a ring of 4096 beside the log,
---      n, n x (service, ms): from when on its arrivals are stamped, after a clock that was wrong,
+--      n, n x (number of the entry, traceparent): kept outside the log in a ring buffer of 4096,
+--      n, n x (service, ms): the time from which its arrivals continue after a clock correction,
 --      further id keys that must be unused, each ended by a line feed
 local prefix, service, at = ARGV[1], ARGV[2], 6
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
@@ -49,7 +49,7 @@ local erasable_at = at + 3
 local answers_at = erasable_at + 1 + 2 * tonumber(ARGV[erasable_at])
 
 local heads, first, ends = {}, last + 1, 0
-local places, arrived, is_told = {}, '', true
+local places, arrived, has_chains = {}, '', true
 for id, publisher, hash, outcome, code, chain, subjects in
     string.gmatch(lines, '(%S+) (%S+) (%S+) (%S+) (%S+) (%S+)([^\n]*)\n') do
   last = last + 1
@@ -60,7 +60,7 @@ for id, publisher, hash, outcome, code, chain, subjects in
   redis.call('XADD', KEYS[1], position .. '-0', 'e', entry)
   local rx, key = string.sub(entry, 14, 37), prefix .. 'links:' .. chain
   if rx > arrived then arrived = rx end
-  if chain == '-' then is_told = false end
+  if chain == '-' then has_chains = false end
   places[key] = (places[key] or '') .. place
   if id ~= '-' then redis.call('HSET', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4), position) end
   if publisher ~= '-' then
@@ -98,14 +98,14 @@ local corrected_at = at + 2 * n
 for i = 1, tonumber(ARGV[corrected_at]) do
   redis.call('HSET', prefix .. 'clock', ARGV[corrected_at + 2 * i - 1], ARGV[corrected_at + 2 * i])
 end
--- Last, and whatever comes of it: an older access list may not allow it.
+-- Traces are written last and errors are ignored, because an older ACL may forbid the write.
 for i = 1, n do
   local position = first + tonumber(ARGV[at])
   redis.pcall('HSET', prefix .. 'traces', position % 4096, position .. ' ' .. ARGV[at + 1]); at = at + 2
 end
--- Where entries stand is noted as index.lua does, when it is for all before them.
+-- Index the new entries as index.lua does, provided that all earlier entries are indexed.
 local indexed = redis.pcall('HMGET', prefix .. 'indexed', 'position', 'clock')
-if is_told and last >= first and indexed[1] == tostring(first - 1) then
+if has_chains and last >= first and indexed[1] == tostring(first - 1) then
   if arrived < (indexed[2] or '') then arrived = indexed[2] end
   if type(redis.pcall('HSET', prefix .. 'indexed', 'position', last, 'clock', arrived)) == 'number' then
     for key, packed in pairs(places) do redis.call('APPEND', key, packed) end

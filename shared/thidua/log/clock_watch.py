@@ -1,9 +1,10 @@
 """
-Whether the clock that stamps arrivals runs on as time does.
+Detection of jumps in the wall clock that timestamps incoming events.
 
-Redis stamps them with its wall clock, which a person, a failed battery or a wrong time server can set. A stamp
-never goes back, so one that is months ahead makes everything after it late. Time that only runs tells such a jump;
-until the two agree again, nothing is stamped.
+Redis timestamps arrivals with its wall clock, which a person, a dead battery or a faulty time server can
+change. Arrival times never decrease, so one that is months ahead would make every later event late. Comparing
+the wall clock with a monotonic clock reveals such a jump, and no events are admitted until the two agree
+again.
 """
 
 from __future__ import annotations
@@ -21,57 +22,57 @@ if TYPE_CHECKING:
     from thidua.log.redis_log import RedisLog
 
 MOST_APART_MS: Final = 60_000
-"""How far the wall clock may step at once; time servers correct less than that in ordinary work."""
-_SECONDS: Final = 5
-# Counts while the machine sleeps too, where the system has such a clock.
-_RUNNING: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+"""The largest wall clock step that is tolerated, in milliseconds. Normal time server corrections are smaller."""
+_CHECK_INTERVAL_SECONDS: Final = 5
+# CLOCK_BOOTTIME, where available, keeps counting while the machine is suspended.
+_MONOTONIC_CLOCK: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
 
 def running_ms() -> int:
-    """Milliseconds of a clock that nobody can set."""
-    return time.clock_gettime_ns(_RUNNING) // 1_000_000
+    """Return the time of a monotonic clock in milliseconds."""
+    return time.clock_gettime_ns(_MONOTONIC_CLOCK) // 1_000_000
 
 
 class ClockWatch:
     """
-    Compares a wall clock with time that only runs, from one look to the next.
+    A monitor that detects wall clock jumps by comparing successive readings with a monotonic clock.
 
-    Each look that agrees is what the next one is compared with, so two clocks that drift apart slowly are no jump.
-    After a jump that stands, a restart of the process takes the clock as it is then.
+    Each reading within tolerance becomes the new baseline, so slow drift does not count as a jump. After a
+    permanent jump, restarting the process accepts the clock's new time.
     """
 
     def __init__(self, running: Callable[[], int] = running_ms) -> None:
         self._running = running
-        self._agreed: int | None = None
+        self._baseline_offset: int | None = None
         self.apart_ms = 0
-        """How far the wall clock is from where it should be; 0 while that is no jump."""
+        """The size of the detected jump in milliseconds, or 0 if there is none."""
 
     def expected_ms(self) -> int | None:
-        """What the wall clock should say now; ``None`` before the first look."""
-        return None if self._agreed is None else self._running() + self._agreed
+        """Return the expected wall clock time, or ``None`` before the first reading."""
+        return None if self._baseline_offset is None else self._running() + self._baseline_offset
 
     def saw(self, wall_ms: int) -> None:
-        """Note what the wall clock says now."""
+        """Record a wall clock reading and check it for a jump."""
         expected = self.expected_ms()
         apart = 0 if expected is None else wall_ms - expected
         if abs(apart) > MOST_APART_MS:
             self.apart_ms = apart
         else:
             self.apart_ms = 0
-            self._agreed = wall_ms - self._running()
+            self._baseline_offset = wall_ms - self._running()
 
     def fault(self) -> str | None:
-        """In words why nothing may be stamped; ``None`` while the clock runs on."""
+        """Return a message that describes the clock jump, or ``None`` if there is none."""
         if not self.apart_ms:
             return None
-        way = "ahead" if self.apart_ms > 0 else "back"
+        direction = "ahead" if self.apart_ms > 0 else "back"
         seconds = abs(self.apart_ms) // 1000
-        return f"the clock jumped {way} by {seconds} s, arrivals are held: date -u"
+        return f"the clock jumped {direction} by {seconds} s, arrivals are held: date -u"
 
 
 async def keep_watch(event_log: RedisLog) -> None:
-    """Look at the clock for ever, also while nothing arrives."""
+    """Check the Redis clock periodically until cancelled, even while no events arrive."""
     while True:
         with suppress(RedisError, OSError):
             await event_log.look_at_clock()
-        await asyncio.sleep(_SECONDS)
+        await asyncio.sleep(_CHECK_INTERVAL_SECONDS)

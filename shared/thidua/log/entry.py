@@ -1,7 +1,7 @@
 """
-An entry: the exact bytes at one position of the log. Their hash is a leaf of the Merkle tree.
+Log entries: the exact bytes stored at one log position, whose hash is a leaf of the Merkle tree.
 
-They are written once and never serialised again; all members are read from these bytes.
+An entry is written once and never serialised again; all of its fields are read from those bytes.
 """
 
 from __future__ import annotations
@@ -16,19 +16,19 @@ from thidua.clock import format_ms, parse_ms
 from thidua.errors import StopError
 
 MAX_ENTRY_BYTES: Final = 65_535
-"""A tile bundle of the archive stores the length of each entry in 16 bits."""
+"""The maximum size of an entry. The archive's tile bundles store each entry's length in 16 bits."""
 
-_RECORDED: Final = re.compile(
+_RECORDED_PREFIX: Final = re.compile(
     rb'\{"v":1,"rx":"([0-9TZ:.-]{24})","by":"([a-z]{2,20}/[0-9]{1,4})","jws":"'
 )
-_LONGEST_FACT: Final = 60
-_MOST_PARTS: Final = 3
-_END: Final = b'"}'
-_JWS: Final = (string.ascii_letters + string.digits + "-_.").encode()
-_BY: Final = re.compile(r"[a-z]{2,20}/[0-9]{1,4}")
-_REFUSED: Final = ("v", "rx", "by", "refused", "jws")
-_SAID: Final = ("v", "rx", "by", "refused", "said")
-_WAS_SAID: Final = {
+_MAX_FACT_LENGTH: Final = 60
+_MAX_FACT_ITEMS: Final = 3
+_RECORDED_SUFFIX: Final = b'"}'
+_JWS_ALPHABET: Final = (string.ascii_letters + string.digits + "-_.").encode()
+_JUDGE_PATTERN: Final = re.compile(r"[a-z]{2,20}/[0-9]{1,4}")
+_REFUSED_FIELDS: Final = ("v", "rx", "by", "refused", "jws")
+_SAID_FIELDS: Final = ("v", "rx", "by", "refused", "said")
+_SAID_FIELD_TYPES: Final = {
     "hash": str,
     "kid": str,
     "seq": int,
@@ -40,7 +40,7 @@ _WAS_SAID: Final = {
 
 
 class EntryError(StopError):
-    """The bytes at a position of the log are no valid entry."""
+    """The bytes at a log position are not a valid entry."""
 
     def __init__(self, position: int, fault: str) -> None:
         super().__init__(f"position {position} holds no entry: {fault}")
@@ -50,10 +50,10 @@ class EntryError(StopError):
 
 class Entry(NamedTuple):
     """
-    One entry. The event is recorded if ``refused`` is missing.
+    One parsed log entry. Its event was accepted if ``refused`` is ``None``.
 
-    ``refused`` has ``code`` and ``facts``. An event refused for its form has ``said`` instead of ``jws``: its hash
-    and envelope, without the data.
+    ``refused`` holds ``code`` and ``facts``. An event that failed schema validation has ``said`` instead of
+    ``jws``: its hash and envelope, without the data.
     """
 
     position: int
@@ -71,48 +71,52 @@ class Entry(NamedTuple):
 
 
 def write_recorded(rx_ms: int, by: str, jws: bytes) -> bytes:
-    """The entry of an accepted event."""
-    return _bounded(
+    """Serialise the log entry for an accepted event."""
+    return _check_size(
         b'{"v":1,"rx":"%b","by":"%b","jws":"%b"}' % (format_ms(rx_ms).encode(), by.encode(), jws)
     )
 
 
 def write_refused(rx_ms: int, by: str, code: str, facts: Mapping[str, object], jws: bytes) -> bytes:
     """
-    The entry of an event that a rule refuses, with its public reason.
+    Serialise the log entry for an event that a rule refused, including the public reason.
 
-    If the facts do not fit beside the event they are shortened, always in the same way, or left out.
+    If the facts make the entry too large, they are shortened deterministically or omitted.
     """
-    cut = {name: _cut(fact) for name, fact in facts.items()}
-    for told in (facts, cut):
-        refused = _json({"code": code, "facts": told})
-        raw = _refused(rx_ms, by, refused, jws)
+    shortened = {name: _shorten_fact(fact) for name, fact in facts.items()}
+    for candidate in (facts, shortened):
+        refused = _encode_json({"code": code, "facts": candidate})
+        raw = _encode_refused(rx_ms, by, refused, jws)
         if len(raw) <= MAX_ENTRY_BYTES:
             return raw
-    return _bounded(_refused(rx_ms, by, _json({"code": code, "facts": {}}), jws))
+    return _check_size(_encode_refused(rx_ms, by, _encode_json({"code": code, "facts": {}}), jws))
 
 
 def write_said(
     rx_ms: int, by: str, code: str, facts: Mapping[str, object], said: Mapping[str, object]
 ) -> bytes:
-    """The entry of an event refused for its form: hash, envelope and faults, without any of its values."""
+    """Serialise the log entry for an event that failed schema validation: hash, envelope and errors, but no data values."""
     head = (
         format_ms(rx_ms).encode(),
         by.encode(),
-        _json({"code": code, "facts": facts}),
-        _json(said),
+        _encode_json({"code": code, "facts": facts}),
+        _encode_json(said),
     )
-    return _bounded(b'{"v":1,"rx":"%b","by":"%b","refused":%b,"said":%b}' % head)
+    return _check_size(b'{"v":1,"rx":"%b","by":"%b","refused":%b,"said":%b}' % head)
 
 
 def read_entry(position: int, raw: bytes) -> Entry:
-    """Parses *raw*. Raises :class:`EntryError`, and nothing else, for invalid bytes."""
+    """Parse the bytes of a log entry. Invalid bytes raise :class:`EntryError` and no other exception."""
     try:
-        if (begin := _RECORDED.match(raw)) and raw.endswith(_END) and len(raw) <= MAX_ENTRY_BYTES:
-            jws = raw[begin.end() : -len(_END)]
+        if (
+            (prefix := _RECORDED_PREFIX.match(raw))
+            and raw.endswith(_RECORDED_SUFFIX)
+            and len(raw) <= MAX_ENTRY_BYTES
+        ):
+            jws = raw[prefix.end() : -len(_RECORDED_SUFFIX)]
             # Checks the alphabet of a JWS in a third of the time of a regular expression.
-            if jws and not jws.translate(None, _JWS):
-                rx, by = begin.groups()
+            if jws and not jws.translate(None, _JWS_ALPHABET):
+                rx, by = prefix.groups()
                 return Entry(position, parse_ms(rx.decode()), by.decode(), raw, jws)
         return _read_refused(position, raw)
     except (ValueError, RecursionError) as error:
@@ -120,23 +124,23 @@ def read_entry(position: int, raw: bytes) -> Entry:
 
 
 def arrival_of(raw: bytes) -> int:
-    """The arrival in an entry's bytes, in milliseconds."""
+    """Return the arrival time in milliseconds from an entry's raw bytes."""
     return parse_ms(raw[13:37].decode())
 
 
 def _read_refused(position: int, raw: bytes) -> Entry:
     if len(raw) > MAX_ENTRY_BYTES:
         raise EntryError(position, f"{len(raw)} bytes, at most {MAX_ENTRY_BYTES}")
-    members = json.loads(raw)
+    fields = json.loads(raw)
     if (
-        not isinstance(members, dict)
-        or tuple(members) not in (_REFUSED, _SAID)
-        or members["v"] != 1
+        not isinstance(fields, dict)
+        or tuple(fields) not in (_REFUSED_FIELDS, _SAID_FIELDS)
+        or fields["v"] != 1
     ):
         raise EntryError(position, "other members than an entry's")
-    if _json(members) != raw:
+    if _encode_json(fields) != raw:
         raise EntryError(position, "bytes that no log writes: a member twice, or blanks")
-    refused, by, rx = members["refused"], members["by"], members["rx"]
+    refused, by, rx = fields["refused"], fields["by"], fields["rx"]
     if (
         not isinstance(refused, dict)
         or tuple(refused) != ("code", "facts")
@@ -144,15 +148,15 @@ def _read_refused(position: int, raw: bytes) -> Entry:
         or not isinstance(refused["facts"], dict)
     ):
         raise EntryError(position, "a refusal without code and facts")
-    if not isinstance(by, str) or not _BY.fullmatch(by) or not isinstance(rx, str):
+    if not isinstance(by, str) or not _JUDGE_PATTERN.fullmatch(by) or not isinstance(rx, str):
         raise EntryError(position, "no judge or no arrival")
-    said = members.get("said")
-    jws = members.get("jws")
+    said = fields.get("said")
+    jws = fields.get("jws")
     if jws is not None and not isinstance(jws, str):
         raise EntryError(position, "the event is no JWS")
-    if "said" in members and (
+    if "said" in fields and (
         not isinstance(said, dict)
-        or {name: type(value) for name, value in said.items()} != _WAS_SAID
+        or {name: type(value) for name, value in said.items()} != _SAID_FIELD_TYPES
     ):
         raise EntryError(position, "other members than what was said has")
     return Entry(
@@ -160,22 +164,22 @@ def _read_refused(position: int, raw: bytes) -> Entry:
     )
 
 
-def _refused(rx_ms: int, by: str, refused: bytes, jws: bytes) -> bytes:
+def _encode_refused(rx_ms: int, by: str, refused: bytes, jws: bytes) -> bytes:
     head = format_ms(rx_ms).encode(), by.encode(), refused, jws
     return b'{"v":1,"rx":"%b","by":"%b","refused":%b,"jws":"%b"}' % head
 
 
-def _cut(fact: object) -> object:
+def _shorten_fact(fact: object) -> object:
     if isinstance(fact, list | tuple):
-        return [_cut(part) for part in fact[:_MOST_PARTS]]
-    return fact if isinstance(fact, int) else str(fact)[:_LONGEST_FACT]
+        return [_shorten_fact(part) for part in fact[:_MAX_FACT_ITEMS]]
+    return fact if isinstance(fact, int) else str(fact)[:_MAX_FACT_LENGTH]
 
 
-def _json(value: object) -> bytes:
+def _encode_json(value: object) -> bytes:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def _bounded(raw: bytes) -> bytes:
+def _check_size(raw: bytes) -> bytes:
     if len(raw) > MAX_ENTRY_BYTES:
         raise ValueError(f"an entry of {len(raw)} bytes, at most {MAX_ENTRY_BYTES}")
     return raw

@@ -1,7 +1,8 @@
 """
-Which entries each subject and each chain have, noted in Redis: nobody reads a whole log to know one of its cycles.
+A Redis index of log positions by subject and by key chain, so that one cycle can be read without the whole log.
 
-Every append notes its own entries. A log begun by an earlier release is noted by the first service that starts on it.
+Every append indexes its own entries. A log created by an earlier release is indexed by the first service that
+starts on it.
 """
 
 from __future__ import annotations
@@ -21,71 +22,74 @@ if TYPE_CHECKING:
 
     from thidua.log.names import Names
 
-_INDEX: Final = Script("index.lua")
-_BYTES: Final = 4
+_INDEX_SCRIPT: Final = Script("index.lua")
+_POSITION_BYTES: Final = 4
 
 
 class Indexed(NamedTuple):
-    """How far a log's entries are noted, and their greatest arrival in milliseconds."""
+    """The last indexed log position, and the latest arrival time in milliseconds up to that position."""
 
     position: int
     clock_ms: int
 
 
 class Place(NamedTuple):
-    """What is noted of an entry: its chain, ``<service>/<kid>``, and the subjects it stands under or touches."""
+    """The index keys of one entry: its chain (``<service>/<kid>``) and the subjects that it affects."""
 
     chain: str
     subjects: Sequence[str]
 
 
 class EntryIndex:
-    """The notes of one log."""
+    """The index of one log's entries by subject and by key chain."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
         self._names = names
 
     async def indexed(self) -> Indexed:
-        """How far it is noted where entries stand."""
+        """Return the last indexed position and the latest arrival time up to it."""
         position, clock = await self._client.hmget(self._names.indexed, "position", "clock")
         return Indexed(int(position or 0), parse_ms(clock.decode()) if clock else 0)
 
     async def note(self, after: int, clock_ms: int, places: Iterable[Place]) -> int | None:
         """
-        Note the entries that follow the position *after*, the greatest of whose arrivals is *clock_ms*.
+        Index the entries after position *after*, whose latest arrival time is *clock_ms*.
 
-        The position up to which all is noted then; another than theirs when somebody else was first. ``None`` when
-        this user may not, by an access list of an earlier release.
+        Return the last indexed position, which may differ from that of the last entry given if another
+        process indexed first. Return ``None`` if an earlier release's ACL forbids this Redis user to write
+        the index.
         """
-        lines = "".join([f"{' '.join((one.chain, *one.subjects))}\n" for one in places])
-        given = (self._names.prefix, after, format_ms(clock_ms), lines)
+        lines = "".join([f"{' '.join((place.chain, *place.subjects))}\n" for place in places])
+        arguments = (self._names.prefix, after, format_ms(clock_ms), lines)
         try:
-            told: Any = await _INDEX(self._client, [self._names.indexed], given)
+            reply: Any = await _INDEX_SCRIPT(self._client, [self._names.indexed], arguments)
         except NoPermissionError:
             return None
         except ResponseError as error:
             if "permission" in str(error).lower():
                 return None
             raise
-        return int(told)
+        return int(reply)
 
     async def under(self, subject: str) -> list[int]:
-        """The positions of a subject's recorded entries, in order."""
+        """Return the positions of a subject's recorded entries, in order."""
         packed = await self._client.get(self._names.under(subject)) or b""
-        return list(struct.unpack(f">{len(packed) // _BYTES}I", packed))
+        return list(struct.unpack(f">{len(packed) // _POSITION_BYTES}I", packed))
 
     async def link(self, chain: str, seq: int) -> int:
-        """The position of an event of a chain, 0 when it is not that long."""
-        end = seq * _BYTES
-        packed = await self._client.getrange(self._names.links(chain), end - _BYTES, end - 1)
+        """Return the position of event number *seq* in a chain, or 0 if the chain is shorter."""
+        end = seq * _POSITION_BYTES
+        packed = await self._client.getrange(
+            self._names.links(chain), end - _POSITION_BYTES, end - 1
+        )
         return int.from_bytes(packed, "big")
 
     async def closed(self, judge: str) -> dict[str, int]:
-        """The cycles that were over for a judge, each with its head by then."""
-        held = await self._client.hgetall(self._names.closed(judge))
-        return {subject.decode(): int(head) for subject, head in held.items()}
+        """Return the cycles that a judge has marked as finished, each with its last position at that time."""
+        stored = await self._client.hgetall(self._names.closed(judge))
+        return {subject.decode(): int(head) for subject, head in stored.items()}
 
     async def close(self, judge: str, heads: Mapping[str, int]) -> None:
-        """Note that cycles are over for a judge as long as they have these heads."""
+        """Mark cycles as finished for a judge. The mark applies while a cycle's last position is the one in *heads*."""
         await self._client.hset(self._names.closed(judge), mapping=dict(heads))

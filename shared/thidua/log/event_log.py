@@ -1,4 +1,4 @@
-"""The interface of a log for those who write and read it. Redis implements it, and for tests memory."""
+"""The interface for reading and writing the event log, implemented for Redis and, for tests, in memory."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ if TYPE_CHECKING:
 
 
 TRACED: Final = 4096
-"""Of how many of the latest positions the log knows a trace; append.lua has the same figure."""
+"""The number of most recent log positions whose trace context is kept. append.lua uses the same number."""
 TRACEPARENT_LENGTH: Final = 55
-"""A ``traceparent`` of version 00 (W3C Trace Context section 3.2); admit.lua cuts by it."""
+"""The length of a version 00 ``traceparent`` (W3C Trace Context section 3.2). admit.lua relies on it."""
 
 
 class Receipt(NamedTuple):
-    """What a publisher is told about its judged event. The append adds the position."""
+    """The outcome of an event, as reported to its publisher. The append adds the log position."""
 
     publisher: str
     hash: str
@@ -27,10 +27,10 @@ class Receipt(NamedTuple):
 
 class NewEntry(NamedTuple):
     """
-    An entry to append: its bytes, and the subjects whose last entry it becomes (none if the event is refused).
+    An entry to append: its bytes and the subjects that it affects (none if the event is refused).
 
-    ``id_key`` must be unused. ``erasable`` are bytes stored beside the log for an event refused for its form.
-    ``chain`` is the chain that it continues, ``<service>/<kid>``.
+    ``id_key`` must be unused. ``erasable`` holds the bytes of an event that failed schema validation, which
+    are stored outside the log. ``chain`` is the key chain that the entry continues, ``<service>/<kid>``.
     """
 
     raw: bytes
@@ -43,7 +43,7 @@ class NewEntry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class UnloggedAnswer:
-    """The answer to an event that is not written into the log. *publisher* is empty if it is unknown."""
+    """The response to an event that is not written to the log. *publisher* is empty if it is unknown."""
 
     publisher: str
     hash: str
@@ -53,12 +53,13 @@ class UnloggedAnswer:
 @dataclass(frozen=True, slots=True)
 class AppendRequest:
     """
-    One atomic append of a judged batch, with everything that the judgement depends on.
+    An atomic append of a batch of decided events, with the preconditions that the decisions depend on.
 
-    ``followed`` is the position that the writer has read up to, ``heads`` the last entry of each subject that it
-    read, ``chains`` the value of each chain before and after. ``traces`` holds, by entry number, the ``traceparent``
-    for those who follow the log. ``clock`` holds, by service, the time from which arrivals continue after a wrong
-    clock. ``unused_ids`` must be unused and stay so: the id keys of events that a rule refuses.
+    ``followed`` is the position that the writer has read up to, ``heads`` the last position of each subject
+    that it read, and ``chains`` the head of each chain before and after. ``traces`` maps entry numbers to the
+    ``traceparent`` for the log's consumers. ``clock`` maps services to the time from which arrivals continue
+    after a clock correction. ``unused_ids`` are the id keys of refused events; they must be unused and remain
+    so.
     """
 
     service: str
@@ -76,7 +77,7 @@ class AppendRequest:
 
 @dataclass(frozen=True, slots=True)
 class Appended:
-    """The entries were written at positions ``first`` to ``last``; ``last < first`` if there were none."""
+    """A successful append at positions ``first`` to ``last``. If there were no entries, ``last < first``."""
 
     first: int
     last: int
@@ -84,7 +85,7 @@ class Appended:
 
 @dataclass(frozen=True, slots=True)
 class Behind:
-    """Nothing was written: a subject that was read has changed."""
+    """A write rejected because a subject has changed since it was read."""
 
     subject: str
     have: int
@@ -92,14 +93,14 @@ class Behind:
 
 @dataclass(frozen=True, slots=True)
 class Fenced:
-    """Nothing was written: another process has consumed the inbox or stream up to ``have``."""
+    """A write rejected because another process has already consumed the inbox or stream up to ``have``."""
 
     have: str
 
 
 @dataclass(frozen=True, slots=True)
 class ChainMoved:
-    """Nothing was written: a key's chain has another last event."""
+    """A write rejected because a key's event chain has a different last event than expected."""
 
     chain: str
     have: str
@@ -107,21 +108,21 @@ class ChainMoved:
 
 @dataclass(frozen=True, slots=True)
 class IdUsed:
-    """Nothing was written: an event id is already used."""
+    """A write rejected because an event id is already in use."""
 
     id_key: str
 
 
 @dataclass(frozen=True, slots=True)
 class GateClosed:
-    """Nothing was written: the log is closed for writing."""
+    """A write rejected because the log is closed for writing."""
 
     reason: str = "the archive has not compared the log since the server started"
 
 
 @dataclass(frozen=True, slots=True)
 class Shrunk:
-    """Nothing was written: the log ends before the position that the writer has read."""
+    """A write rejected because the log ends before the position that the writer has already read."""
 
     tail: int
 
@@ -132,9 +133,10 @@ AppendAnswer = Appended | Behind | Fenced | ChainMoved | IdUsed | GateClosed | S
 @dataclass(frozen=True, slots=True)
 class Admission:
     """
-    An item for an inbox: an event, an event to judge without recording it, or a wake-up. ``rx_ms`` is used in a sandbox only.
+    An item for a service's inbox: an event, a dry run of an event, or a timer wake-up.
 
-    ``trace`` is the event's ``traceparent`` (W3C Trace Context); empty if it is not traced.
+    ``rx_ms`` is used only in a sandbox. ``trace`` is the event's ``traceparent`` (W3C Trace Context), or
+    empty if it is not traced.
     """
 
     service: str
@@ -148,9 +150,10 @@ class Admission:
 @dataclass(frozen=True, slots=True)
 class Drain:
     """
-    The publisher's stream that the admitted items come from, and the position up to which they consume it.
+    The publisher stream that admitted items come from, with its expected and new offsets.
 
-    The same step sends the publisher ``answers``, and again ``receipts`` of events that are in the log already.
+    The same atomic step sends the publisher ``answers`` and resends the ``receipts`` of events already in the
+    log.
     """
 
     publisher: str
@@ -162,14 +165,19 @@ class Drain:
 
 @dataclass(frozen=True, slots=True)
 class Admitted:
-    """For each item its inbox id, or the time in milliseconds of a sandbox clock that had passed it."""
+    """
+    The result of adding items to inboxes.
+
+    ``places`` holds each item's inbox id or, if a sandbox clock was already past the item, that clock's time
+    in milliseconds.
+    """
 
     places: Sequence[str | int]
 
 
 @dataclass(frozen=True, slots=True)
 class InboxFull:
-    """Nothing was written: a service's inbox holds as many entries as it may."""
+    """A write rejected because a service's inbox is full."""
 
     service: str
     waiting: int
@@ -177,7 +185,7 @@ class InboxFull:
 
 @dataclass(frozen=True, slots=True)
 class ClockJumped:
-    """Nothing was written: the server's clock, which stamps arrivals, has jumped."""
+    """A write rejected because the server clock that timestamps arrivals has jumped."""
 
     apart_ms: int
 
@@ -187,7 +195,7 @@ AdmitAnswer = Admitted | ClockJumped | Fenced | GateClosed | InboxFull
 
 @dataclass(frozen=True, slots=True)
 class FirstEntries:
-    """The first entries of a log as (bytes, id key, subject), and the root key's chain."""
+    """The genesis entries of a log, as (bytes, id key, subject), and the root key's chain."""
 
     origin: str
     sandbox: bool
@@ -198,7 +206,7 @@ class FirstEntries:
 
 @dataclass(frozen=True, slots=True)
 class Gate:
-    """Whether the log is open, and the run id of the server."""
+    """The state of the write gate: whether the log is open for writing, and the server's run id."""
 
     is_open: bool
     run_id: str
@@ -206,29 +214,29 @@ class Gate:
 
 @dataclass(frozen=True, slots=True)
 class Outline:
-    """What the server knows of the log's stream. If nothing was deleted there is an entry at every position."""
+    """The first position, last position and length of the log's stream, used to detect deleted entries."""
 
     first: int = 0
     last: int = 0
     length: int = 0
     written: int = 0
-    """The greatest position the server has ever been given."""
+    """The highest position ever written to the stream."""
 
     def fault(self) -> str | None:
-        """What was deleted from the log, in words; ``None`` if nothing was."""
+        """Return a message that describes the entries missing from the log, or ``None`` if none are."""
         if self.written != self.last:
             return f"the log ends at position {self.last}, but {self.written} was written"
         if self.length and self.length != self.last - self.first + 1:
-            gone = self.last - self.first + 1 - self.length
-            return f"{gone} entries between positions {self.first} and {self.last} are gone"
+            missing = self.last - self.first + 1 - self.length
+            return f"{missing} entries between positions {self.first} and {self.last} are gone"
         return None
 
 
 class EventLog(Protocol):
-    """The log of one partition."""
+    """The interface to the event log of one partition."""
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
-        """Writes all of *request* or nothing."""
+        """Append the entries of *request* atomically if its preconditions are met."""
 
     async def admit(
         self,
@@ -239,58 +247,59 @@ class EventLog(Protocol):
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Puts *items* into their inboxes in order, all or none; in a sandbox those that the clock has passed are left out.
+        Add *items* to their inboxes atomically and in order.
 
-        With *most*, nothing is written if an inbox would then hold more entries.
+        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
+        written when an inbox would exceed that length.
         """
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Puts a wake-up for *subject* into a service's inbox; ``False`` while the log is closed."""
+        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
 
     async def found(self, first: FirstEntries) -> bool:
-        """Writes the first entries of an empty log and opens it; ``False`` if it is not empty."""
+        """Write the genesis entries to an empty log and open it. Return ``False`` if the log is not empty."""
 
     async def read(self, after: int, most: int) -> list[Entry]:
-        """Up to *most* entries after a position, in order."""
+        """Return up to *most* entries after position *after*, in order."""
 
     async def traces(self, positions: Sequence[int]) -> dict[int, str]:
-        """The ``traceparent`` of each of these positions that is still known."""
+        """Return the ``traceparent`` of each given log position for which one is still stored."""
 
     async def tail(self) -> int:
-        """The last position, 0 when the log is empty."""
+        """Return the last position in the log, or 0 if it is empty."""
 
     async def outline(self) -> Outline:
-        """The first and last position, and the number of entries."""
+        """Return the log's first position, last position and number of entries."""
 
     async def offset(self, service: str) -> str:
-        """How far a service has consumed its inbox."""
+        """Return the id of the last inbox entry that a service has consumed."""
 
     async def pending(self, service: str) -> int:
-        """How many inbox entries a service has not consumed yet."""
+        """Return the number of inbox entries that a service has not consumed yet."""
 
     async def drained(self, publisher: str) -> str:
-        """How far a publisher's stream has been read."""
+        """Return the id of the last entry read from a publisher's stream."""
 
     async def follow(self, follower: str, position: int) -> None:
-        """Stores that a follower has read up to a position and has sent all wake-ups due by then."""
+        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
 
     async def followed(self) -> dict[str, int]:
-        """The position of each follower."""
+        """Return the log position that each consumer has reached."""
 
     async def heads(self) -> dict[str, int]:
-        """The position of each subject's last entry."""
+        """Return the position of each subject's last entry."""
 
     async def chain(self, chain: str) -> str:
-        """``<seq> <hash>`` of a chain's last event; empty before the first."""
+        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
 
     async def chains(self) -> dict[str, str]:
-        """The last event of every chain."""
+        """Return ``<seq> <hash>`` for the last event of every key chain."""
 
     async def gate(self) -> Gate:
-        """Whether the log is open for writing."""
+        """Return the state of the write gate."""
 
     async def open_gate(self, run_id: str) -> None:
-        """Opens the log for the server run *run_id*. Only the archive does this, after comparing both."""
+        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
 
     async def meta(self) -> dict[str, str]:
-        """The log's ``origin`` and ``sandbox`` ("1" or "0"); empty before it was founded."""
+        """Return the log's ``origin`` and ``sandbox`` flag ("1" or "0"), or an empty dict before initialisation."""

@@ -1,12 +1,12 @@
--- Note under which subjects and in which chains the next entries of the log stand, unless that is noted already.
--- KEYS 1 how far it is noted
--- ARGV prefix, the position after which, the greatest arrival among the entries,
---      per next entry a line 'CHAIN SUBJECT…' ended by a line feed
--- The position up to which it is noted now. A position takes four bytes, the highest first.
+-- Index the next log entries by subject and by chain, unless they are already indexed.
+-- KEYS 1 the index's last position and latest arrival
+-- ARGV prefix, the position before the first entry, the latest arrival among the entries,
+--      per entry a line 'CHAIN SUBJECT…' ended by a line feed
+-- Returns the last indexed position. Each position is stored as four big-endian bytes.
 local prefix, at, arrived = ARGV[1], tonumber(ARGV[2]), ARGV[3]
 local indexed = redis.call('HMGET', KEYS[1], 'position', 'clock')
-local noted = tonumber(indexed[1] or '0')
-if noted ~= at then return noted end
+local last_indexed = tonumber(indexed[1] or '0')
+if last_indexed ~= at then return last_indexed end
 local places = {}
 for chain, subjects in string.gmatch(ARGV[4], '(%S+)([^\n]*)\n') do
   at = at + 1

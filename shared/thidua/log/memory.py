@@ -1,4 +1,4 @@
-"""A log in memory with the same answers as the one in Redis; it forgets everything with its process."""
+"""An in-memory event log that behaves like the Redis one but is not persistent."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def _now_ms() -> int:
 
 @dataclass(slots=True)
 class InboxEntry:
-    """An inbox entry as a service would read it."""
+    """An entry in an in-memory inbox."""
 
     id: str
     rx_ms: int
@@ -52,7 +52,7 @@ class InboxEntry:
 
 @dataclass(slots=True)
 class MemoryLog:
-    """An :class:`~thidua.log.event_log.EventLog` that passes the same contract suite as Redis."""
+    """An in-memory :class:`~thidua.log.event_log.EventLog` that passes the same contract tests as the Redis one."""
 
     run_id: str = "memory-1"
     opened_for: str | None = None
@@ -73,8 +73,8 @@ class MemoryLog:
     _traces: dict[int, tuple[int, str]] = field(default_factory=dict)
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
-        """Write all of *request* or nothing."""
-        return self._refusal(request) or self._write(request)
+        """Append the entries of *request* atomically if its preconditions are met."""
+        return self._check_preconditions(request) or self._write(request)
 
     async def admit(
         self,
@@ -85,9 +85,10 @@ class MemoryLog:
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Put *items* into their inboxes in order, all or nothing but for sandbox clocks.
+        Add *items* to their inboxes atomically and in order.
 
-        With *most*, nothing enters when more than that would wait in one of the inboxes.
+        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
+        written when an inbox would exceed that length.
         """
         if not self._is_open:
             return GateClosed()
@@ -107,12 +108,12 @@ class MemoryLog:
         return Admitted([self._admit(item, sandbox=sandbox) for item in items])
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Put a wake-up for *subject* into a service's inbox; ``False`` while the gate is closed."""
+        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
         item = Admission(service, subject, "wake", subject.encode(), rx_ms)
         return isinstance(await self.admit([item], sandbox=sandbox), Admitted)
 
     async def found(self, first: FirstEntries) -> bool:
-        """Write positions 1…k of an empty log and open it; ``False`` when it is not empty."""
+        """Write the genesis entries to an empty log and open it. Return ``False`` if the log is not empty."""
         if self.entries or self._heads or self._chains or self._meta or self._offsets:
             return False
         for raw, id_key, subject in first.entries:
@@ -125,74 +126,74 @@ class MemoryLog:
         return True
 
     async def read(self, after: int, most: int) -> list[Entry]:
-        """At most *most* entries after a position, in order."""
+        """Return up to *most* entries after position *after*, in order."""
         page = self.entries[after : after + most]
         return [read_entry(position, raw) for position, raw in enumerate(page, after + 1)]
 
     async def traces(self, positions: Sequence[int]) -> dict[int, str]:
-        """Of these positions, each whose trace is still known, with the ``traceparent`` it goes on under."""
-        found = dict(self._traces.get(place % TRACED, (0, "")) for place in positions)
-        return {place: found[place] for place in positions if place in found}
+        """Return the ``traceparent`` of each given log position for which one is still stored."""
+        stored = dict(self._traces.get(position % TRACED, (0, "")) for position in positions)
+        return {position: stored[position] for position in positions if position in stored}
 
     async def tail(self) -> int:
-        """The last position, 0 when the log is empty."""
+        """Return the last position in the log, or 0 if it is empty."""
         return len(self.entries)
 
     async def outline(self) -> Outline:
-        """Where the log begins and ends, and how many entries stand between."""
+        """Return the log's first position, last position and number of entries."""
         end = len(self.entries)
         return Outline(min(1, end), end, end, end)
 
     async def offset(self, service: str) -> str:
-        """How far a service's inbox is consumed."""
+        """Return the id of the last inbox entry that a service has consumed."""
         return self._offsets.get(f"inbox:{service}", "0-0")
 
     async def pending(self, service: str) -> int:
-        """How many inbox entries a service has not consumed."""
-        done = await self.offset(service)
-        return self._last.get(service, 0) - int(done.partition("-")[0])
+        """Return the number of inbox entries that a service has not consumed yet."""
+        consumed = await self.offset(service)
+        return self._last.get(service, 0) - int(consumed.partition("-")[0])
 
     async def drained(self, publisher: str) -> str:
-        """How far a publisher's stream is drained."""
+        """Return the id of the last entry read from a publisher's stream."""
         return self._offsets.get(f"in:{publisher}", "0-0")
 
     async def follow(self, follower: str, position: int) -> None:
-        """Note that a follower has followed to a position and posted what is due by then."""
+        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
         self._followed[follower] = position
 
     async def followed(self) -> dict[str, int]:
-        """How far each follower is."""
+        """Return the log position that each consumer has reached."""
         return dict(self._followed)
 
     async def heads(self) -> dict[str, int]:
-        """Every subject's head."""
+        """Return the position of each subject's last entry."""
         return dict(self._heads)
 
     async def chain(self, chain: str) -> str:
-        """A chain's ``<seq> <hash>``, empty before its first event."""
+        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
         return self._chains.get(chain, "")
 
     async def chains(self) -> dict[str, str]:
-        """Every chain's head."""
+        """Return ``<seq> <hash>`` for the last event of every key chain."""
         return dict(self._chains)
 
     async def gate(self) -> Gate:
-        """Whether the log is open for writing."""
+        """Return the state of the write gate."""
         return Gate(self._is_open, self.run_id)
 
     async def open_gate(self, run_id: str) -> None:
-        """Open the log for the server run *run_id*; only the archive does this, after comparing."""
+        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
         self.opened_for = run_id
 
     async def meta(self) -> dict[str, str]:
-        """The log's ``origin`` and ``sandbox`` ("1" or "0"); empty before it was founded."""
+        """Return the log's ``origin`` and ``sandbox`` flag ("1" or "0"), or an empty dict before initialisation."""
         return dict(self._meta)
 
     @property
     def _is_open(self) -> bool:
         return self.opened_for == self.run_id
 
-    def _refusal(self, request: AppendRequest) -> AppendAnswer | None:
+    def _check_preconditions(self, request: AppendRequest) -> AppendAnswer | None:
         if not self._is_open:
             return GateClosed()
         if len(self.entries) < request.followed:
@@ -204,11 +205,11 @@ class MemoryLog:
             if (have := self._heads.get(subject, 0)) != expected:
                 return Behind(subject, have)
         for chain, (before, _) in request.chains.items():
-            if (stands := self._chains.get(chain, "")) != before:
-                return ChainMoved(chain, stands)
-        asked = (*(entry.id_key for entry in request.entries), *request.unused_ids)
-        found = next((one for one in asked if one in self._ids), None)
-        return None if found is None else IdUsed(found)
+            if (chain_head := self._chains.get(chain, "")) != before:
+                return ChainMoved(chain, chain_head)
+        id_keys = (*(entry.id_key for entry in request.entries), *request.unused_ids)
+        used = next((id_key for id_key in id_keys if id_key in self._ids), None)
+        return None if used is None else IdUsed(used)
 
     def _write(self, request: AppendRequest) -> Appended:
         first = len(self.entries) + 1

@@ -1,4 +1,4 @@
-"""The log in Redis: three scripts that write, and functions that read."""
+"""The Redis implementation of the event log: three Lua scripts for writing, and methods for reading."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ if TYPE_CHECKING:
 
 
 class Script:
-    """A Lua script of *package*, called by its SHA-1 and sent again if the server does not know it."""
+    """A Lua script in *package*, invoked by its SHA-1 and sent in full if the server has not cached it."""
 
     def __init__(self, name: str, package: str = "thidua.log") -> None:
         self.text = files(package).joinpath(name).read_text(encoding="utf-8")
-        self.sha = hashlib.sha1(self.text.encode()).hexdigest()  # noqa: S324 - Redis names scripts so
+        self.sha = hashlib.sha1(self.text.encode()).hexdigest()  # noqa: S324 - Redis identifies scripts by SHA-1
 
     async def __call__(
         self, client: Redis, keys: Sequence[str], arguments: Sequence[bytes | str | int]
@@ -65,9 +65,9 @@ class Script:
         return answer
 
 
-_APPEND: Final = Script("append.lua")
-_ADMIT: Final = Script("admit.lua")
-_FOUND: Final = Script("found.lua")
+_APPEND_SCRIPT: Final = Script("append.lua")
+_ADMIT_SCRIPT: Final = Script("admit.lua")
+_GENESIS_SCRIPT: Final = Script("found.lua")
 
 
 class RedisLog:
@@ -79,19 +79,19 @@ class RedisLog:
         self.watch = watch or ClockWatch()
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
-        """Write all of *request* or nothing."""
-        n = self.names
+        """Append the entries of *request* atomically if its preconditions are met."""
+        names = self.names
         keys = (
-            n.log,
-            n.open,
-            n.heads,
-            n.chains,
-            n.offsets,
-            n.inbox(request.service),
-            n.answers,
-            n.said,
+            names.log,
+            names.open,
+            names.heads,
+            names.chains,
+            names.offsets,
+            names.inbox(request.service),
+            names.answers,
+            names.said,
         )
-        answer = await _APPEND(self.client, keys, _append_arguments(n.prefix, request))
+        answer = await _APPEND_SCRIPT(self.client, keys, _append_arguments(names.prefix, request))
         match answer:
             case [b"ok", first, last]:
                 return Appended(first, last)
@@ -117,33 +117,36 @@ class RedisLog:
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Put *items* into their inboxes in order, all or nothing but for sandbox clocks.
+        Add *items* to their inboxes atomically and in order.
 
-        With *most*, nothing enters when more than that would wait in one of the inboxes.
+        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
+        written when an inbox would exceed that length.
         """
-        n = self.names
+        names = self.names
         drained = ("", "", "") if drain is None else (drain.publisher, drain.expected, drain.new)
-        traces = _traces_of(items)
+        traces = _pack_traces(items)
         expected = self.watch.expected_ms()
         clock = ("", "") if expected is None else (expected, MOST_APART_MS)
-        # Each argument costs the client a microsecond.
+        # Items are joined into two arguments because each argument costs the client a microsecond.
         arguments: list[bytes | str | int] = [
-            *(n.prefix, int(sandbox), *clock),
+            *(names.prefix, int(sandbox), *clock),
             *(*drained, most, traces),
-            "".join([f"{one.service} {one.subject} {one.rx_ms} {one.kind}\n" for one in items]),
-            b"".join([one.content + b"\n" for one in items]),
+            "".join(
+                [f"{item.service} {item.subject} {item.rx_ms} {item.kind}\n" for item in items]
+            ),
+            b"".join([item.content + b"\n" for item in items]),
         ]
         if drain is not None:
             arguments.append(len(drain.answers))
             for answer in drain.answers:
                 arguments += (answer.hash, answer.answer)
             arguments.append(len(drain.receipts))
-            for told, position in drain.receipts:
-                arguments += (told.hash, position, told.outcome, told.code or "")
-        match await _ADMIT(self.client, (n.open, n.clock, n.offsets), arguments):
+            for receipt, position in drain.receipts:
+                arguments += (receipt.hash, position, receipt.outcome, receipt.code or "")
+        match await _ADMIT_SCRIPT(self.client, (names.open, names.clock, names.offsets), arguments):
             case [b"ok", places, now]:
                 self.watch.saw(int(now))
-                return Admitted([_place(place.decode()) for place in places])
+                return Admitted([_parse_admit_result(place.decode()) for place in places])
             case [b"jumped", now]:
                 self.watch.saw(int(now))
                 return ClockJumped(self.watch.apart_ms)
@@ -155,20 +158,20 @@ class RedisLog:
                 return GateClosed()
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Puts a wake-up for *subject* into a service's inbox; ``False`` while the log is closed."""
+        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
         item = Admission(service, subject, "wake", subject.encode(), rx_ms)
         return isinstance(await self.admit([item], sandbox=sandbox), Admitted)
 
     async def look_at_clock(self) -> None:
-        """Compare the clock that stamps arrivals with time that only runs."""
+        """Read the Redis server's clock and check it for a jump."""
         seconds, micros = await self.client.time()
         self.watch.saw(seconds * 1000 + micros // 1000)
 
     async def found(self, first: FirstEntries) -> bool:
-        """Write positions 1…k of an empty log and open it; ``False`` when it is not empty."""
-        n = self.names
+        """Write the genesis entries to an empty log and open it. Return ``False`` if the log is not empty."""
+        names = self.names
         arguments: list[bytes | str | int] = [
-            n.prefix,
+            names.prefix,
             first.origin,
             int(first.sandbox),
             first.chain,
@@ -177,116 +180,124 @@ class RedisLog:
         ]
         for entry in first.entries:
             arguments += entry
-        answer = await _FOUND(
-            self.client, (n.log, n.open, n.heads, n.chains, n.offsets, n.meta), arguments
+        answer = await _GENESIS_SCRIPT(
+            self.client,
+            (names.log, names.open, names.heads, names.chains, names.offsets, names.meta),
+            arguments,
         )
         return bool(answer[0] == b"ok")
 
     async def read(self, after: int, most: int) -> list[Entry]:
-        """At most *most* entries after a position, in order."""
+        """Return up to *most* entries after position *after*, in order."""
         page = await self.client.xrange(self.names.log, min=f"{after + 1}-0", count=most)
         return [read_entry(int(name.partition(b"-")[0]), fields[b"e"]) for name, fields in page]
 
     async def read_at(self, positions: Sequence[int]) -> list[Entry]:
-        """The entries at these positions, as far as they are there."""
+        """Return the entries at the given positions, skipping any that do not exist."""
         async with self.client.pipeline(transaction=False) as pipe:
-            for first, last in _runs(positions):
+            for first, last in _consecutive_ranges(positions):
                 pipe.xrange(self.names.log, min=f"{first}-0", max=f"{last}-0")
             pages = await pipe.execute() if positions else []
-        found = [entry for page in pages for entry in page]
-        return [read_entry(int(name.partition(b"-")[0]), fields[b"e"]) for name, fields in found]
+        raw_entries = [entry for page in pages for entry in page]
+        return [
+            read_entry(int(name.partition(b"-")[0]), fields[b"e"]) for name, fields in raw_entries
+        ]
 
     async def used(self, id_keys: Sequence[str]) -> set[str]:
-        """Those of the id keys that recorded events have."""
+        """Return the subset of *id_keys* that recorded events already use."""
         async with self.client.pipeline(transaction=False) as pipe:
-            for one in id_keys:
-                pipe.hexists(self.names.ids(one[:3]), one[3:])
-            found = await pipe.execute() if id_keys else []
-        return {one for one, is_used in zip(id_keys, found, strict=True) if is_used}
+            for id_key in id_keys:
+                pipe.hexists(self.names.ids(id_key[:3]), id_key[3:])
+            exists = await pipe.execute() if id_keys else []
+        return {id_key for id_key, is_used in zip(id_keys, exists, strict=True) if is_used}
 
     async def traces(self, positions: Sequence[int]) -> dict[int, str]:
-        """Of these positions, each whose trace is still known, with the ``traceparent`` it goes on under."""
+        """Return the ``traceparent`` of each given log position for which one is still stored."""
         if not positions:
             return {}
-        held = await self.client.hmget(self.names.traces, [place % TRACED for place in positions])
-        found = dict(text.decode().split(" ", 1) for text in held if text)
-        return {place: found[str(place)] for place in positions if str(place) in found}
+        slots = await self.client.hmget(
+            self.names.traces, [position % TRACED for position in positions]
+        )
+        stored = dict(text.decode().split(" ", 1) for text in slots if text)
+        return {
+            position: stored[str(position)] for position in positions if str(position) in stored
+        }
 
     async def tail(self) -> int:
-        """The last position, 0 when the log is empty."""
+        """Return the last position in the log, or 0 if it is empty."""
         last = await self.client.xrevrange(self.names.log, count=1)
         return int(last[0][0].partition(b"-")[0]) if last else 0
 
     async def outline(self) -> Outline:
-        """The first and last position, and the number of entries."""
+        """Return the log's first position, last position and number of entries."""
         if not await self.client.exists(self.names.log):
             return Outline()
-        told = await self.client.xinfo_stream(self.names.log)
-        ends = (told["first-entry"], told["last-entry"])
+        info = await self.client.xinfo_stream(self.names.log)
+        ends = (info["first-entry"], info["last-entry"])
         first, last = (_position(end[0]) if end else 0 for end in ends)
-        return Outline(first, last, told["length"], _position(told["last-generated-id"]))
+        return Outline(first, last, info["length"], _position(info["last-generated-id"]))
 
     async def offset(self, service: str) -> str:
-        """How far a service has consumed its inbox."""
+        """Return the id of the last inbox entry that a service has consumed."""
         return await self._offset(f"inbox:{service}")
 
     async def pending(self, service: str) -> int:
-        """How many inbox entries a service has not consumed yet."""
+        """Return the number of inbox entries that a service has not consumed yet."""
         last = await self.client.hget(self.names.offsets, f"last:{service}")
-        done = await self.offset(service)
-        return int(last or 0) - int(done.partition("-")[0])
+        consumed = await self.offset(service)
+        return int(last or 0) - int(consumed.partition("-")[0])
 
     async def drained(self, publisher: str) -> str:
-        """How far a publisher's stream has been read."""
+        """Return the id of the last entry read from a publisher's stream."""
         return await self._offset(f"in:{publisher}")
 
     async def follow(self, follower: str, position: int) -> None:
-        """Stores that a follower has read up to a position and has sent all wake-ups due by then."""
+        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
         await self.client.hset(self.names.followed, follower, str(position))
 
     async def followed(self) -> dict[str, int]:
-        """The position of each follower."""
+        """Return the log position that each consumer has reached."""
         return {
-            name.decode(): int(at)
-            for name, at in (await self.client.hgetall(self.names.followed)).items()
+            name.decode(): int(position)
+            for name, position in (await self.client.hgetall(self.names.followed)).items()
         }
 
     async def backed_up(self) -> str | None:
-        """The checkpoint, as a signed note, that the last backup of the archive covers; ``None`` if there was none."""
+        """Return the signed checkpoint covered by the last archive backup, or ``None`` if there is no backup."""
         note = await self.client.get(self.names.backup)
         return None if note is None else note.decode()
 
     async def note_backup(self, checkpoint: str) -> None:
-        """Stores what a backup covers, so that it may be trimmed."""
+        """Record the checkpoint that a backup covers, so that the log can be trimmed up to it."""
         await self.client.set(self.names.backup, checkpoint)
 
     async def heads(self) -> dict[str, int]:
-        """The position of each subject's last entry."""
+        """Return the position of each subject's last entry."""
         return {
-            name.decode(): int(at)
-            for name, at in (await self.client.hgetall(self.names.heads)).items()
+            name.decode(): int(position)
+            for name, position in (await self.client.hgetall(self.names.heads)).items()
         }
 
     async def chain(self, chain: str) -> str:
-        """``<seq> <hash>`` of a chain's last event; empty before the first."""
-        found = await self.client.hget(self.names.chains, chain)
-        return (found or b"").decode()
+        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
+        head = await self.client.hget(self.names.chains, chain)
+        return (head or b"").decode()
 
     async def chains(self) -> dict[str, str]:
-        """The last event of every chain."""
+        """Return ``<seq> <hash>`` for the last event of every key chain."""
         return {
             name.decode(): text.decode()
             for name, text in (await self.client.hgetall(self.names.chains)).items()
         }
 
     async def gate(self) -> Gate:
-        """Whether the log is open for writing."""
+        """Return the state of the write gate."""
         info = await self.client.info("server")
         run_id = str(info["run_id"])
         return Gate((await self.client.get(self.names.open) or b"").decode() == run_id, run_id)
 
     async def why_closed(self, followed: int) -> str | None:
-        """Why nobody can write now, for a process that has read up to a position; ``None`` if the log is open."""
+        """Return the reason why a process that has read up to *followed* cannot write to the log, or ``None`` if it can."""
         tail = await self.tail()
         if tail < followed:
             return f"the log ends at position {tail}, but was followed to {followed}"
@@ -295,7 +306,7 @@ class RedisLog:
         return self.watch.fault()
 
     async def why_not_written(self) -> str | None:
-        """Why Redis refuses writes although it answers, tested by a write without effect; ``None`` if it accepts them."""
+        """Probe Redis with a no-op write and return the reason why it rejects writes, or ``None`` if it accepts them."""
         try:
             await self.client.hincrby(self.names.offsets, "last:units", 0)
         except OutOfMemoryError:
@@ -303,21 +314,23 @@ class RedisLog:
         except ReadOnlyError:
             return "Redis is a replica and read-only"
         except NoPermissionError:
-            # On a server with other access rights this test may be forbidden and appending allowed.
+            # A custom ACL may forbid this probe and still allow appends.
             return None
         except ResponseError as error:
-            of_disk = "Redis cannot write to its disk"
+            disk_error = "Redis cannot write to its disk"
             return (
-                of_disk if str(error).startswith("MISCONF") else f"Redis takes no change: {error}"
+                disk_error
+                if str(error).startswith("MISCONF")
+                else f"Redis takes no change: {error}"
             )
         return None
 
     async def open_gate(self, run_id: str) -> None:
-        """Opens the log for the server run *run_id*. Only the archive does this, after comparing both."""
+        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
         await self.client.set(self.names.open, run_id)
 
     async def meta(self) -> dict[str, str]:
-        """The log's ``origin`` and ``sandbox`` ("1" or "0"); empty before it was founded."""
+        """Return the log's ``origin`` and ``sandbox`` flag ("1" or "0"), or an empty dict before initialisation."""
         return {
             name.decode(): text.decode()
             for name, text in (await self.client.hgetall(self.names.meta)).items()
@@ -328,7 +341,7 @@ class RedisLog:
 
 
 def _append_arguments(prefix: str, request: AppendRequest) -> list[bytes | str | int]:
-    out: list[bytes | str | int] = [
+    arguments: list[bytes | str | int] = [
         prefix,
         request.service,
         request.expected_offset,
@@ -337,45 +350,49 @@ def _append_arguments(prefix: str, request: AppendRequest) -> list[bytes | str |
         len(request.heads),
     ]
     for subject, head in request.heads.items():
-        out += (subject, head)
-    out.append(len(request.chains))
+        arguments += (subject, head)
+    arguments.append(len(request.chains))
     for chain, (before, after) in request.chains.items():
-        out += (chain, before, after)
-    out.append(len(request.entries))
-    out.append(b"".join([entry.raw + b"\n" for entry in request.entries]))
-    out.append("".join(map(_entry_line, request.entries)))
-    erasable = [(n, e.erasable) for n, e in enumerate(request.entries) if e.erasable is not None]
-    out.append(len(erasable))
+        arguments += (chain, before, after)
+    arguments.append(len(request.entries))
+    arguments.append(b"".join([entry.raw + b"\n" for entry in request.entries]))
+    arguments.append("".join(map(_entry_line, request.entries)))
+    erasable = [
+        (index, new_entry.erasable)
+        for index, new_entry in enumerate(request.entries)
+        if new_entry.erasable is not None
+    ]
+    arguments.append(len(erasable))
     for number, content in erasable:
-        out += (number, content)
-    out.append(len(request.answers))
+        arguments += (number, content)
+    arguments.append(len(request.answers))
     for answer in request.answers:
-        out += (answer.publisher, answer.hash, answer.answer)
-    out.append(len(request.traces))
+        arguments += (answer.publisher, answer.hash, answer.answer)
+    arguments.append(len(request.traces))
     for number, trace in request.traces.items():
-        out += (number, trace)
-    out.append(len(request.clock))
+        arguments += (number, trace)
+    arguments.append(len(request.clock))
     for service, ms in request.clock.items():
-        out += (service, ms)
-    out.append("".join(f"{one}\n" for one in request.unused_ids))
-    return out
+        arguments += (service, ms)
+    arguments.append("".join(f"{id_key}\n" for id_key in request.unused_ids))
+    return arguments
 
 
-def _traces_of(items: Sequence[Admission]) -> str:
+def _pack_traces(items: Sequence[Admission]) -> str:
     if not any(item.trace for item in items):
         return ""
     return "".join(f"{item.trace:{TRACEPARENT_LENGTH}}" for item in items)
 
 
 def _entry_line(entry: NewEntry) -> str:
-    """What the script is told of an entry."""
+    """Format an entry's metadata as one line of input for append.lua."""
     publisher, event_hash, outcome, code = entry.receipt or ("-", "-", "-", None)
-    told = f"{publisher} {event_hash} {outcome} {code or '-'}"
-    return f"{entry.id_key or '-'} {told} {entry.chain or '-'} {' '.join(entry.subjects)}\n"
+    receipt = f"{publisher} {event_hash} {outcome} {code or '-'}"
+    return f"{entry.id_key or '-'} {receipt} {entry.chain or '-'} {' '.join(entry.subjects)}\n"
 
 
-def _runs(positions: Sequence[int]) -> list[tuple[int, int]]:
-    """The first and the last of those that follow each other."""
+def _consecutive_ranges(positions: Sequence[int]) -> list[tuple[int, int]]:
+    """Group consecutive positions into (first, last) ranges."""
     runs: list[tuple[int, int]] = []
     for position in positions:
         if runs and runs[-1][1] == position - 1:
@@ -389,5 +406,5 @@ def _position(stream_id: bytes) -> int:
     return int(stream_id.partition(b"-")[0])
 
 
-def _place(text: str) -> str | int:
+def _parse_admit_result(text: str) -> str | int:
     return int(text[6:]) if text.startswith("clock ") else text

@@ -1,1 +1,1 @@
-"""What a running service is made of: its app and loop, the stream it reads, settings, metrics, traces and logs."""
+"""The runtime of a service: its app, decision loop, stream reader, settings, metrics, tracing and logging."""

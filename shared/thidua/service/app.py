@@ -1,4 +1,4 @@
-"""The ASGI app of a judging service: follows inbox and log, keeps timers, reports health."""
+"""The ASGI app of a deciding service: consumes its inbox and the log, runs timers and reports health."""
 
 from __future__ import annotations
 
@@ -50,48 +50,52 @@ log = structlog.get_logger(__name__)
 
 TICK_SECONDS = 0.25
 BELL_SECONDS = 0.02
-"""Pause after a signal from the log. The inbox does not wait for it, and most signals come from the service's own entries."""
+"""
+The pause in seconds after a notification of new log entries.
+
+The inbox is not delayed by it, and most notifications are for the service's own entries.
+"""
 CROWD_SECONDS = 0.1
-"""The same pause after a signal that announced several entries at once."""
+"""The pause in seconds after a notification that covered several new log entries."""
 GATHER_SECONDS = 0.025
-"""Pause after several events of the inbox: fewer and larger appends cost less, and collide less often."""
+"""The pause in seconds after an inbox batch of several events. Fewer, larger appends cost less and conflict less."""
 
 
 class ServiceSettings(Settings):
-    """Settings of a judging service: the common ones and its signing key."""
+    """The settings of a deciding service: the common settings plus its signing key."""
 
     signing_key: SecretStr
     """The service's Ed25519 private key, PEM. Set it with ``THIDUA_SIGNING_KEY_FILE``."""
 
     def signer(self, service: str) -> Signer:
-        """The key with which the service signs its own events in this log."""
+        """Return the signer for the events that the service itself publishes to this log."""
         key = SigningKey.from_pem(self.signing_key.get_secret_value().encode())
         return Signer(service, self.origin, key)
 
 
 class Deciding:
     """
-    Connects a judging service to Redis: entries of inbox and log come in, appends and wake-ups go out.
+    The adapter between a deciding service and Redis: it passes in inbox and log entries and triggers wake-ups.
 
-    A lock makes sure that inbox, log and timers change the service's state one at a time.
+    A lock ensures that the inbox, the log and the timers change the service's state one at a time.
     """
 
     def __init__(self, judging: Judging[Any]) -> None:
         self.judging = judging
         self._lock = asyncio.Lock()
         self._clock = WallClock()
-        self._heard = 0
+        self._notified_position = 0
         self._reply_lost = False
 
     async def start(self) -> None:
-        """Reads the log and sends wake-ups for what is due."""
+        """Load the state from the log and send the wake-ups that are due."""
         async with self._lock:
             await self.judging.start()
-            self._heard = self.judging.position
+            self._notified_position = self.judging.position
             await self.judging.wake(self._clock.now_ms())
 
     async def from_inbox(self, entries: list[RawEntry]) -> None:
-        """Judges a batch of the inbox."""
+        """Decide on a batch of inbox entries and append the results to the log."""
         items = [inbox_item(stream_id, fields) for stream_id, fields in entries]
         traces = None if self.judging.tracing is None else traces_of(entries)
         async with self._lock:
@@ -104,20 +108,20 @@ class Deciding:
 
     async def from_log(self, entries: list[RawEntry]) -> None:
         """
-        Reads all log entries that are new since the last call.
+        Catch up with the log after a notification of new entries.
 
-        An entry only signals that something is new: most of them were written by this service itself.
+        *entries* serves only as a signal, because most new entries were written by this service itself.
         """
         async with self._lock:
             if int(entries[-1][0].partition("-")[0]) > self.judging.position:
                 await self.judging.catch_up()
             await self.judging.wake(self._clock.now_ms())
-        is_crowd = self.judging.position - self._heard >= SEVERAL
-        self._heard = self.judging.position
-        await asyncio.sleep(CROWD_SECONDS if is_crowd else BELL_SECONDS)
+        is_burst = self.judging.position - self._notified_position >= SEVERAL
+        self._notified_position = self.judging.position
+        await asyncio.sleep(CROWD_SECONDS if is_burst else BELL_SECONDS)
 
     async def tick(self) -> None:
-        """Sends wake-ups for what has become due. After a lost reply, finds out whether the append was written."""
+        """Send the wake-ups that are due and, after a lost reply, check whether the append succeeded."""
         async with self._lock:
             if self._reply_lost:
                 await self.judging.ask_offset()
@@ -125,7 +129,7 @@ class Deciding:
             await self.judging.wake(self._clock.now_ms())
 
     async def keep_time(self) -> None:
-        """Calls ``tick`` until it is cancelled."""
+        """Call ``tick`` periodically until cancelled."""
         while True:
             await asyncio.sleep(TICK_SECONDS)
             with suppress(RedisError, OSError, RetryError):
@@ -138,12 +142,12 @@ def deciding_app(
     pages: Callable[[Judging[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
 ) -> AsgiFastStream:
     """
-    The app of one judging service. Nothing runs before its lifespan starts.
+    Create the ASGI app of a deciding service. Nothing runs until its lifespan starts.
 
-    *pages* returns additional routes, which may read the service's state and change nothing.
+    *pages* returns additional routes, which may read the service's state but not change it.
 
-    ``/health/live`` answers 204 while Redis answers. ``/health/ready`` answers 200 while both followers run and the
-    log is open for writing, otherwise 503 with the reason. ``/metrics`` is for Prometheus.
+    ``/health/live`` returns 204 while Redis responds. ``/health/ready`` returns 200 while both stream readers
+    run and the log is open for writing, and otherwise 503 with the reason. ``/metrics`` serves Prometheus.
     """
     service = judge.service
     names = Names(settings.partition)
@@ -164,7 +168,7 @@ def deciding_app(
         index=EntryIndex(client, names),
     )
     deciding = Deciding(judging)
-    telling = Telling(event_log, {service: lambda: judging.settled})
+    progress = Telling(event_log, {service: lambda: judging.settled})
     inbox = Follower(
         broker,
         names.inbox(service),
@@ -184,35 +188,35 @@ def deciding_app(
         inbox.rewind()
         entries.rewind()
         collect_seldom()
-        await telling.tell()
-        always = (deciding.keep_time(), telling.keep(), keep_watch(event_log))
-        keeping = [asyncio.create_task(one) for one in always]
+        await progress.tell()
+        background = (deciding.keep_time(), progress.keep(), keep_watch(event_log))
+        tasks = [asyncio.create_task(job) for job in background]
         log.info(
             "service_started", service=service, position=judging.position, offset=judging.offset
         )
         try:
             yield
         finally:
-            await ended(*keeping)
+            await ended(*tasks)
             await client.aclose()
             stop(tracing)
             log.info("service_stopped", service=service, position=judging.position)
 
-    async def faults_now() -> list[str]:
+    async def readiness_errors() -> list[str]:
         return await why_not_ready(broker, event_log, judging.position, (inbox, entries))
 
     @get
     async def ready(_scope: object) -> AsgiResponse:
-        faults = await faults_now()
-        body = f"{service} position={judging.position} offset={judging.offset} {' '.join(faults)}".encode()
-        return AsgiResponse(body, 503 if faults else 200)
+        errors = await readiness_errors()
+        body = f"{service} position={judging.position} offset={judging.offset} {' '.join(errors)}".encode()
+        return AsgiResponse(body, 503 if errors else 200)
 
     @get
     async def measured(_scope: object) -> AsgiResponse:
         halted = [service] if inbox.halted or entries.halted else []
-        faults = await faults_now()
-        told = {service: judging.position}
-        await metrics.look(event_log, told, faults, halted, answers=AWAY not in faults)
+        errors = await readiness_errors()
+        positions = {service: judging.position}
+        await metrics.look(event_log, positions, errors, halted, answers=AWAY not in errors)
         return AsgiResponse(metrics.page(), 200, {"content-type": CONTENT_TYPE})
 
     return AsgiFastStream(

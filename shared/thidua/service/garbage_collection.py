@@ -1,4 +1,4 @@
-"""How often a process looks for cycles among its objects: seldom, for what it loads and takes in stays."""
+"""Garbage collector tuning for long-running processes, whose objects mostly live until exit."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ YOUNG: Final = 50_000
 
 def collect_seldom() -> None:
     """
-    From here on what is there stays, and few objects are looked through.
+    Freeze all existing objects and make cyclic garbage collection run less often.
 
-    Modules and events make next to no cycles. Looking for some after every 700 objects took a tenth of a start and of
-    the time of a deciding service and of reporting, and a twentieth of the door's. A process says this before it loads
-    its modules, and again when it is ready.
+    Modules and events create almost no reference cycles. Collecting after every 700 allocations took a tenth
+    of the start-up time and of the run time of the deciding and reporting services, and a twentieth of the
+    gateway's. Call this before importing a process's modules and again once it is ready.
     """
     gc.freeze()
     gc.set_threshold(YOUNG, 20, 20)

@@ -1,4 +1,4 @@
-"""The routes by which a FastAPI process tells its health and its figures."""
+"""The health check and metrics routes of a FastAPI process."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ def tell_health(
     figures: Callable[[], Awaitable[bytes]],
 ) -> None:
     """
-    Answer ``/health/live``, ``/health/ready`` and ``/metrics``.
+    Add the ``/health/live``, ``/health/ready`` and ``/metrics`` routes to *app*.
 
-    *ready* gives who this is and how far, and what keeps it from its work; *figures* the page for Prometheus.
+    *ready* returns a status line and the reasons why the process is not ready. *figures* returns the
+    Prometheus metrics page.
     """
 
     @app.get("/health/live", include_in_schema=False)
@@ -31,9 +32,9 @@ def tell_health(
 
     @app.get("/health/ready", include_in_schema=False)
     async def is_ready() -> PlainTextResponse:
-        words, faults = await ready()
-        return PlainTextResponse(f"{words} {' '.join(faults)}", 503 if faults else 200)
+        status, errors = await ready()
+        return PlainTextResponse(f"{status} {' '.join(errors)}", 503 if errors else 200)
 
     @app.get("/metrics", include_in_schema=False)
-    async def measured() -> Response:
+    async def metrics() -> Response:
         return Response(await figures(), media_type=CONTENT_TYPE)

@@ -1,4 +1,4 @@
-"""Leaving in time: a process that was told to stop is gone eight seconds later, whatever it still waits for."""
+"""A uvicorn server with bounded shutdown: the process exits within eight seconds of a stop signal."""
 
 from __future__ import annotations
 
@@ -18,56 +18,57 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 STOP_SECONDS: Final = 8.0
-"""Within which a process that is told to stop has left; requests, then followers, have three seconds each of them."""
+"""The shutdown deadline in seconds. Requests get three of them to finish, then stream readers get another three."""
 REQUESTS_SECONDS: Final = 3
 LAST_SECONDS: Final = STOP_SECONDS - 0.5
 NOT_IN_TIME: Final = 70
-"""The exit code of a process that left although something in it still waited."""
+"""The exit code of a process that was forced to exit while tasks were still running."""
 
 
 class Server(uvicorn.Server):
     """
-    uvicorn, and two promises more once it is told to stop.
+    A uvicorn server that ends long polls on shutdown and enforces a shutdown deadline.
 
-    Requests that wait for something to happen are answered at once (the app's ``state.leave``). And when the process has
-    not ended by itself in time it says in its log what it still waits for, and goes: every append is one step in the store
-    and every file is put in its place whole, so that whoever starts next finds nothing half done.
+    Waiting requests are answered at once through the app's ``state.leave``. If the process has not exited in
+    time, it logs the pending tasks and exits anyway. This is safe because every append and every file write
+    is atomic, so the next process finds no partial work.
     """
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
-        """Begin to leave."""
+        """Begin shutdown: start the deadline timer and release waiting requests."""
         if not self.should_exit:
             loop = asyncio.get_running_loop()
-            last = threading.Timer(LAST_SECONDS, _leave_now, (loop,))
-            last.daemon = True
-            last.start()
+            deadline = threading.Timer(LAST_SECONDS, _force_exit, (loop,))
+            deadline.daemon = True
+            deadline.start()
             leave = getattr(getattr(self.config.app, "state", None), "leave", None)
             if leave is not None:
                 loop.call_soon_threadsafe(leave)
         super().handle_exit(sig, frame)
 
 
-def _leave_now(loop: asyncio.AbstractEventLoop) -> None:
+def _force_exit(loop: asyncio.AbstractEventLoop) -> None:
     log.error("not_stopped_in_time", seconds=LAST_SECONDS, waiting=sorted(waiting(loop)))
     os._exit(NOT_IN_TIME)
 
 
 def waiting(loop: asyncio.AbstractEventLoop) -> Iterator[str]:
-    """Per task of *loop* where it waits, the innermost place last."""
+    """Yield the name and await stack of each task in *loop*, innermost frame last."""
     for task in asyncio.all_tasks(loop):
-        yield f"{task.get_name()}: {' > '.join(_places(task.get_coro()))}"
+        yield f"{task.get_name()}: {' > '.join(_await_stack(task.get_coro()))}"
 
 
-def _places(awaited: Any) -> Iterator[str]:
-    """The functions that wait for one another, with line numbers, as far as Python can tell."""
+def _await_stack(awaited: Any) -> Iterator[str]:
+    """Yield the function name and line number of each frame in an await chain, as far as it can be inspected."""
     while awaited is not None:
         kind = next(
             (kind for kind in ("cr", "ag", "gi") if hasattr(awaited, f"{kind}_frame")), None
         )
         if kind is None:
-            # A step of an asynchronous generator, such as a lifespan: Python names its generator to the collector alone.
+            # A step of an async generator, such as a lifespan, exposes its generator only to the garbage
+            # collector.
             steps = gc.get_referents(awaited)
-            awaited = next((one for one in steps if hasattr(one, "ag_frame")), None)
+            awaited = next((referent for referent in steps if hasattr(referent, "ag_frame")), None)
             continue
         frame = getattr(awaited, f"{kind}_frame")
         if frame is not None:

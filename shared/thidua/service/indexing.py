@@ -1,7 +1,7 @@
 """
-The log by the notes of where its entries stand: a start knows heads and chains, and reads the subjects it asks for.
+Indexed access to the log, so that a starting service loads the heads and chains and reads only the subjects it needs.
 
-A log that an earlier release began, or that was restored, is noted first: once, page by page.
+A log that was created by an earlier release or restored from a backup is indexed first, once, page by page.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from thidua.log.redis_log import RedisLog
 
 PAGE: Final = 1000
-_TOUCHING: Final = frozenset(
+_MULTI_SUBJECT_TYPES: Final = frozenset(
     name.encode()
     for name, contract in CONTRACTS.items()
     if contract.data.touches is not EventData.touches
@@ -31,7 +31,7 @@ _TOUCHING: Final = frozenset(
 
 
 class Standing(NamedTuple):
-    """Where a log ends, its greatest arrival, and the heads of subjects and chains there."""
+    """A snapshot of the end of a log: its last position, its latest arrival time, and the subject and chain heads."""
 
     position: int
     clock_ms: int
@@ -40,7 +40,7 @@ class Standing(NamedTuple):
 
 
 async def standing(log: RedisLog, index: EntryIndex) -> Standing | None:
-    """What is known of a log without reading it; ``None`` when :func:`complete` says so."""
+    """Return a snapshot of the end of the log without replaying it, or ``None`` if the index cannot be completed."""
     while (position := await complete(log, index)) is not None:
         heads, chains = await log.heads(), await log.chains()
         clock_ms = (await index.indexed()).clock_ms
@@ -53,19 +53,19 @@ async def entries_under(
     log: RedisLog, index: EntryIndex, subjects: Iterable[str], until: int
 ) -> AsyncIterator[Entry]:
     """
-    The recorded entries of *subjects* up to a position, in order.
+    Yield the recorded entries of *subjects* up to position *until*, in order.
 
-    Raises ``LogCorruptError`` when the log has not all of them.
+    Raise ``LogCorruptError`` if any of them is missing from the log.
     """
-    places = {place for subject in subjects for place in await index.under(subject)}
-    wanted = sorted(place for place in places if place <= until)
+    positions = {position for subject in subjects for position in await index.under(subject)}
+    wanted = sorted(position for position in positions if position <= until)
     for first in range(0, len(wanted), PAGE):
         for entry in await read_all(log, wanted[first : first + PAGE]):
             yield entry
 
 
 async def read_all(log: RedisLog, positions: Sequence[int]) -> list[Entry]:
-    """The entries at these positions; raises ``LogCorruptError`` when one is missing."""
+    """Return the entries at the given positions, raising ``LogCorruptError`` if one is missing."""
     entries = await log.read_at(positions)
     if len(entries) != len(positions):
         missing = min(set(positions) - {entry.position for entry in entries})
@@ -75,26 +75,28 @@ async def read_all(log: RedisLog, positions: Sequence[int]) -> list[Entry]:
 
 async def complete(log: RedisLog, index: EntryIndex) -> int | None:
     """
-    Note what nobody has noted yet; the log's last position.
+    Index all entries that are not indexed yet and return the log's last position.
 
-    Whoever is killed on the way has noted whole pages, and several may do it at once. ``None`` when this user may not
-    write notes, or the log does not go as far as they do.
+    Pages are indexed atomically, so the work survives a crash and several processes may do it at once. Return
+    ``None`` if this Redis user may not write the index or if the index is ahead of the log.
     """
-    noted = (await index.indexed()).position
-    while noted != (written := (await log.outline()).written):
-        page = await log.read(noted, PAGE) if noted < written else []
+    indexed = (await index.indexed()).position
+    while indexed != (written := (await log.outline()).written):
+        page = await log.read(indexed, PAGE) if indexed < written else []
         if not page:
             return None
-        arrived = max(entry.rx_ms for entry in page)
-        told = await index.note(noted, arrived, [place_of(entry) for entry in page])
-        if told is None:
+        latest_arrival = max(entry.rx_ms for entry in page)
+        new_position = await index.note(
+            indexed, latest_arrival, [place_of(entry) for entry in page]
+        )
+        if new_position is None:
             return None
-        noted = told
-    return noted
+        indexed = new_position
+    return indexed
 
 
 def place_of(entry: Entry) -> Place:
-    """The chain that an entry continues, and the subjects whose state it changes."""
+    """Return the key chain that an entry continues and the subjects whose state it changes."""
     service = judged_by(entry)
     if entry.said is not None:
         return Place(f"{service}/{entry.said['kid']}", ())
@@ -102,5 +104,5 @@ def place_of(entry: Entry) -> Place:
     chain = f"{service}/{parsed.kid}"
     if not entry.is_recorded:
         return Place(chain, ())
-    passed = outline(parsed.payload, _TOUCHING)
-    return Place(chain, touched(recorded_event(entry)) if passed is None else (passed.subject,))
+    summary = outline(parsed.payload, _MULTI_SUBJECT_TYPES)
+    return Place(chain, touched(recorded_event(entry)) if summary is None else (summary.subject,))

@@ -1,9 +1,9 @@
 """
-What the processes say while they run: JSON lines on stderr with constant event names.
+Structured logging: JSON lines on stderr with constant event names.
 
-Names of events are constants and values are keys, so that lines can be counted and searched.
-Neither a person's details nor a voter beside a choice is ever logged: keys that could carry
-them are struck out here as a last resort.
+Event names are constants and variable data goes into fields, so that lines can be counted and searched.
+Personal data and the link between a voter and a choice must never be logged; as a last resort, fields that
+could contain them are redacted here.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _LEVELS: Final = {
     "error": logging.ERROR,
 }
 
-_NEVER: Final = frozenset(
+_REDACTED_KEYS: Final = frozenset(
     {
         "choice",
         "choices",
@@ -55,9 +55,9 @@ _TRACEPARENT: Final = re.compile(r"[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a
 
 def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -> None:
     """
-    Make every logger write JSON lines to *stream*, by default stderr, each naming *service*.
+    Configure all loggers to write JSON lines tagged with *service* to *stream* (default: stderr).
 
-    Lines of libraries that use ``logging`` take the same way.
+    This includes libraries that use the standard ``logging`` module.
     """
     structlog.contextvars.clear_contextvars()
     structlog.contextvars.bind_contextvars(service=service)
@@ -65,7 +65,7 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
         structlog.contextvars.merge_contextvars,
         structlog.processors.add_log_level,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
-        _strike_out,
+        _redact,
     ]
     formatting: list[Any] = [
         # Local variables may hold what must not be logged.
@@ -90,23 +90,23 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
 
 
 def logger(**bound: object) -> FilteringBoundLogger:
-    """Give a logger with *bound* on each of its lines."""
-    made: FilteringBoundLogger = structlog.get_logger(**bound)
-    return made
+    """Return a logger that adds the fields in *bound* to every line."""
+    bound_logger: FilteringBoundLogger = structlog.get_logger(**bound)
+    return bound_logger
 
 
 def correlated(**bound: object) -> AbstractContextManager[None]:
-    """Bind *bound* to every line written inside, across awaits."""
+    """Return a context manager that adds the fields in *bound* to every log line, across awaits."""
     return structlog.contextvars.bound_contextvars(**bound)
 
 
 def in_trace(traceparent: str | None) -> AbstractContextManager[None]:
-    """Bind the ``trace_id`` of a ``traceparent`` to every line written inside; nothing when it is none."""
-    found = _TRACEPARENT.match(traceparent or "")
-    return nullcontext() if found is None else correlated(trace_id=found[1])
+    """Return a context manager that adds the ``trace_id`` from a valid ``traceparent`` to every log line."""
+    match = _TRACEPARENT.match(traceparent or "")
+    return nullcontext() if match is None else correlated(trace_id=match[1])
 
 
-def _strike_out(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
-    for key in _NEVER.intersection(event):
+def _redact(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
+    for key in _REDACTED_KEYS.intersection(event):
         event[key] = "…"
     return event

@@ -1,9 +1,9 @@
 """
-Reads new entries, judges a batch and appends it; retries if another service changed a subject. The only code that writes judged events.
+The decision loop: reads new log entries, decides on a batch of events and appends it, retrying on conflict.
 
-Two replicas of a service cannot both append: the inbox offset must be the expected one. Two services cannot
-interfere: the last entry of every subject that was read must be the expected one. An append is one script, so it is
-written whole or not at all.
+This is the only code that writes decided events. Two replicas of a service cannot both append, because the
+inbox offset must be the expected one. Two services cannot interfere, because the last entry of every subject
+that was read must be the expected one. An append is a single Lua script, so it is atomic.
 """
 
 from __future__ import annotations
@@ -66,16 +66,16 @@ log = structlog.get_logger(__name__)
 BATCH = 250
 PAGE = 500
 CHUNK_BYTES = 256_000
-"""Bytes judged at once. A secret vote has 45 kB and takes 0.1 s, so other tasks wait half a second at most."""
+"""The maximum bytes of events per batch. A secret vote is 45 kB and takes 0.1 s, so other tasks wait 0.5 s at most."""
 
 
 class Judging(Generic[S]):
     """
-    A judging service at work on one log.
+    The decision loop of one service on one log.
 
-    ``position`` is how far it has read the log, ``offset`` how far it has consumed its inbox. Up to ``settled`` it
-    has also sent all wake-ups. With an *index* it keeps only open cycles in memory and reads others from the log when
-    they are needed; without one it keeps everything.
+    ``position`` is how far it has read the log and ``offset`` how far it has consumed its inbox. All wake-ups
+    have been sent up to position ``settled``. With an *index*, it keeps only open cycles in memory and loads
+    others from the log on demand; without one, it keeps everything.
     """
 
     def __init__(
@@ -107,21 +107,21 @@ class Judging(Generic[S]):
 
     @property
     def position(self) -> int:
-        """The last position that was read."""
+        """The last log position that was read."""
         return self.knowledge.position
 
     async def start(self) -> None:
-        """Reads the log, or only what is open in it, and finds the inbox's offset."""
+        """Load the state from the log (only the open cycles, if there is an index) and fetch the inbox offset."""
         collecting = gc.isenabled()
         # These objects stay in memory; repeated garbage collection would take a quarter of the time.
         gc.disable()
         try:
             if self._recall is not None:
-                begun = await self._recall.begin()
-                if begun is None:
+                open_subjects = await self._recall.begin()
+                if open_subjects is None:
                     self._recall = None
                 else:
-                    self._dirty.update(one for one in begun if "/" in one)
+                    self._dirty.update(subject for subject in open_subjects if "/" in subject)
             await self.catch_up()
         finally:
             if collecting:
@@ -129,11 +129,11 @@ class Judging(Generic[S]):
         await self.ask_offset()
 
     async def ask_offset(self) -> None:
-        """Asks how far the inbox is consumed, by whichever replica."""
+        """Fetch the inbox offset from the log, since another replica may have advanced it."""
         self.offset = await self.log.offset(self.judge.service)
 
     async def catch_up(self, until: int | None = None) -> None:
-        """Reads entries up to position *until*; without it up to the end of the log."""
+        """Read and apply entries up to position *until*, or to the end of the log by default."""
         while until is None or self.position < until:
             most = PAGE if until is None else min(PAGE, until - self.position)
             page = await self.log.read(self.position, most)
@@ -143,17 +143,18 @@ class Judging(Generic[S]):
                 return
 
     def take(self, entry: Entry) -> None:
-        """Processes the next entry of the log, whoever wrote it."""
-        self._mark(self.knowledge.take(entry))
+        """Apply the next log entry to the state, whichever service wrote it."""
+        self._mark_dirty(self.knowledge.take(entry))
 
     async def consume(
         self, items: Sequence[InboxItem], traces: Mapping[str, str] | None = None
     ) -> None:
         """
-        Judges inbox entries in order and appends the results. *traces*, by entry id, are not visible to the judge.
+        Decide on inbox entries in order and append the results to the log.
 
-        Returns when all entries are consumed, by this replica or another. Raises ``GateClosedError`` while the log is
-        closed, and ``LogShrunkError`` if it is shorter than what was already read.
+        *traces* is keyed by entry id and is not visible to the judge. Return once all entries have been
+        consumed by this or another replica. Raise ``GateClosedError`` if the log is closed, and
+        ``LogShrunkError`` if it is shorter than what was already read.
         """
         size = BATCH
         consumed = order(self.offset)
@@ -161,18 +162,18 @@ class Judging(Generic[S]):
         ready: list[ReadItem] = []
         answer: AppendAnswer | None = None
         while waiting:
-            # An append that went through has shown where the log ends.
+            # A successful append already shows where the log ends, so no read is needed.
             if not (isinstance(answer, Appended) and answer.last == self.position):
                 await self.catch_up()
-            _make_ready(ready, waiting, size)
-            chunk = ready[: _no_more_than(ready, size)]
+            _parse_ahead(ready, waiting, size)
+            chunk = ready[: _batch_length(ready, size)]
             last = chunk[-1].item.id
-            spans = self._spans(chunk, traces)
+            spans = self._batch_spans(chunk, traces)
             if self._recall is not None:
                 await self._recall.look_up(chunk)
             with self.metrics.judge.time():
                 draft = await self.answered(partial(self.drafting.draft, chunk))
-            request = self._request(draft, last, spans)
+            request = self._build_request(draft, last, spans)
             with self.metrics.append.time():
                 answer = await self._append(request, ready, waiting)
             if spans is not None:
@@ -181,16 +182,20 @@ class Judging(Generic[S]):
                 case Appended(first=first):
                     self.metrics.appended(request)
                     self.metrics.answered(
-                        [one.code for one in draft.answers if one.code and one.trial is None]
+                        [
+                            response.code
+                            for response in draft.answers
+                            if response.code and response.trial is None
+                        ]
                     )
-                    await self._adopt(draft, first)
+                    await self._apply_appended(draft, first)
                     self.offset = last
                     del waiting[: len(chunk)], ready[: len(chunk)]
                     size = min(BATCH, size * 2)
                 case Fenced(have=have):
                     self.offset = have
-                    passed = sum(order(item.id) <= order(have) for item in waiting)
-                    del waiting[:passed], ready[:passed]
+                    skipped = sum(order(item.id) <= order(have) for item in waiting)
+                    del waiting[:skipped], ready[:skipped]
                 case Behind() | ChainMoved() | IdUsed():
                     self.metrics.not_appended(answer)
                     size = max(1, len(chunk) // 2)
@@ -202,7 +207,9 @@ class Judging(Generic[S]):
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
 
-    def _spans(self, chunk: Sequence[ReadItem], traces: Mapping[str, str] | None) -> Judged | None:
+    def _batch_spans(
+        self, chunk: Sequence[ReadItem], traces: Mapping[str, str] | None
+    ) -> Judged | None:
         if self.tracing is None or not traces:
             return None
         return Judged(self.tracing, self.judge.service, chunk, traces)
@@ -210,31 +217,31 @@ class Judging(Generic[S]):
     async def _append(
         self, request: AppendRequest, ready: list[ReadItem], waiting: Sequence[InboxItem]
     ) -> AppendAnswer:
-        """Appends, and parses the next entries while the server writes."""
+        """Append a batch, parsing the next inbox entries while the server writes."""
         appending = asyncio.ensure_future(self.log.append(request))
         try:
             # After two turns of the event loop the client has sent the request.
             await asyncio.sleep(0)
             await asyncio.sleep(0)
-            _make_ready(ready, waiting, len(ready) + BATCH)
+            _parse_ahead(ready, waiting, len(ready) + BATCH)
         finally:
             answer = await appending
         return answer
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """The result of *question* on the current state; loads closed cycles from the log if it needs them."""
+        """Evaluate *question* against the current state, loading closed cycles from the log if it needs them."""
         return question() if self._recall is None else await self._recall.answered(question)
 
     async def wake(self, now_ms: int) -> None:
         """
-        Sends a wake-up to the own inbox for every subject with something due at *now_ms*.
+        Add a wake-up to this service's inbox for every subject that has something due at *now_ms*.
 
-        A sandbox uses the log's clock instead of *now_ms*. The wake-up for a passed deadline arrives at the time of
-        the deadline, or at the subject's last arrival if that is later.
+        A sandbox uses the log's clock instead of *now_ms*. The wake-up for a passed deadline arrives at the
+        time of the deadline, or at the subject's last arrival if that is later.
         """
         if self.sandbox:
             now_ms = self.clock_ms()
-        self._dirty.update(subject for subject, at in self._alarms.items() if at <= now_ms)
+        self._dirty.update(subject for subject, due_ms in self._alarms.items() if due_ms <= now_ms)
         waiting: set[str] = set()
         for subject in sorted(self._dirty):
             await self.answered(partial(self._set_alarm, subject))
@@ -256,7 +263,7 @@ class Judging(Generic[S]):
             self.settled = self.position
 
     def clock_ms(self) -> int:
-        """A sandbox's clock: the latest arrival in the log, or the time to which an authority has advanced it."""
+        """Return the sandbox clock: the latest arrival in the log, or the time to which an authority has advanced it."""
         clock = self.knowledge.clock_ms
         for authority in self._authorities():
             advanced = self.knowledge.fold.registry(authority).clock
@@ -267,7 +274,7 @@ class Judging(Generic[S]):
     def _authorities(self) -> set[str]:
         return {subject for subject in self.knowledge.heads if "/" not in subject}
 
-    def _mark(self, subjects: Iterable[str]) -> None:
+    def _mark_dirty(self, subjects: Iterable[str]) -> None:
         for subject in subjects:
             if "/" in subject:
                 self._dirty.add(subject)
@@ -277,13 +284,15 @@ class Judging(Generic[S]):
                 )
 
     def _set_alarm(self, subject: str) -> None:
-        at = self.judge.alarm(self.knowledge.fold.view(), subject)
-        if at is None:
+        due = self.judge.alarm(self.knowledge.fold.view(), subject)
+        if due is None:
             self._alarms.pop(subject, None)
         else:
-            self._alarms[subject] = to_ms(at)
+            self._alarms[subject] = to_ms(due)
 
-    def _request(self, draft: Draft[S], new_offset: str, spans: Judged | None) -> AppendRequest:
+    def _build_request(
+        self, draft: Draft[S], new_offset: str, spans: Judged | None
+    ) -> AppendRequest:
         service = self.judge.service
         chains = {
             f"{service}/{kid}": (
@@ -309,20 +318,22 @@ class Judging(Generic[S]):
                 for answer in draft.answers
             ],
             traces={} if spans is None else spans.drafted(draft),
-            clock=self._corrected(draft),
+            clock=self._clock_corrections(draft),
             unused_ids=draft.unused_ids,
         )
 
-    def _corrected(self, draft: Draft[S]) -> dict[str, int]:
-        """For each service the time from which arrivals continue, if *draft* corrects the clock."""
-        found = [e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected]
-        if not found:
+    def _clock_corrections(self, draft: Draft[S]) -> dict[str, int]:
+        """Return, per service, the time from which arrivals continue if *draft* contains a clock correction."""
+        corrections = [
+            e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected
+        ]
+        if not corrections:
             return {}
-        right_ms, wrong_ms = to_ms(found[-1].time), to_ms(found[-1].rx)
+        right_ms, wrong_ms = to_ms(corrections[-1].time), to_ms(corrections[-1].rx)
         return self.knowledge.arrivals.going_on(right_ms, wrong_ms, SERVICES)
 
-    async def _adopt(self, draft: Draft[S], first: int) -> None:
-        """Updates the state with the appended draft, after reading entries that others wrote before it."""
+    async def _apply_appended(self, draft: Draft[S], first: int) -> None:
+        """Apply an appended batch to the state, after reading any entries that other services wrote before it."""
         knowledge = self.knowledge
         if not draft.entries:
             return
@@ -338,12 +349,12 @@ class Judging(Generic[S]):
                 knowledge.note(event, new.subjects, position, new.id_key or "")
                 knowledge.clock_ms = max(knowledge.clock_ms, rx_ms)
                 changed.update(new.subjects)
-        self._mark(changed)
+        self._mark_dirty(changed)
         knowledge.position = first + len(draft.entries) - 1
 
 
-def _no_more_than(ready: Sequence[ReadItem], size: int) -> int:
-    """How many of *ready* to judge at once: at most *size*, and at most ``CHUNK_BYTES`` of events."""
+def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
+    """Return how many of *ready* fit in one batch: at most *size* events and ``CHUNK_BYTES`` bytes."""
     total = 0
     for number, read in enumerate(ready[:size]):
         total += len(read.item.jws or b"")
@@ -352,8 +363,8 @@ def _no_more_than(ready: Sequence[ReadItem], size: int) -> int:
     return min(size, len(ready))
 
 
-def _make_ready(ready: list[ReadItem], waiting: Sequence[InboxItem], count: int) -> None:
-    """Parses the first *count* entries of *waiting* that were not parsed yet."""
+def _parse_ahead(ready: list[ReadItem], waiting: Sequence[InboxItem], count: int) -> None:
+    """Extend *ready* with parsed entries until it covers the first *count* entries of *waiting*."""
     ready += [read_item(item) for item in waiting[len(ready) : count]]
 
 
@@ -364,7 +375,7 @@ def _answer_text(answer: DraftAnswer) -> str:
 
 
 def inbox_item(stream_id: str, fields: dict[bytes, bytes]) -> InboxItem:
-    """Parses an inbox entry as the door's script wrote it."""
+    """Parse the fields of an inbox stream entry written by admit.lua."""
     rx_ms = int(fields[b"rx"])
     if b"jws" in fields:
         return InboxItem(stream_id, rx_ms, fields[b"jws"])

@@ -1,9 +1,9 @@
 """
-What a process counts and shows to Prometheus: a registry for each app, nothing global, nothing of a person.
+Prometheus metrics, with one registry per app, no global state and no personal data.
 
-On the hot path a batch is counted, never an event: the cost is a few microseconds for each. What can be
-asked (the log's end, the gate, the server's memory) is asked when the page is read. Names are permanent,
-as alarms and dashboards of others hang on them.
+The hot path counts per batch, never per event, at a cost of a few microseconds each. Values that can be
+queried (the log's last position, the write gate, the server's memory) are read at scrape time. Metric names
+are permanent because other people's alerts and dashboards depend on them.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ if TYPE_CHECKING:
     from thidua.log.redis_log import RedisLog
 
 SECONDS: Final = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0)
-"""Upper bounds, in seconds, of what one batch takes."""
+"""The histogram bucket bounds, in seconds, for the duration of one batch."""
 CONTENT_TYPE: Final = CONTENT_TYPE_PLAIN_0_0_4
 
 
 class Figures:
-    """A registry of its own with what every process shows; ``page`` writes it down."""
+    """A private Prometheus registry with the metrics common to all processes. ``page`` renders it."""
 
     def __init__(self) -> None:
         self.registry = CollectorRegistry()
@@ -40,35 +40,35 @@ class Figures:
         self.ready = self.gauge("ready", "1 while the process can do its work")
 
     def gauge(self, name: str, says: str, *labels: str) -> Gauge:
-        """A gauge of this registry; names begin with ``thidua_``."""
+        """Create a gauge named ``thidua_<name>`` in this registry."""
         return Gauge(f"thidua_{name}", says, labels, registry=self.registry)
 
     def counter(self, name: str, says: str, *labels: str) -> Counter:
-        """A counter of this registry; its name ends in ``_total``."""
+        """Create a counter named ``thidua_<name>`` in this registry. *name* ends in ``_total``."""
         return Counter(f"thidua_{name}", says, labels, registry=self.registry)
 
     def seconds(self, name: str, says: str) -> Histogram:
-        """A histogram of what one batch takes; its name ends in ``_seconds``."""
+        """Create a histogram of batch durations named ``thidua_<name>_seconds`` in this registry."""
         return Histogram(f"thidua_{name}_seconds", says, registry=self.registry, buckets=SECONDS)
 
     def watch_disk(self, folders: Mapping[str, Path]) -> None:
-        """Show the size and the free room of the disks under *folders*, by their short names."""
-        free = self.gauge("disk_free_bytes", "free room under a folder", "folder")
-        size = self.gauge("disk_size_bytes", "size of the disk under a folder", "folder")
+        """Register gauges for the size and free space of the disks that hold *folders*, labelled by short name."""
+        free = self.gauge("disk_free_bytes", "free space on the disk that holds a folder", "folder")
+        size = self.gauge("disk_size_bytes", "size of the disk that holds a folder", "folder")
         for name, folder in folders.items():
-            free.labels(name).set_function(partial(_free, folder))
-            size.labels(name).set_function(partial(_size, folder))
+            free.labels(name).set_function(partial(_free_bytes, folder))
+            size.labels(name).set_function(partial(_total_bytes, folder))
 
     def page(self) -> bytes:
-        """Everything in Prometheus' text format."""
+        """Render all metrics in the Prometheus text format."""
         return generate_latest(self.registry)
 
 
 class Metrics(Figures):
     """
-    What every process shows that reaches the log: its end and gate, and how far it was followed.
+    The metrics of a process that uses the log: its last position, its write gate and the consumers' progress.
 
-    ``look`` asks.
+    Call ``look`` to refresh them.
     """
 
     def __init__(self) -> None:
@@ -78,12 +78,14 @@ class Metrics(Figures):
         self._gate = self.gauge("gate_open", "1 while the log is open for writing")
         self._tail = self.gauge("log_position", "last position of the log")
         self._position = self.gauge(
-            "followed_position", "position up to which a follower took the log in", "follower"
+            "followed_position", "last log position that a follower has processed", "follower"
         )
-        self._lag = self.gauge("lag_entries", "entries a follower has not taken in", "follower")
-        self._halted = self.gauge("halted", "1 when a follower stopped for good", "follower")
+        self._lag = self.gauge(
+            "lag_entries", "entries that a follower has not processed", "follower"
+        )
+        self._halted = self.gauge("halted", "1 when a follower has stopped permanently", "follower")
         self._memory = self.gauge("redis_memory_bytes", "memory Redis uses")
-        self._most_memory = self.gauge("redis_memory_most_bytes", "at which Redis refuses to write")
+        self._max_memory = self.gauge("redis_memory_most_bytes", "memory limit of Redis")
         self._writes = self.gauge("redis_writes_ok", "1 while Redis can write to its disk")
         self._offset = self.gauge("clock_offset_seconds", "this clock minus the one of Redis")
         self._jump = self.gauge(
@@ -100,9 +102,10 @@ class Metrics(Figures):
         answers: bool = True,
     ) -> None:
         """
-        Ask the log, and take down how far who follows it is, what keeps the process from work, who stopped for good.
+        Refresh the gauges for readiness, consumer progress, halted consumers and the Redis server.
 
-        A server that was just found not to answer is not asked: whoever reads the page waits a few seconds at most.
+        If *answers* is false, Redis was just found unreachable and is not queried, so a scrape takes a few
+        seconds at most.
         """
         self.ready.set(not faults)
         stopped = set(halted)
@@ -126,8 +129,8 @@ class Metrics(Figures):
         for name, position in positions.items():
             self._lag.labels(name).set(max(0, tail - position))
         self._memory.set(info.get("used_memory", 0))
-        self._most_memory.set(info.get("maxmemory", 0))
-        # Either one that failed makes Redis refuse every write.
+        self._max_memory.set(info.get("maxmemory", 0))
+        # A failure of either kind makes Redis reject all writes.
         states = ("aof_last_write_status", "rdb_last_bgsave_status")
         self._writes.set(all(info.get(name, "ok") == "ok" for name in states))
         self._offset.set(self._clock.now_ms() / 1000 - (seconds + micros / 1e6))
@@ -135,43 +138,45 @@ class Metrics(Figures):
 
 
 class DecidingMetrics(Metrics):
-    """What a deciding service counts besides: what became of its inbox, and how long that took."""
+    """The additional metrics of a deciding service: event outcomes and the time spent deciding and appending."""
 
     def __init__(self) -> None:
         super().__init__()
-        self._recorded = self.counter("recorded_total", "events recorded, own ones included")
+        self._recorded = self.counter("recorded_total", "events recorded, including derived events")
         self._refused = self.counter("refused_total", "events refused in the log", "code")
         self._answered = self.counter("answered_total", "events answered outside the log", "code")
-        self._again = self.counter("judged_again_total", "batches judged again, by why", "reason")
+        self._retried = self.counter(
+            "judged_again_total", "batches judged again, by reason", "reason"
+        )
         self.judge = self.seconds("judge", "judging one batch")
         self.append = self.seconds("append", "one append, while the next batch is read")
 
     def appended(self, request: AppendRequest) -> None:
-        """A batch was written."""
+        """Count the recorded and refused events in an appended batch."""
         codes = Tally(entry.receipt.code for entry in request.entries if entry.receipt is not None)
-        own = sum(entry.receipt is None for entry in request.entries)
-        self._recorded.inc(own + codes.pop(None, 0))
+        derived = sum(entry.receipt is None for entry in request.entries)
+        self._recorded.inc(derived + codes.pop(None, 0))
         for code, count in codes.items():
             self._refused.labels(str(code)).inc(count)
 
     def answered(self, codes: Iterable[str]) -> None:
-        """Publishers were told of events that did not enter the log."""
+        """Count the error responses to events that were not written to the log."""
         for code, count in Tally(codes).items():
             self._answered.labels(code).inc(count)
 
     def not_appended(self, answer: AppendAnswer) -> None:
-        """A batch was not written."""
-        self._again.labels(type(answer).__name__.lower()).inc()
+        """Count a batch that must be decided again because its append was rejected."""
+        self._retried.labels(type(answer).__name__.lower()).inc()
 
 
-def _free(folder: Path) -> float:
-    return shutil.disk_usage(_existing(folder)).free
+def _free_bytes(folder: Path) -> float:
+    return shutil.disk_usage(_nearest_existing(folder)).free
 
 
-def _size(folder: Path) -> float:
-    return shutil.disk_usage(_existing(folder)).total
+def _total_bytes(folder: Path) -> float:
+    return shutil.disk_usage(_nearest_existing(folder)).total
 
 
-def _existing(folder: Path) -> Path:
-    whole = folder.absolute()
-    return next(path for path in (whole, *whole.parents) if path.exists())
+def _nearest_existing(folder: Path) -> Path:
+    absolute = folder.absolute()
+    return next(path for path in (absolute, *absolute.parents) if path.exists())

@@ -1,8 +1,8 @@
 """
-Telling the log how far its followers are: soon after they moved, and many entries at once.
+Batched reporting of log consumers' positions to Redis.
 
-Every position told is a write that the server has on its disk before it does anything else. A follower that told
-each entry would hold up the entries behind it by as much as they cost themselves.
+Each report is a write that the server syncs to disk before it does anything else. Reporting after every entry
+would delay the following entries by as much as they cost themselves.
 """
 
 from __future__ import annotations
@@ -20,46 +20,46 @@ if TYPE_CHECKING:
     from thidua.log import EventLog
 
 LOOK_SECONDS: Final = 0.02
-"""So often the followers' own positions are looked at."""
+"""The interval in seconds at which the consumers' positions are polled."""
 TELL_EVERY: Final = 5
-"""A follower that keeps moving is reported after so many looks; one that has stopped, at the next look."""
+"""The number of polls between reports for a consumer that keeps advancing. An idle one is reported at the next poll."""
 ASK_EVERY: Final = 25
-"""After so many looks the log is asked whether it still knows: a server can come back with less than it was told."""
+"""The number of polls between checks of the positions stored in Redis, which can lose writes when it restarts."""
 
 
 class Telling:
     """
-    How far the followers of one process are, kept known to the log.
+    A reporter that keeps Redis up to date with the positions of one process's log consumers.
 
-    ``keep`` runs beside them. An entry is taken before that is told; a server that goes away in between brings it
-    no second time.
+    ``keep`` runs alongside the consumers. An entry is processed before its position is reported, and is not
+    delivered again if the server fails in between.
     """
 
     def __init__(self, event_log: EventLog, positions: Mapping[str, Callable[[], int]]) -> None:
         self._log = event_log
         self._positions = positions
-        self._told: dict[str, int] = {}
-        self._seen: dict[str, int] = {}
-        self._passed: dict[str, int] = {}
+        self._reported: dict[str, int] = {}
+        self._last_seen: dict[str, int] = {}
+        self._polls_since_report: dict[str, int] = {}
 
     async def tell(self) -> None:
-        """Say how far each has followed wherever the log does not know it."""
-        self._told = await self._log.followed()
-        self._passed.clear()
-        await self._tell_moved()
+        """Report each consumer's position if it differs from the one stored in Redis."""
+        self._reported = await self._log.followed()
+        self._polls_since_report.clear()
+        await self._report_changes()
 
     async def keep(self) -> None:
-        """Tell for ever."""
-        for look in count(1):
+        """Report positions periodically until cancelled."""
+        for poll in count(1):
             await asyncio.sleep(LOOK_SECONDS)
             with suppress(RedisError, OSError):
-                await (self._tell_moved() if look % ASK_EVERY else self.tell())
+                await (self._report_changes() if poll % ASK_EVERY else self.tell())
 
-    async def _tell_moved(self) -> None:
+    async def _report_changes(self) -> None:
         for name, position in self._positions.items():
-            now, passed = position(), self._passed.get(name, TELL_EVERY)
-            is_due = passed >= TELL_EVERY or self._seen.get(name) == now
-            self._seen[name], self._passed[name] = now, passed + 1
-            if is_due and self._told.get(name) != now:
-                await self._log.follow(name, now)
-                self._told[name], self._passed[name] = now, 1
+            current, polls = position(), self._polls_since_report.get(name, TELL_EVERY)
+            is_due = polls >= TELL_EVERY or self._last_seen.get(name) == current
+            self._last_seen[name], self._polls_since_report[name] = current, polls + 1
+            if is_due and self._reported.get(name) != current:
+                await self._log.follow(name, current)
+                self._reported[name], self._polls_since_report[name] = current, 1

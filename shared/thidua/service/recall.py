@@ -1,7 +1,7 @@
 """
-What a deciding service does not keep in memory: cycles that are over, and events that were judged long ago.
+On-demand loading of the state that a deciding service does not keep in memory: finished cycles and old events.
 
-They are read from the log when a judgement asks for them, by the notes of where they stand.
+They are read from the log through its index when a decision needs them.
 """
 
 from __future__ import annotations
@@ -29,13 +29,13 @@ S = TypeVar("S")
 T = TypeVar("T")
 
 LATEST: Final = 10_000
-"""After so many entries a service forgets ids and links; an event that comes twice mostly does so at once."""
+"""The number of entries after which cached event ids and chain links are dropped. Most duplicates arrive at once."""
 SPARE: Final = 8
-"""Closed cycles that are kept beside one for each open cycle, which asks for the year before."""
+"""The number of closed cycles to cache, in addition to one per open cycle (which refers to the previous year)."""
 
 
 class NotRecalledError(RetryError):
-    """An old part of the log is asked for that stands in the archive alone, which does not answer."""
+    """A trimmed part of the log is needed, but the archive that holds it is unreachable."""
 
     remedy = (
         "Sự kiện đó chờ đến khi đọc được kho lưu. / The event waits until the archive can be read."
@@ -43,8 +43,8 @@ class NotRecalledError(RetryError):
 
 
 @contextmanager
-def _asking_the_archive() -> Iterator[None]:
-    """At work, an archive that does not answer is waited for; at a start it is a setting that is wrong."""
+def _retry_if_archive_unreachable() -> Iterator[None]:
+    """Make an unreachable archive a retryable error. At start-up, it is treated as a configuration error instead."""
     try:
         yield
     except LogTrimmedError as error:
@@ -52,58 +52,60 @@ def _asking_the_archive() -> Iterator[None]:
 
 
 class Recall(Generic[S]):
-    """The log behind a service's knowledge."""
+    """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
     def __init__(self, knowledge: Knowledge[S], log: RedisLog, index: EntryIndex) -> None:
         self._knowledge = knowledge
         self._judge = knowledge.fold.judge
         self._log = log
         self._index = index
-        self._by = f"{self._judge.service}/{self._judge.version}"
+        self._judge_name = f"{self._judge.service}/{self._judge.version}"
         self._forgot_at = 0
         self._has_arrivals = False
 
     async def begin(self) -> Collection[str] | None:
         """
-        Fold the registries and the cycles that are not over, up to the log's end; their subjects.
+        Replay the registries and unfinished cycles up to the end of the log, and return their subjects.
 
-        ``None`` when there are no notes to go by: then the whole log is to be taken in.
+        Return ``None`` if the log has no usable index, in which case the caller must replay the whole log.
         """
-        found = await standing(self._log, self._index)
-        if found is None:
+        snapshot = await standing(self._log, self._index)
+        if snapshot is None:
             return None
-        position, clock_ms, heads, chains = found
+        position, clock_ms, heads, chains = snapshot
         knowledge = self._knowledge
         knowledge.begin(position, clock_ms, heads, chains)
         self._forgot_at = position
-        over = await self._index.closed(self._by)
-        begun = {subject for subject, head in heads.items() if over.get(subject) != head}
+        finished = await self._index.closed(self._judge_name)
+        open_subjects = {
+            subject for subject, head in heads.items() if finished.get(subject) != head
+        }
         for subject in heads:
-            if subject in begun:
+            if subject in open_subjects:
                 knowledge.fold.pass_by(subject)
             else:
                 knowledge.fold.rest(subject, 0)
-        async for entry in entries_under(self._log, self._index, begun, position):
-            knowledge.refold(entry, begun)
-        return begun
+        async for entry in entries_under(self._log, self._index, open_subjects, position):
+            knowledge.refold(entry, open_subjects)
+        return open_subjects
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """What *question* finds in the state; closed cycles that it asks for are folded first."""
+        """Evaluate *question* against the state, first replaying any closed cycles that it needs."""
         fold, recalled = self._knowledge.fold, list[str]()
         try:
             while True:
                 try:
                     return question()
                 except CycleAtRestError as missing:
-                    with _asking_the_archive():
-                        await self._fold(missing.subject)
+                    with _retry_if_archive_unreachable():
+                        await self._replay_cycle(missing.subject)
                     recalled.append(missing.subject)
         finally:
             for subject in recalled:
-                fold.rest(subject, self._most)
+                fold.rest(subject, self._cache_size)
 
     async def look_up(self, items: Sequence[ReadItem]) -> None:
-        """Ask, once for a batch, for what only an event that comes again, a dry run or a corrected clock is judged on."""
+        """Prefetch the old data that a batch needs to decide on duplicate events, dry runs and clock corrections."""
         knowledge = self._knowledge
         knowledge.recalled.clear()
         links, ids = list[tuple[str, int]](), list[str]()
@@ -117,36 +119,36 @@ class Recall(Generic[S]):
             if item.dry:
                 ids.append(id_key(envelope.source, envelope.id))
             if event is not None and isinstance(event.data, ClockCorrected):
-                with _asking_the_archive():
-                    await self._take_arrivals()
+                with _retry_if_archive_unreachable():
+                    await self._load_arrivals()
         if links:
-            with _asking_the_archive():
-                await self._recall(links)
+            with _retry_if_archive_unreachable():
+                await self._load_links(links)
         if ids:
             knowledge.ids |= await self._log.used(ids)
 
     async def rest(self, subjects: AbstractSet[str]) -> None:
-        """Put to rest those of the cycles that are over; none of them has an alarm."""
+        """Mark the finished cycles among *subjects* as closed so that they can be evicted. None may have a pending timer."""
         fold, heads = self._knowledge.fold, self._knowledge.heads
         active = subjects & set(fold.active())
-        over = {one: heads[one] for one in active if self._judge.over(fold.cycle(one))}
-        if over:
-            await self._index.close(self._by, over)
-            for subject in over:
-                fold.rest(subject, self._most)
+        finished = {cycle: heads[cycle] for cycle in active if self._judge.over(fold.cycle(cycle))}
+        if finished:
+            await self._index.close(self._judge_name, finished)
+            for subject in finished:
+                fold.rest(subject, self._cache_size)
 
     def forget(self) -> None:
-        """Keep no more ids and links than of the latest entries."""
+        """Drop the cached event ids and chain links of older entries."""
         if self._knowledge.position - self._forgot_at >= LATEST:
             self._forgot_at = self._knowledge.position
             self._knowledge.forget()
 
     @property
-    def _most(self) -> int:
+    def _cache_size(self) -> int:
         return len(tuple(self._knowledge.fold.active())) + SPARE
 
-    async def _fold(self, subject: str) -> None:
-        """Fold one cycle, with whatever is recorded under it meanwhile."""
+    async def _replay_cycle(self, subject: str) -> None:
+        """Replay one cycle from the log, including entries that are recorded during the replay."""
         heads, folded, until = self._knowledge.heads, Knowledge(self._judge), -1
         while until != heads[subject]:
             folded, until = Knowledge(self._judge), heads[subject]
@@ -155,26 +157,26 @@ class Recall(Generic[S]):
                 folded.refold(entry, (subject,))
         self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
 
-    async def _recall(self, links: Sequence[tuple[str, int]]) -> None:
-        """Have the events at hand that entered the log under numbers of chains."""
+    async def _load_links(self, links: Sequence[tuple[str, int]]) -> None:
+        """Load the hash and position of the logged events with the given (key id, sequence number) pairs."""
         await complete(self._log, self._index)
         service = self._judge.service
-        places = [await self._index.link(f"{service}/{kid}", seq) for kid, seq in links]
+        positions = [await self._index.link(f"{service}/{kid}", seq) for kid, seq in links]
         entries = {
-            entry.position: entry for entry in await read_all(self._log, sorted(set(places)))
+            entry.position: entry for entry in await read_all(self._log, sorted(set(positions)))
         }
-        for link, place in zip(links, places, strict=True):
-            said, jws = entries[place].said, entries[place].jws
-            known = str(said["hash"]) if said is not None else parse_jws(jws or b"").hash
-            self._knowledge.recalled[link] = Link(known, place)
+        for link, position in zip(links, positions, strict=True):
+            summary, jws = entries[position].said, entries[position].jws
+            event_hash = str(summary["hash"]) if summary is not None else parse_jws(jws or b"").hash
+            self._knowledge.recalled[link] = Link(event_hash, position)
 
-    async def _take_arrivals(self) -> None:
-        """When all entries arrived: asked for once in a log's life, when its clock was wrong, so it reads all of them."""
+    async def _load_arrivals(self) -> None:
+        """Rebuild all arrival times by reading the whole log. This is needed only for a clock correction, which is rare."""
         if not self._has_arrivals:
-            told = Knowledge(self._judge)
-            while told.position < self._knowledge.position:
-                left = self._knowledge.position - told.position
-                for entry in await self._log.read(told.position, min(PAGE, left)):
-                    told.take(entry)
-                told.forget()
-            self._knowledge.arrivals, self._has_arrivals = told.arrivals, True
+            replayed = Knowledge(self._judge)
+            while replayed.position < self._knowledge.position:
+                remaining = self._knowledge.position - replayed.position
+                for entry in await self._log.read(replayed.position, min(PAGE, remaining)):
+                    replayed.take(entry)
+                replayed.forget()
+            self._knowledge.arrivals, self._has_arrivals = replayed.arrivals, True

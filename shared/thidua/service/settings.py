@@ -1,4 +1,4 @@
-"""The settings that all services share, read once by a composition root from the environment."""
+"""The settings shared by all services, read from the environment once at start-up."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ if TYPE_CHECKING:
     from pydantic.fields import FieldInfo
 
 
-class _Files(PydanticBaseSettingsSource):
-    """Reads ``THIDUA_<NAME>_FILE``: the path of a file, such as a docker secret, with the value."""
+class _FileSettingsSource(PydanticBaseSettingsSource):
+    """A settings source that reads each value from the file named by ``THIDUA_<NAME>_FILE``, such as a Docker secret."""
 
     def __call__(self) -> dict[str, Any]:
-        """Give every setting that a file was named for."""
+        """Return the value of every setting for which a file is configured."""
         named = ((name, self.get_field_value(field, name)) for name, field in self._fields())
         return {name: value for name, (value, _, _) in named if value is not None}
 
-    def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[Any, str, bool]:  # noqa: ARG002 - the signature is the library's
-        """Give the content of the named file without the line break at its end."""
+    def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[Any, str, bool]:  # noqa: ARG002 - required by the base class
+        """Return the content of a setting's file without trailing line breaks."""
         variable = f"{self.config.get('env_prefix', '')}{field_name}_file".upper()
         path = os.environ.get(variable)
         if not path:
@@ -44,10 +44,10 @@ class _Files(PydanticBaseSettingsSource):
 
 class Settings(BaseSettings):
     """
-    What every service is told: which log, and where its servers are.
+    The settings common to all services: the log to use and the addresses of its servers.
 
-    A variable is ``THIDUA_<NAME>``; ``THIDUA_<NAME>_FILE`` names a file with the value instead
-    and goes before. Services extend this class and keep its prefix.
+    Each is read from ``THIDUA_<NAME>``, or from the file named by ``THIDUA_<NAME>_FILE``, which takes
+    precedence. Services extend this class and keep its prefix.
     """
 
     model_config = SettingsConfigDict(
@@ -60,21 +60,21 @@ class Settings(BaseSettings):
     redis_url: SecretStr = SecretStr("redis://localhost:6379/0")
     database_url: SecretStr = SecretStr("sqlite+aiosqlite:///thidua.sqlite3")
     archive_url: str | None = None
-    """Where the archive answers, reporting's ``/archive/``: what was trimmed from the log is read there."""
+    """URL of the archive (the reporting service's ``/archive/``), from which entries trimmed from the log are read."""
     archive_dir: Path | None = None
-    """The archive's folder, for who can reach it; goes before ``archive_url``."""
+    """Folder of the archive, if it is accessible locally; takes precedence over ``archive_url``."""
     otlp_endpoint: Annotated[str, Field(pattern=r"^https?://[^\s@]+$")] | None = None
-    """Where a collector takes OTLP over HTTP, ``http://collector:4318``: traces are sent there; without it none are made."""
+    """OTLP/HTTP endpoint of a trace collector, such as ``http://collector:4318``; if unset, tracing is disabled."""
     log_level: Literal["debug", "info", "warning", "error"] = "info"
 
     @property
     def is_sandbox(self) -> bool:
-        """Whether the log may play a past year; every page and document then says THỬ NGHIỆM."""
+        """Whether this is a sandbox log, which may replay a past year. Its pages and documents are marked THỬ NGHIỆM (test)."""
         return self.origin.startswith("sandbox/")
 
     @classmethod
     def from_environment(cls) -> Self:
-        """Read the environment; SettingsError names the first variable that is missing or wrong."""
+        """Read the settings from the environment, raising SettingsError for the first missing or invalid variable."""
         try:
             return cls.model_validate({})
         except ValidationError as error:
@@ -90,8 +90,8 @@ class Settings(BaseSettings):
         settings_cls: type[BaseSettings],
         init_settings: PydanticBaseSettingsSource,
         env_settings: PydanticBaseSettingsSource,
-        dotenv_settings: PydanticBaseSettingsSource,  # noqa: ARG003 - the signature is the library's
-        file_secret_settings: PydanticBaseSettingsSource,  # noqa: ARG003 - the signature is the library's
+        dotenv_settings: PydanticBaseSettingsSource,  # noqa: ARG003 - required by the base class
+        file_secret_settings: PydanticBaseSettingsSource,  # noqa: ARG003 - required by the base class
     ) -> tuple[PydanticBaseSettingsSource, ...]:
-        """Arguments first, then files, then plain variables; no ``.env`` file is ever read."""
-        return init_settings, _Files(settings_cls), env_settings
+        """Return the sources in order of precedence: arguments, files, then variables. ``.env`` files are never read."""
+        return init_settings, _FileSettingsSource(settings_cls), env_settings

@@ -1,4 +1,4 @@
-"""Why Redis or PostgreSQL let nobody in: four faults that a person mends in four places."""
+"""Classification of Redis and PostgreSQL connection errors into four causes, each with its own fix."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 class StoreFault(Enum):
-    """What is wrong, and where to look; Vietnamese first."""
+    """The cause of a connection failure, with a message and a remedy in Vietnamese and English."""
 
     PASSWORD = (
         "sai tên người dùng hoặc mật khẩu / wrong user or password",
@@ -43,8 +43,8 @@ class StoreFault(Enum):
         self.remedy = remedy
 
 
-_CERTIFICATE: Final = ("certificate", "ssl error", "tlsv1 alert", "does not support ssl")
-_LOGIN: Final = (
+_CERTIFICATE_MARKERS: Final = ("certificate", "ssl error", "tlsv1 alert", "does not support ssl")
+_LOGIN_MARKERS: Final = (
     "authentication required",
     "already authenticated",
     "noauth",
@@ -56,42 +56,43 @@ _LOGIN: Final = (
     "not permitted to log in",
     "denied",
 )
-_PASSWORD: Final = ("password", "wrongpass")
+_PASSWORD_MARKERS: Final = ("password", "wrongpass")
 
 
 class StoreRefusedError(StopError):
-    """The server is there and does not let this user in: waiting changes nothing."""
+    """The database server is reachable but rejects the connection, so retrying will not help."""
 
     def __init__(self, store: str, fault: StoreFault) -> None:
         super().__init__(f"{store}: {fault.says}")
         self.fault = fault
 
     def diagnostics(self) -> str:
-        """Where to look."""
+        """Return advice on how to fix the connection."""
         return self.fault.remedy
 
 
 def fault_of(error: BaseException) -> StoreFault:
     """
-    Which of the four an error of a driver is.
+    Classify a database driver's connection error as a :class:`StoreFault`.
 
-    Neither driver has classes for them: what the server or OpenSSL said is looked at, with the causes of the error.
+    Neither driver has exception classes for these cases, so the messages from the server or OpenSSL are
+    matched, including those of chained exceptions.
     """
-    said = [f"{type(one).__name__} {one}".lower() for one in _causes(error)]
-    if any(isinstance(one, ssl.SSLCertVerificationError) for one in _causes(error)):
+    messages = [f"{type(cause).__name__} {cause}".lower() for cause in _exception_chain(error)]
+    if any(isinstance(cause, ssl.SSLCertVerificationError) for cause in _exception_chain(error)):
         return StoreFault.AUTHORITY
-    for fault, words in (
-        (StoreFault.AUTHORITY, _CERTIFICATE),
-        (StoreFault.PASSWORD, _PASSWORD),
-        (StoreFault.LOGIN, _LOGIN),
+    for fault, markers in (
+        (StoreFault.AUTHORITY, _CERTIFICATE_MARKERS),
+        (StoreFault.PASSWORD, _PASSWORD_MARKERS),
+        (StoreFault.LOGIN, _LOGIN_MARKERS),
     ):
-        if any(word in text for word in words for text in said):
+        if any(marker in text for marker in markers for text in messages):
             return fault
     return StoreFault.SILENT
 
 
-def _causes(error: BaseException) -> Iterator[BaseException]:
-    seen: BaseException | None = error
-    while seen is not None:
-        yield seen
-        seen = seen.__cause__ or seen.__context__
+def _exception_chain(error: BaseException) -> Iterator[BaseException]:
+    current: BaseException | None = error
+    while current is not None:
+        yield current
+        current = current.__cause__ or current.__context__

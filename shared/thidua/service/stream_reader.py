@@ -42,23 +42,23 @@ Take = Callable[[list[RawEntry]], Awaitable[None]]
 
 POLL_MS = 1000
 SILENT_SECONDS = 10.0
-"""A connection without an answer for so long is closed and opened again. Redis answers a follower within ``POLL_MS``."""
+"""The socket timeout in seconds, after which the connection is reopened. Redis answers a poll within ``POLL_MS``."""
 CONNECT_SECONDS = 5.0
 BACK_OFF = (0.05, 0.2, 0.5, 1.0, 2.0)
 SEVERAL = 8
-"""A batch of this many entries means that more are probably on their way."""
+"""The batch size that suggests that more entries are about to arrive."""
 GRACE_SECONDS = 3.0
-"""How long a stopping broker waits for running batches. A process has eight seconds to stop."""
+"""The seconds that a stopping broker waits for running batches, out of the eight that a process has to stop."""
 AWAY = "Redis does not answer"
 NOT_RUNNING = "a follower does not run"
 TRACEPARENT = b"traceparent"
-"""The field that holds an event's trace."""
+"""The name of the stream entry field that holds an event's trace context."""
 FOLLOW = "follow"
-"""A follower's name in the AsyncAPI document if its process has only one for the stream."""
+"""The default name of a stream reader in the AsyncAPI document, used if its process has only one for the stream."""
 
 
 def new_broker(url: str, name: str) -> RedisBroker:
-    """A broker for followers. It publishes nothing and logs through structlog only."""
+    """Create a FastStream broker for stream readers. It publishes nothing and logs only through structlog."""
     return RedisBroker(
         url,
         logger=None,  # type: ignore[arg-type]  # None is how FastStream is told to log nothing
@@ -72,9 +72,10 @@ def new_broker(url: str, name: str) -> RedisBroker:
 
 def new_client(url: str) -> Redis:
     """
-    A Redis client for the log's scripts and reads.
+    Create a Redis client for the log's scripts and reads.
 
-    It never retries: whether a command may be repeated after a lost reply is for the caller to decide.
+    The client never retries, because only the caller knows whether a command is safe to repeat after a lost
+    reply.
     """
     return Redis.from_url(
         url,
@@ -86,14 +87,17 @@ def new_client(url: str) -> Redis:
 
 class Follower:
     """
-    Reads one stream in order, without a consumer group; *position* returns where to continue.
+    A reader that consumes one Redis stream in order, without a consumer group.
 
-    ``take`` gets batches of at most *most* entries. When it raises, the same entries come again, after
-    a growing pause. A ``StopError`` halts the follower: it stays up, takes nothing more, and ``halted``
-    says why. ``beats`` counts the batches taken, as proof that the loop runs. *who* names the follower
-    in the AsyncAPI document where a process has several for one stream. A *bell* is rung by an entry
-    and takes what follows by itself: it always goes on from its position. After a batch of several entries the
-    follower pauses for *gather* seconds, so that the next ones arrive in one batch. A single entry causes no pause.
+    *position* returns the stream id to resume from. *take* receives batches of at most *most* entries. If it
+    raises, the same entries are delivered again with increasing back-off. A ``StopError`` halts the reader:
+    it stays up but processes nothing more, and ``halted`` holds the reason. ``beats`` counts the processed
+    batches as a liveness signal.
+
+    *who* names the reader in the AsyncAPI document if a process has several for one stream. With *bell*,
+    entries serve only as notifications: the handler reads the stream itself, and the reader always resumes
+    from *position*. After a batch of several entries, the reader pauses for *gather* seconds so that the next
+    ones arrive in one batch. A single entry causes no pause.
     """
 
     def __init__(
@@ -117,8 +121,8 @@ class Follower:
         self._gather = gather
         self._most = most
         self._failures = 0
-        self._fault: str | None = None
-        self._failed_to = "0-0"
+        self._last_error: str | None = None
+        self._failed_up_to = "0-0"
         self.subscriber: StreamBatchSubscriber = broker.subscriber(
             stream=StreamSub(
                 stream,
@@ -142,22 +146,23 @@ class Follower:
 
     @property
     def running(self) -> bool:
-        """Whether the follower is reading."""
+        """Whether the reader is running and has not halted."""
         return bool(self.subscriber.running) and self.halted is None
 
     @property
     def failing(self) -> str | None:
         """
-        Why the last batch failed; ``None`` once it was processed.
+        The error from the last failed batch, or ``None`` once that batch has been processed.
 
-        Another replica may process it, after which no new entry may come for a long time. So the position decides.
+        The check uses the position because another replica may process the batch, after which no new entry
+        may arrive for a long time.
         """
-        if self._fault is None or order(self._position()) >= order(self._failed_to):
+        if self._last_error is None or order(self._position()) >= order(self._failed_up_to):
             return None
-        return self._fault
+        return self._last_error
 
     def rewind(self) -> None:
-        """Returns to the last position that was really processed."""
+        """Reset the subscriber to the last position that was actually processed."""
         self.subscriber.last_id = self._position()
 
     async def _parse(self, raw: Any, _original: Any) -> RedisBatchStreamMessage:
@@ -181,9 +186,9 @@ class Follower:
             for name, fields in zip(raw["message_ids"], raw["data"], strict=True)
         ]
         with in_trace(_trace_of(entries)):
-            await self._hand_over(entries)
+            await self._deliver(entries)
 
-    async def _hand_over(self, entries: list[RawEntry]) -> None:
+    async def _deliver(self, entries: list[RawEntry]) -> None:
         try:
             await self._take(entries)
         except StopError as error:
@@ -193,8 +198,8 @@ class Follower:
                 "follower_halted", stream=self.stream, reason=str(error), remedy=error.diagnostics()
             )
         except (RetryError, RedisError, OSError) as error:
-            self._fault = str(error)
-            self._failed_to = entries[-1][0]
+            self._last_error = str(error)
+            self._failed_up_to = entries[-1][0]
             pause = BACK_OFF[min(self._failures, len(BACK_OFF) - 1)]
             self._failures += 1
             log.warning(
@@ -211,7 +216,7 @@ class Follower:
             self.rewind()
             log.exception("follower_failed", stream=self.stream)
         else:
-            self._fault = None
+            self._last_error = None
             self._failures = 0
             self.beats += 1
             if self._bell:
@@ -221,12 +226,12 @@ class Follower:
 
 
 def _trace_of(entries: list[RawEntry]) -> str | None:
-    """The trace of a batch with one entry."""
+    """Return the ``traceparent`` of a single-entry batch, or ``None`` for a larger batch."""
     return next(iter(traces_of(entries).values()), None) if len(entries) == 1 else None
 
 
 def traces_of(entries: list[RawEntry]) -> dict[str, str]:
-    """The trace of each entry that has one, by entry id."""
+    """Return the ``traceparent`` of each stream entry that has one, keyed by entry id."""
     return {
         name: fields[TRACEPARENT].decode("ascii", "replace")
         for name, fields in entries
@@ -236,10 +241,10 @@ def traces_of(entries: list[RawEntry]) -> dict[str, str]:
 
 async def wait_for_redis(client: Redis, *, seconds: float = 60.0) -> None:
     """
-    Returns when Redis answers; FastStream's app would never receive anything if it started earlier.
+    Wait until Redis responds. A FastStream app that starts earlier never receives anything.
 
-    Raises ``TimeoutError`` after *seconds* without an answer, not counting the time in which Redis loads its data,
-    and :class:`StoreRefusedError` at once if Redis rejects the login.
+    Raise ``TimeoutError`` after *seconds* without a response, not counting the time that Redis spends loading
+    its data. Raise :class:`StoreRefusedError` at once if Redis rejects the login.
     """
     silent_since = time.monotonic()
     while True:
@@ -262,11 +267,14 @@ async def wait_for_redis(client: Redis, *, seconds: float = 60.0) -> None:
 async def why_not_ready(
     broker: RedisBroker, event_log: RedisLog, position: int, followers: Sequence[Follower]
 ) -> list[str]:
-    """The reasons why a process that writes to the log is not ready; empty when it is."""
+    """Return the reasons why a process that writes to the log is not ready, or an empty list if it is."""
     closed: str | None = AWAY
     if await broker.ping(1.0):
         closed = await event_log.why_closed(position) or await event_log.why_not_written()
-    told = [closed, *(fault for one in followers for fault in (one.halted, one.failing))]
-    faults = [fault for fault in told if fault]
-    running = all(one.running for one in followers)
-    return faults if running or faults else [NOT_RUNNING]
+    reasons = [
+        closed,
+        *(error for follower in followers for error in (follower.halted, follower.failing)),
+    ]
+    errors = [error for error in reasons if error]
+    running = all(follower.running for follower in followers)
+    return errors if running or errors else [NOT_RUNNING]

@@ -1,4 +1,4 @@
-"""Ending what runs beside a process's work: a cancellation that got lost is said again."""
+"""Reliable cancellation of background tasks: a lost cancellation is repeated."""
 
 from __future__ import annotations
 
@@ -14,15 +14,16 @@ AGAIN_SECONDS: Final = 0.5
 
 async def ended(*tasks: asyncio.Task[Any]) -> None:
     """
-    Cancel *tasks* until all of them have ended; one that had failed is told of in the process's log.
+    Cancel *tasks* repeatedly until all have finished, and log any that had failed.
 
-    Once is not enough: before Python 3.12 ``asyncio.wait_for`` keeps a cancellation to itself when it comes in the turn of
-    the loop in which the awaited thing is done (python/cpython#86296), and the Redis client sends every command by that.
+    One cancellation is not enough. Before Python 3.12, ``asyncio.wait_for`` swallows a cancellation that
+    arrives in the same loop iteration in which the awaitable completes (python/cpython#86296), and the Redis
+    client uses it for every command.
     """
-    while left := [task for task in tasks if not task.done()]:
-        for task in left:
+    while running := [task for task in tasks if not task.done()]:
+        for task in running:
             task.cancel()
-        await asyncio.wait(left, timeout=AGAIN_SECONDS)
+        await asyncio.wait(running, timeout=AGAIN_SECONDS)
     for task in tasks:
         if not task.cancelled() and (error := task.exception()) is not None:
             log.error("task_had_failed", task=task.get_name(), exc_info=error)

@@ -1,9 +1,10 @@
 """
-Traces for OpenTelemetry: what happens to an event from the door to the read models, as spans sent to the operator's collector.
+OpenTelemetry tracing of each event from the ingestion gateway to the read models.
 
-The context travels beside the event: a field of its inbox entry, then a ring of the latest positions beside the
-log. It is no part of what is signed, judged, hashed or sealed. A span says which event, of what type, where it went
-and why it was refused; never who sent it or what it says. Without a collector no span is made and no exporter is loaded.
+The trace context travels outside the event: first in a field of its inbox entry, then in a ring buffer of
+recent log positions. It is never signed, judged, hashed or archived. A span records the event's id, type,
+service and refusal code, but never its sender or content. Without a collector, no spans are created and no
+exporter is loaded.
 """
 
 from __future__ import annotations
@@ -35,15 +36,15 @@ if TYPE_CHECKING:
     from thidua.service.settings import Settings
 
 Facts = dict[str, str | int]
-"""What a span says."""
+"""The attributes of a span."""
 SERVICE: Final = "thidua.service"
 CODE: Final = "thidua.refusal_code"
 POSITION: Final = "thidua.position"
 OUTCOME: Final = "thidua.outcome"
 BATCH: Final = "thidua.batch"
-"""How many were taken in one step, and share its times."""
+"""The span attribute for the number of events that were processed in one batch and share its timing."""
 STOP_SECONDS: Final = 1.0
-"""So long a process that stops waits for its last spans to be sent."""
+"""The number of seconds that a stopping process waits for its last spans to be exported."""
 SEND_SECONDS: Final = 5.0
 FASTAPI: Final[TelemetryConfig] = {
     "tracing": False,
@@ -51,32 +52,33 @@ FASTAPI: Final[TelemetryConfig] = {
     "logs": False,
     "auto_configure": False,
 }
-"""What FastAPI is told of spans of its own: they would say who asks, and what was wrong with what was sent."""
-_W3C: Final = TraceContextTextMapPropagator()
+"""The configuration that disables FastAPI's own telemetry, which would reveal the caller and the invalid input."""
+_PROPAGATOR: Final = TraceContextTextMapPropagator()
 
 
 class Tracing:
     """
-    The spans of one process, sent by *exporter* in the background; nobody waits for the collector.
+    The tracer of one process. *exporter* sends spans in the background, so nothing waits for the collector.
 
-    *sampler* chooses among those that begin or come from outside: the door has one, all others follow its choice.
+    *sampler* selects among new and external traces. Only the gateway has one; the other services follow its
+    choice.
     """
 
     def __init__(
         self, service: str, exporter: SpanExporter, *, log: str = "", sampler: Sampler | None = None
     ) -> None:
-        from opentelemetry.sdk.resources import Resource  # noqa: PLC0415 - loaded by who traces
-        from opentelemetry.sdk.trace import TracerProvider  # noqa: PLC0415 - loaded by who traces
-        from opentelemetry.sdk.trace.export import BatchSpanProcessor  # noqa: PLC0415 - by who traces
-        from opentelemetry.sdk.trace.sampling import ALWAYS_ON  # noqa: PLC0415 - by who traces
+        from opentelemetry.sdk.resources import Resource  # noqa: PLC0415 - only needed for tracing
+        from opentelemetry.sdk.trace import TracerProvider  # noqa: PLC0415 - only needed for tracing
+        from opentelemetry.sdk.trace.export import BatchSpanProcessor  # noqa: PLC0415 - only needed for tracing
+        from opentelemetry.sdk.trace.sampling import ALWAYS_ON  # noqa: PLC0415 - only needed for tracing
 
-        named = {
+        attributes = {
             "service.namespace": "thidua",
             "service.name": f"thidua-{service}",
             "thidua.log": log,
         }
         self._provider = TracerProvider(
-            sampler or ALWAYS_ON, Resource.create(named), shutdown_on_exit=False
+            sampler or ALWAYS_ON, Resource.create(attributes), shutdown_on_exit=False
         )
         self._provider.add_span_processor(BatchSpanProcessor(exporter))
         self._tracer = self._provider.get_tracer("thidua")
@@ -85,16 +87,17 @@ class Tracing:
     @classmethod
     def of(cls, settings: Settings, service: str, *, share: float | None = None) -> Self | None:
         """
-        The tracing that *settings* ask for, ``None`` when they name no collector.
+        Create the tracer that *settings* describe, or return ``None`` if no collector is configured.
 
-        With *share* this process chooses that share of the traces by their ids, whatever who sent them chose.
+        With *share*, this process samples that fraction of traces by trace id, ignoring the sender's sampling
+        decision.
         """
         if settings.otlp_endpoint is None:
             return None
-        from opentelemetry.exporter.otlp.proto.http.trace_exporter import (  # noqa: PLC0415 - loaded by who traces
+        from opentelemetry.exporter.otlp.proto.http.trace_exporter import (  # noqa: PLC0415 - only needed for tracing
             OTLPSpanExporter,
         )
-        from opentelemetry.sdk.trace.sampling import TraceIdRatioBased  # noqa: PLC0415 - by who traces
+        from opentelemetry.sdk.trace.sampling import TraceIdRatioBased  # noqa: PLC0415 - only needed for tracing
 
         # One line for a batch that could not be sent is enough.
         logging.getLogger("opentelemetry.exporter").setLevel(logging.ERROR)
@@ -105,7 +108,7 @@ class Tracing:
         return cls(service, exporter, log=settings.origin, sampler=sampler)
 
     def now(self) -> int:
-        """The present moment as spans are timed."""
+        """Return the current time in nanoseconds, for span timestamps."""
         return self._clock.now_ns()
 
     def begin(
@@ -117,14 +120,14 @@ class Tracing:
         kind: SpanKind = SpanKind.INTERNAL,
     ) -> Span:
         """
-        A span since *at*, to be ended by the caller, under a span or a ``traceparent``.
+        Start a span at time *at* under the parent *after*, a span or a ``traceparent``. The caller must end it.
 
-        A text that is no ``traceparent`` begins a trace, as none does.
+        A missing or invalid ``traceparent`` starts a new trace.
         """
-        return self._tracer.start_span(name, _context(after), kind, facts, start_time=at)
+        return self._tracer.start_span(name, _parent_context(after), kind, facts, start_time=at)
 
     def stop(self) -> None:
-        """Send what is left, for a moment: a collector that is away holds up nobody."""
+        """Flush the remaining spans with a short timeout, so that an unreachable collector does not delay shutdown."""
         # A daemon, so that the process may end while it still waits for the collector.
         sending = threading.Thread(target=self._provider.shutdown, daemon=True)
         sending.start()
@@ -132,21 +135,21 @@ class Tracing:
 
 
 def stop(tracing: Tracing | None) -> None:
-    """End the tracing of a process, if it has one."""
+    """Shut down a process's tracer, if it has one."""
     if tracing is not None:
         tracing.stop()
 
 
 def traceparent(span: Span) -> str:
-    """How a span is named to who goes on under it (W3C Trace Context section 3.2); empty when it is not recorded."""
+    """Return a span's ``traceparent`` (W3C Trace Context section 3.2), or an empty string if it is not recording."""
     if not span.is_recording():
         return ""
-    named = span.get_span_context()
-    return f"00-{named.trace_id:032x}-{named.span_id:016x}-{named.trace_flags:02x}"
+    context = span.get_span_context()
+    return f"00-{context.trace_id:032x}-{context.span_id:016x}-{context.trace_flags:02x}"
 
 
 def about(event_id: str, kind: str, subject: str, service: str) -> Facts:
-    """What every span of an event says of it; neither who sent it nor what is in it."""
+    """Return the span attributes that identify an event, without its sender or content."""
     return {
         "cloudevents.event_id": event_id,
         "cloudevents.event_type": kind,
@@ -156,7 +159,7 @@ def about(event_id: str, kind: str, subject: str, service: str) -> Facts:
 
 
 class Judged:
-    """The spans of one batch of a deciding service: each traced event judged, and appended."""
+    """The spans of one batch in a deciding service: a ``judge`` and an ``append`` span for each traced event."""
 
     def __init__(
         self, tracing: Tracing, service: str, chunk: Sequence[ReadItem], traces: Mapping[str, str]
@@ -172,32 +175,34 @@ class Judged:
 
     def drafted(self, draft: Draft[Any]) -> dict[int, str]:
         """
-        Everything was judged; per number of an entry the ``traceparent`` that goes beside it.
+        Record the ``judge`` spans, start the ``append`` spans, and return each entry's ``traceparent`` by entry number.
 
-        What a service says itself because of an event is in that event's trace.
+        A derived event belongs to the trace of the event that caused it.
         """
         now = self._tracing.now()
-        codes = {told.hash: told.code for told in draft.answers if told.trial is None}
-        under: dict[str, str] = {}
-        beside: dict[int, str] = {}
+        codes = {answer.hash: answer.code for answer in draft.answers if answer.trial is None}
+        by_hash: dict[str, str] = {}
+        by_number: dict[int, str] = {}
         for number, entry in enumerate(draft.entries):
             if entry.hash in self._traced:
                 code = None if entry.new.receipt is None else entry.new.receipt.code
-                judged = self._judged(entry.hash, "refused" if code else "recorded", code, now)
+                judged = self._record_judge_span(
+                    entry.hash, "refused" if code else "recorded", code, now
+                )
                 append = self._tracing.begin("append", judged, now, {SERVICE: self._service})
                 self._appending[number] = append
-                under[entry.hash] = traceparent(append)
-            elif entry.event is not None and entry.event.cause in under:
-                under[entry.hash] = under[entry.event.cause]
-            if entry.hash in under:
-                beside[number] = under[entry.hash]
-        for known in self._traced.keys() - under.keys():
-            code = codes.get(known)
-            self._judged(known, "answered" if code else "known", code, now)
-        return beside
+                by_hash[entry.hash] = traceparent(append)
+            elif entry.event is not None and entry.event.cause in by_hash:
+                by_hash[entry.hash] = by_hash[entry.event.cause]
+            if entry.hash in by_hash:
+                by_number[number] = by_hash[entry.hash]
+        for event_hash in self._traced.keys() - by_hash.keys():
+            code = codes.get(event_hash)
+            self._record_judge_span(event_hash, "answered" if code else "known", code, now)
+        return by_number
 
     def answered(self, answer: AppendAnswer) -> None:
-        """What became of the append; one that was not written is judged and appended again, in spans of its own."""
+        """End the ``append`` spans with the result. A rejected batch gets new spans when it is retried."""
         now = self._tracing.now()
         for number, span in self._appending.items():
             if isinstance(answer, Appended):
@@ -206,29 +211,29 @@ class Judged:
                 span.set_attribute("error.type", type(answer).__name__)
             span.end(now)
 
-    def _judged(self, event_hash: str, outcome: str, code: str | None, now: int) -> Span:
-        read, after = self._traced[event_hash]
-        facts: Facts = {SERVICE: self._service}
+    def _record_judge_span(self, event_hash: str, outcome: str, code: str | None, now: int) -> Span:
+        read, parent = self._traced[event_hash]
+        attributes: Facts = {SERVICE: self._service}
         envelope = read.read.envelope if isinstance(read.read, FormError) else read.read
         if isinstance(envelope, Envelope):
-            facts = about(envelope.id, envelope.type, envelope.subject, self._service)
-        facts |= {OUTCOME: outcome, BATCH: self._size, **({CODE: code} if code else {})}
-        span = self._tracing.begin("judge", after, self._began, facts, SpanKind.CONSUMER)
+            attributes = about(envelope.id, envelope.type, envelope.subject, self._service)
+        attributes |= {OUTCOME: outcome, BATCH: self._size, **({CODE: code} if code else {})}
+        span = self._tracing.begin("judge", parent, self._began, attributes, SpanKind.CONSUMER)
         span.end(now)
         return span
 
 
 class Followed:
-    """The spans of who follows the log: each traced entry that is *done* with by it."""
+    """The spans of a log consumer: one span named *done* for each traced entry that it processes."""
 
     def __init__(self, tracing: Tracing, event_log: EventLog, done: str) -> None:
         self._tracing, self._log, self._done = tracing, event_log, done
 
     @asynccontextmanager
     async def over(self, positions: Sequence[int]) -> AsyncIterator[None]:
-        """What is done inside is done to the entries at *positions*, if it ends well."""
+        """Trace the block as the processing of the entries at *positions*. Spans are recorded only if it succeeds."""
         traces: dict[int, str] = {}
-        # Who follows the log goes on without its traces.
+        # A consumer keeps working even if the trace context cannot be read.
         with suppress(RedisError, OSError, ValueError):
             traces = await self._log.traces(positions)
         began = self._tracing.now()
@@ -236,18 +241,18 @@ class Followed:
             yield
         now = self._tracing.now()
         for position, trace in traces.items():
-            facts: Facts = {POSITION: position, BATCH: len(positions)}
-            self._tracing.begin(self._done, trace, began, facts, SpanKind.CONSUMER).end(now)
+            attributes: Facts = {POSITION: position, BATCH: len(positions)}
+            self._tracing.begin(self._done, trace, began, attributes, SpanKind.CONSUMER).end(now)
 
 
 def traced(
     spans: Followed | None, batch: Sequence[tuple[int, bytes]]
 ) -> AbstractAsyncContextManager[None]:
-    """What is done inside is done to the entries of *batch*; nothing is noted without *spans*."""
+    """Return a context manager that traces the processing of *batch*, or does nothing if *spans* is ``None``."""
     return nullcontext() if spans is None else spans.over([position for position, _ in batch])
 
 
-def _context(after: Span | str | None) -> Context:
-    if isinstance(after, Span):
-        return set_span_in_context(after, Context())
-    return _W3C.extract({"traceparent": after or ""}, Context())
+def _parent_context(parent: Span | str | None) -> Context:
+    if isinstance(parent, Span):
+        return set_span_in_context(parent, Context())
+    return _PROPAGATOR.extract({"traceparent": parent or ""}, Context())

@@ -1,4 +1,4 @@
-"""Signed events: keys, compact JWS, JSON with one reading, and base64url."""
+"""Signed events: keys, compact JWS, strict JSON parsing and base64url."""
 
 from thidua.signing.jws import (
     EMPTY_HASH,

@@ -1,4 +1,4 @@
-"""Base64url without padding, canonical: one text for each byte string and no other."""
+"""Canonical base64url without padding, in which each byte string has exactly one encoding."""
 
 from __future__ import annotations
 
@@ -10,29 +10,30 @@ from pydantic import ConfigDict, TypeAdapter, ValidationError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-# Twice as quick as strict decoders of the other alphabet, and as strict about the last character's unused bits.
-_READER: Final = TypeAdapter(bytes, config=ConfigDict(val_json_bytes="base64"))
-_READ: Final = cast("Callable[[str], bytes]", _READER.validator.validate_strings)
+# Twice as fast as strict decoders for standard base64, and equally strict about the last character's unused
+# bits.
+_ADAPTER: Final = TypeAdapter(bytes, config=ConfigDict(val_json_bytes="base64"))
+_DECODE: Final = cast("Callable[[str], bytes]", _ADAPTER.validator.validate_strings)
 _TO_URL: Final = bytes.maketrans(b"+/", b"-_")
 _NOT_CANONICAL: Final = "not canonical base64url"
 
 
 def encode_base64url(raw: bytes) -> str:
-    """*raw* as base64url without padding."""
+    """Encode bytes as base64url without padding."""
     return b2a_base64(raw, newline=False).translate(_TO_URL).rstrip(b"=").decode()
 
 
 def decode_base64url(text: bytes | str) -> bytes:
     """
-    The bytes that *text* stands for.
+    Decode canonical base64url without padding.
 
-    Raises ValueError for anything that `encode_base64url` would not have written.
+    Raise ValueError for any text that `encode_base64url` would not produce.
     """
     segment = text if isinstance(text, str) else text.decode("ascii")
-    # Pydantic would also read padding and the other alphabet.
+    # Pydantic would also accept padding and the standard base64 alphabet.
     if "=" in segment or "+" in segment or "/" in segment:
         raise ValueError(_NOT_CANONICAL)
     try:
-        return _READ(segment)
+        return _DECODE(segment)
     except ValidationError:
         raise ValueError(_NOT_CANONICAL) from None

@@ -46,13 +46,13 @@ TYP: Final = "thidua-event+jws"
 _DOT: Final = ord(".")
 _MAX_HEADER: Final = 512
 _MAX_QUOTE: Final = 80
-_MEMBERS: Final = frozenset({"alg", "kid", "typ"})
+_HEADER_FIELDS: Final = frozenset({"alg", "kid", "typ"})
 _KID: Final = re.compile(r"[A-Za-z0-9._/-]{1,64}")
 
 
 def event_hash(signing_input: bytes) -> str:
     """
-    The hash that identifies an event: base64url SHA-256 of its ASCII ``header.payload``.
+    Return the hash that identifies an event: the base64url SHA-256 of its ASCII ``header.payload``.
 
     The signature is left out, because one event can have many valid signatures.
     """
@@ -60,7 +60,7 @@ def event_hash(signing_input: bytes) -> str:
 
 
 EMPTY_HASH: Final = event_hash(b"")
-"""``prev`` of the first event of a chain."""
+"""The ``prev`` value of the first event in a chain."""
 
 
 class _Header(NamedTuple):
@@ -80,7 +80,7 @@ class ParsedJws(NamedTuple):
     hash: str
 
     def verify(self, key: VerifyingKey) -> None:
-        """Returns if *key* signed this event with its own algorithm; raises SignatureError if not."""
+        """Raise SignatureError unless *key* signed this event using the key's registered algorithm."""
         if self.alg is not key.alg:
             raise SignatureError(given=f"alg {self.alg}", expected=Shape.REGISTERED_ALG(key.alg))
         key.verify(self.signature, self.signing_input, self.digest)
@@ -88,34 +88,35 @@ class ParsedJws(NamedTuple):
 
 def sign(payload: bytes, key: SigningKey, kid: str, typ: str = TYP) -> str:
     """
-    *payload* signed as compact JWS under the key name *kid*; its bytes are not changed.
+    Sign *payload*, unchanged, and return a compact JWS with the key id *kid*.
 
-    *typ* prevents that a signature for one purpose is used for another (RFC 8725 section 3.11).
+    *typ* prevents a signature made for one purpose from being used for another (RFC 8725 section 3.11).
     """
     if not _KID.fullmatch(kid):
         raise MalformedError(
-            Code.HEADER_INVALID, "header/kid", given=_quoted(kid), expected=_KID.pattern
+            Code.HEADER_INVALID, "header/kid", given=_safe_repr(kid), expected=_KID.pattern
         )
     signing_input = f"{header_of(key.alg, kid, typ)}.{encode_base64url(payload)}"
     token = f"{signing_input}.{encode_base64url(key.sign(signing_input.encode()))}"
-    _bound(len(token))
+    _check_size(len(token))
     return token
 
 
 def header_of(alg: str, kid: str, typ: str = TYP) -> str:
-    """What every token that :func:`sign` makes with this key begins with."""
+    """Return the encoded JWS header with which :func:`sign` begins every token for this key."""
     header = json.dumps({"alg": alg, "kid": kid, "typ": typ}, separators=(",", ":"))
     return encode_base64url(header.encode())
 
 
 def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
     """
-    The parts of a compact JWS whose header says that it is a *typ*.
+    Parse a compact JWS of type *typ* without verifying its signature.
 
-    Raises MalformedError, and nothing else, for anything but three canonical base64url parts of
-    at most 64,000 bytes whose header has exactly ``alg``, ``kid`` and ``typ``.
+    The token must consist of three canonical base64url parts, total at most 64,000 bytes, and have exactly
+    the header fields ``alg``, ``kid`` and ``typ``. Anything else raises MalformedError, and no other
+    exception.
     """
-    _bound(len(token))
+    _check_size(len(token))
     raw = token.encode("ascii", "replace") if isinstance(token, str) else bytes(token)
     signing_input, _, signature = raw.rpartition(b".")
     header, dot, payload = signing_input.partition(b".")
@@ -126,14 +127,14 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
             given=Shape.DOTS(raw.count(b".")),
             expected=Shape.THREE_PARTS_AND_TWO_DOTS,
         )
-    alg, kid = _header(header, typ)
+    alg, kid = _parse_header(header, typ)
     digest = hashlib.sha256(signing_input).digest()
     return ParsedJws(
         alg,
         kid,
-        _decoded(payload, "payload"),
+        _decode_segment(payload, "payload"),
         signing_input,
-        _decoded(signature, "signature"),
+        _decode_segment(signature, "signature"),
         digest,
         encode_base64url(digest),
     )
@@ -141,37 +142,37 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
 
 def believe_jws(token: bytes) -> tuple[str, str, bytes]:
     """
-    The key's name, the event hash and the payload of a token that :func:`parse_jws` has accepted before.
+    Return the key id, event hash and payload of a token that :func:`parse_jws` has already accepted.
 
-    The signature is not read. Raises MalformedError as that function does.
+    The signature is not read. Raise MalformedError as that function does.
     """
     signing_input = token[: token.rfind(b".")]
     header, _, payload = signing_input.partition(b".")
     try:
-        return _header(header, TYP).kid, event_hash(signing_input), decode_base64url(payload)
+        return _parse_header(header, TYP).kid, event_hash(signing_input), decode_base64url(payload)
     except (MalformedError, ValueError):
         parse_jws(token)
         raise
 
 
 def payload_of(token: bytes) -> bytes:
-    """The payload of a token that :func:`parse_jws` accepts. The header and the signature are not read."""
-    return _decoded(token.partition(b".")[2].partition(b".")[0], "payload")
+    """Return the payload of a token that :func:`parse_jws` accepts, without reading its header or signature."""
+    return _decode_segment(token.partition(b".")[2].partition(b".")[0], "payload")
 
 
 def possession_message(origin: str, kid: str, spki: str) -> bytes:
-    """The bytes that a new key signs to prove that its owner holds it; valid for this log and name only."""
+    """Return the message that a new key signs as proof of possession, bound to one log and one key id."""
     return f"thidua-key-possession\n{origin}\n{kid}\n{spki}".encode()
 
 
 def possession_proof(key: SigningKey, origin: str, kid: str) -> str:
-    """The proof of possession (base64url) that goes into ``key-registered`` and ``key-rotated``."""
+    """Return the base64url proof of possession for a ``key-registered`` or ``key-rotated`` event."""
     message = possession_message(origin, kid, key.verifying_key.spki)
     return encode_base64url(key.sign(message))
 
 
 def check_possession(proof: str, key: VerifyingKey, origin: str, kid: str) -> None:
-    """Returns if *proof* was made by *key* for *origin* and *kid*; raises SignatureError if not."""
+    """Raise SignatureError unless *proof* is *key*'s proof of possession for *origin* and *kid*."""
     try:
         signature = decode_base64url(proof)
     except ValueError:
@@ -179,7 +180,7 @@ def check_possession(proof: str, key: VerifyingKey, origin: str, kid: str) -> No
     key.verify(signature, possession_message(origin, kid, key.spki))
 
 
-def _bound(size: int) -> None:
+def _check_size(size: int) -> None:
     if size > MAX_TOKEN_BYTES:
         raise MalformedError(
             Code.TOO_LARGE,
@@ -189,14 +190,14 @@ def _bound(size: int) -> None:
         )
 
 
-def _decoded(segment: bytes, path: str) -> bytes:
+def _decode_segment(segment: bytes, path: str) -> bytes:
     try:
         return decode_base64url(segment)
     except ValueError:
-        raise _malformed(path) from None
+        raise _encoding_error(path) from None
 
 
-def _malformed(path: str) -> MalformedError:
+def _encoding_error(path: str) -> MalformedError:
     return MalformedError(
         Code.JWS_MALFORMED, path, given=Shape.OTHER_TEXT, expected=Shape.BASE64URL_WITHOUT_PADDING
     )
@@ -204,49 +205,51 @@ def _malformed(path: str) -> MalformedError:
 
 # A publisher's header is always the same, so it is cached; headers that fail are not.
 @lru_cache(maxsize=4096)
-def _header(segment: bytes, wanted: str) -> _Header:
+def _parse_header(segment: bytes, expected_typ: str) -> _Header:
     if len(segment) > _MAX_HEADER:
-        raise _bad_header(
-            member="",
+        raise _header_error(
+            field="",
             given=Shape.CHARACTERS(len(segment)),
             expected=Shape.AT_MOST_CHARACTERS(_MAX_HEADER),
         )
-    text = _decoded(segment, "header")
+    text = _decode_segment(segment, "header")
     try:
-        members = parse_payload(text)
+        fields = parse_payload(text)
     except MalformedError as error:
         if error.code is Code.JSON_INVALID:
-            raise _bad_header(member="", given=error.given, expected=error.expected) from None
+            raise _header_error(field="", given=error.given, expected=error.expected) from None
         raise MalformedError(
             error.code,
             f"header/{error.path}".rstrip("/"),
             given=error.given,
             expected=error.expected,
         ) from None
-    if members.keys() != _MEMBERS:
-        raise _bad_header(
-            member="", given=_quoted(", ".join(sorted(members))), expected=Shape.EXACTLY_ALG_KID_TYP
+    if fields.keys() != _HEADER_FIELDS:
+        raise _header_error(
+            field="",
+            given=_safe_repr(", ".join(sorted(fields))),
+            expected=Shape.EXACTLY_ALG_KID_TYP,
         )
-    alg, kid, typ = members["alg"], members["kid"], members["typ"]
-    if typ != wanted:
-        raise _bad_header(member="typ", given=_quoted(typ), expected=wanted)
+    alg, kid, typ = fields["alg"], fields["kid"], fields["typ"]
+    if typ != expected_typ:
+        raise _header_error(field="typ", given=_safe_repr(typ), expected=expected_typ)
     if not isinstance(kid, str) or not _KID.fullmatch(kid):
-        raise _bad_header(member="kid", given=_quoted(kid), expected=_KID.pattern)
+        raise _header_error(field="kid", given=_safe_repr(kid), expected=_KID.pattern)
     if not isinstance(alg, str) or alg not in _ALGORITHMS:
-        raise _bad_header(member="alg", given=_quoted(alg), expected=", ".join(_ALGORITHMS))
+        raise _header_error(field="alg", given=_safe_repr(alg), expected=", ".join(_ALGORITHMS))
     return _Header(_ALGORITHMS[alg], kid)
 
 
 _ALGORITHMS: Final = {str(alg): alg for alg in Algorithm}
 
 
-def _bad_header(member: str, given: str, expected: str) -> MalformedError:
+def _header_error(field: str, given: str, expected: str) -> MalformedError:
     return MalformedError(
-        Code.HEADER_INVALID, f"header/{member}".rstrip("/"), given=given, expected=expected
+        Code.HEADER_INVALID, f"header/{field}".rstrip("/"), given=given, expected=expected
     )
 
 
-def _quoted(value: object) -> str:
-    """What a stranger wrote, harmless and short enough for a message."""
+def _safe_repr(value: object) -> str:
+    """Return an untrusted value escaped and truncated for use in an error message."""
     shown = ascii(value)
     return shown if len(shown) <= _MAX_QUOTE else f"{shown[: _MAX_QUOTE - 1]}…"

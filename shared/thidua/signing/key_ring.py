@@ -1,9 +1,8 @@
 """
-The keys of a log, folded from its events: who owns which key, and whether it may sign now.
+The key ring of a log, built from its events: who owns each key and whether it may currently sign.
 
-Validity follows the order of the log, never a clock. A ring is the state just before an
-entry: a key registered by an entry signs from the next one on, and a key replaced or revoked
-by an entry signs nothing after it.
+Validity depends on log order, never on a clock. A ring is the state just before an entry: a key registered by
+an entry may sign from the next entry on, and a key replaced or revoked by an entry may sign nothing after it.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class KeyStatus(StrEnum):
-    """Where a key stands in its life."""
+    """The lifecycle state of a registered key."""
 
     ACTIVE = "active"
     RETIRED = "retired"
@@ -30,7 +29,7 @@ class KeyStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ChainEnd:
-    """Where the chain of a key that went ended with one service: last ``seq`` and event hash."""
+    """The last ``seq`` and event hash of a retired or revoked key's chain with one service."""
 
     service: str
     seq: int
@@ -40,10 +39,10 @@ class ChainEnd:
 @dataclass(frozen=True, slots=True)
 class Key:
     """
-    One registered key.
+    A public key registered in the log.
 
-    *owner* is the ``source`` its events must name. *suspect_from* marks events since that day
-    for review; it erases none.
+    *owner* is the ``source`` that its events must have. *suspect_from* flags events from that day on for
+    review, but does not remove them.
     """
 
     kid: str
@@ -59,55 +58,55 @@ class Key:
 
     @property
     def is_active(self) -> bool:
-        """Whether the key may sign the next entry."""
+        """Whether the key may sign new events."""
         return self.status is KeyStatus.ACTIVE
 
     @property
     def verifying_key(self) -> VerifyingKey:
-        """The public key, loaded once for all keys of the same material."""
+        """The parsed public key, cached by key material."""
         return VerifyingKey.from_spki(self.spki, self.alg)
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class KeyRing(Mapping[str, Key]):
     """
-    All keys ever registered, by name; every change gives a new ring.
+    An immutable mapping of every key ever registered, by key id. Each change returns a new ring.
 
-    A name and key material are used once, ever: also a retired or revoked key keeps both.
+    A key id or key material can never be reused, even after its key is retired or revoked.
     """
 
     _keys: Mapping[str, Key] = field(default_factory=dict)
     _material: frozenset[str] = frozenset()
 
     def __getitem__(self, kid: str) -> Key:
-        """The key named *kid*."""
+        """Return the key with the id *kid*."""
         return self._keys[kid]
 
     def __iter__(self) -> Iterator[str]:
-        """Names in the order of registration."""
+        """Iterate over the key ids in order of registration."""
         return iter(self._keys)
 
     def __len__(self) -> int:
-        """How many keys were ever registered."""
+        """Return the number of keys ever registered."""
         return len(self._keys)
 
     def active(self, kid: str) -> Key | None:
-        """The key named *kid* if it may sign now."""
+        """Return the key with the id *kid* if it is active, otherwise ``None``."""
         key = self._keys.get(kid)
         return key if key is not None and key.is_active else None
 
     def of(self, owner: str) -> tuple[Key, ...]:
-        """All keys *owner* ever had, in the order of registration."""
+        """Return every key ever registered for *owner*, in order of registration."""
         return tuple(key for key in self._keys.values() if key.owner == owner)
 
     def is_free(self, kid: str, spki: str) -> bool:
-        """Whether both the name and the material are new, so that they may be registered."""
+        """Return whether both the key id and the key material are unused."""
         return kid not in self._keys and spki not in self._material
 
     def with_key(
         self, *, kid: str, owner: str, alg: Algorithm | str, spki: str, registered_by: str
     ) -> KeyRing:
-        """Register a key; *registered_by* is the kid that signed it (its own for the first)."""
+        """Return a ring with a new key. *registered_by* is the id of the registering key; the first key registers itself."""
         if kid in self._keys:
             raise KeyUsedError(kid, "name")
         if spki in self._material:
@@ -124,10 +123,10 @@ class KeyRing(Mapping[str, Key]):
         spki: str,
         ends: tuple[ChainEnd, ...] = (),
     ) -> KeyRing:
-        """Retire *kid* and register the key it handed over to, for the same owner."""
+        """Return a ring in which *kid* is retired and its successor is registered for the same owner."""
         old = self._keys[kid]
         retired = replace(old, status=KeyStatus.RETIRED, replaced_by=new_kid, ends=ends)
-        return self._changed(retired).with_key(
+        return self._with_updated(retired).with_key(
             kid=new_kid, owner=old.owner, alg=alg, spki=spki, registered_by=kid
         )
 
@@ -139,9 +138,9 @@ class KeyRing(Mapping[str, Key]):
         suspect_from: date | None = None,
         ends: tuple[ChainEnd, ...] = (),
     ) -> KeyRing:
-        """End *kid*; *revoked_by* is the kid that signed it. A retired key may be revoked too."""
+        """Return a ring in which *kid* is revoked by the key *revoked_by*. A retired key can also be revoked."""
         old = self._keys[kid]
-        return self._changed(
+        return self._with_updated(
             replace(
                 old,
                 status=KeyStatus.REVOKED,
@@ -151,5 +150,5 @@ class KeyRing(Mapping[str, Key]):
             )
         )
 
-    def _changed(self, key: Key) -> KeyRing:
+    def _with_updated(self, key: Key) -> KeyRing:
         return KeyRing({**self._keys, key.kid: key}, self._material)

@@ -51,11 +51,11 @@ if TYPE_CHECKING:
 
 _PrivateKey: TypeAlias = EllipticCurvePrivateKey | Ed25519PrivateKey | RSAPrivateKey
 _PublicKey: TypeAlias = EllipticCurvePublicKey | Ed25519PublicKey | RSAPublicKey
-_Check: TypeAlias = "Callable[[bytes, bytes, bytes | None], None]"
+_Verifier: TypeAlias = "Callable[[bytes, bytes, bytes | None], None]"
 
 
 class Algorithm(StrEnum):
-    """How a key signs; each key has one algorithm for life."""
+    """A JWS signature algorithm. Each key is permanently bound to one."""
 
     ES256 = "ES256"
     EDDSA = "EdDSA"
@@ -74,8 +74,8 @@ _P256_BYTES: Final = 32
 _P256_HALF: Final = (_P256_ORDER // 2).to_bytes(_P256_BYTES, "big")
 
 _ED25519_PRIME: Final = 2**255 - 19
-# y of the points of order 8; with them every public key of small order is known, and under
-# such a key a signature can be made without any private key.
+# The y coordinate of the points of order 8, which completes the list of small-order public keys. A signature
+# for such a key can be forged without any private key.
 _ED25519_ORDER_8: Final = int.from_bytes(
     bytes.fromhex("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05"), "little"
 )
@@ -93,27 +93,27 @@ _DIGEST: Final = Prehashed(SHA256())
 
 @dataclass(frozen=True, slots=True)
 class VerifyingKey:
-    """A public key with its one algorithm; equal keys are the same text in the log."""
+    """A public key bound to one algorithm. Equal keys have the same encoding in the log."""
 
     alg: Algorithm
     spki: str
-    _check: _Check = field(repr=False, compare=False)
+    _check: _Verifier = field(repr=False, compare=False)
 
     @staticmethod
     def from_spki(spki: str, alg: Algorithm | str) -> VerifyingKey:
         """
-        The key in *spki*, SubjectPublicKeyInfo in DER as base64url without padding.
+        Load a public key from a DER SubjectPublicKeyInfo encoded as base64url without padding.
 
-        Raises MalformedError unless the key fits *alg*, is strong enough and is written in the
-        one canonical way, so that no key can be registered twice in different clothes.
+        Raise MalformedError unless the key matches *alg*, is strong enough and is canonically encoded, so
+        that the same key cannot be registered twice under different encodings.
         """
-        return _loaded(spki, alg)
+        return _load_public_key(spki, alg)
 
     def verify(self, signature: bytes, message: bytes, digest: bytes | None = None) -> None:
         """
-        Return if this key made *signature* over *message*; raise SignatureError if not.
+        Raise SignatureError unless *signature* is this key's signature over *message*.
 
-        Who knows the SHA-256 *digest* of the message already hands it in and saves making it again.
+        Pass the message's SHA-256 *digest*, if it is already known, to avoid computing it again.
         """
         try:
             self._check(signature, message, digest)
@@ -125,14 +125,14 @@ class VerifyingKey:
 
 @dataclass(frozen=True)
 class SigningKey:
-    """A private key with its one algorithm; it never shows itself when printed."""
+    """A private key bound to one algorithm. The key material is excluded from its ``repr``."""
 
     alg: Algorithm
     _private: _PrivateKey = field(repr=False, compare=False)
 
     @classmethod
     def generate(cls, alg: Algorithm) -> SigningKey:
-        """Make a new key from the system's randomness."""
+        """Generate a new random key for *alg*."""
         match alg:
             case Algorithm.ES256:
                 return cls(alg, generate_private_key(SECP256R1()))
@@ -148,46 +148,50 @@ class SigningKey:
         cls, pem: bytes, alg: Algorithm | None = None, passphrase: str | None = None
     ) -> SigningKey:
         """
-        The key in a PKCS #8 file, opened with *passphrase* when it is under one.
+        Load a private key from PKCS #8 PEM, decrypting it with *passphrase* if it is encrypted.
 
-        *alg* need only be given for RSA keys that sign PS256; without it they sign RS256.
-        Raises MalformedError if the file holds no key for *alg*, or the passphrase does not open it.
+        *alg* is needed only for RSA keys that sign with PS256; the default for RSA is RS256. Raise
+        MalformedError if the file holds no key for *alg* or the passphrase is wrong.
         """
-        # The same letters can be typed in two ways; every page and command takes the composed one.
-        typed = None if passphrase is None else normalize("NFC", passphrase).encode()
+        # Accented letters have two Unicode forms; all pages and commands normalise passphrases to NFC.
+        password = None if passphrase is None else normalize("NFC", passphrase).encode()
         try:
-            private = load_pem_private_key(pem, typed)
+            private = load_pem_private_key(pem, password)
         except (ValueError, TypeError, UnsupportedAlgorithm):
-            raise _unfit(
+            raise _invalid_key_error(
                 given=Shape.ANOTHER_FILE, expected=Shape.UNENCRYPTED_PRIVATE_KEY_IN_PEM
             ) from None
         match private:
             case EllipticCurvePrivateKey():
-                fitting = [Algorithm.ES256]
+                supported = [Algorithm.ES256]
             case Ed25519PrivateKey():
-                fitting = [Algorithm.EDDSA]
+                supported = [Algorithm.EDDSA]
             case RSAPrivateKey():
-                fitting = [Algorithm.RS256, Algorithm.PS256]
+                supported = [Algorithm.RS256, Algorithm.PS256]
             case _:
-                raise _unfit(given=Shape.ANOTHER_KIND_OF_KEY, expected=Shape.P_256_ED25519_OR_RSA)
-        alg = alg or fitting[0]
-        if alg not in fitting:
-            raise _unfit(given=Shape.KEY_FOR(fitting[0]), expected=Shape.KEY_FOR(alg))
+                raise _invalid_key_error(
+                    given=Shape.ANOTHER_KIND_OF_KEY, expected=Shape.P_256_ED25519_OR_RSA
+                )
+        alg = alg or supported[0]
+        if alg not in supported:
+            raise _invalid_key_error(given=Shape.KEY_FOR(supported[0]), expected=Shape.KEY_FOR(alg))
         key = cls(alg, private)
-        _ = key.verifying_key  # the public half is checked for strength
+        _ = key.verifying_key  # loading the public key checks its strength
         return key
 
     def to_pem(self) -> bytes:
-        """The key as an unencrypted PKCS #8 file; keep it readable by its owner alone."""
+        """Return the key as unencrypted PKCS #8 PEM. Store it so that only its owner can read it."""
         return self._private.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
 
     @cached_property
     def verifying_key(self) -> VerifyingKey:
-        """The public half."""
-        return VerifyingKey.from_spki(encode_base64url(_der(self._private.public_key())), self.alg)
+        """The corresponding public key."""
+        return VerifyingKey.from_spki(
+            encode_base64url(_encode_spki(self._private.public_key())), self.alg
+        )
 
     def sign(self, message: bytes) -> bytes:
-        """The signature over *message* as JWS wants it: for ES256 ``r || s`` with low ``s``."""
+        """Return the signature over *message* in JWS format, which for ES256 is ``r || s`` with low ``s``."""
         match self._private:
             case EllipticCurvePrivateKey() as private:
                 r, s = decode_dss_signature(private.sign(message, _ECDSA))
@@ -202,16 +206,16 @@ class SigningKey:
                 assert_never(self._private)
 
 
-def _der(public: _PublicKey) -> bytes:
+def _encode_spki(public: _PublicKey) -> bytes:
     return public.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
 
 
-def _unfit(given: str, expected: str) -> MalformedError:
+def _invalid_key_error(given: str, expected: str) -> MalformedError:
     return MalformedError(Code.KEY_INVALID, "spki", given=given, expected=expected)
 
 
 @lru_cache(maxsize=4096)
-def _loaded(spki: str, alg: Algorithm | str) -> VerifyingKey:
+def _load_public_key(spki: str, alg: Algorithm | str) -> VerifyingKey:
     try:
         alg = Algorithm(alg)
     except ValueError:
@@ -219,76 +223,79 @@ def _loaded(spki: str, alg: Algorithm | str) -> VerifyingKey:
             Code.KEY_INVALID, "alg", given=ascii(alg)[:40], expected=", ".join(Algorithm)
         ) from None
     if len(spki) > _MAX_SPKI:
-        raise _unfit(
+        raise _invalid_key_error(
             given=Shape.CHARACTERS(len(spki)), expected=Shape.AT_MOST_CHARACTERS(_MAX_SPKI)
         )
     try:
         der = decode_base64url(spki)
         public = load_der_public_key(der)
     except (ValueError, TypeError, UnsupportedAlgorithm):
-        raise _unfit(given=Shape.OTHER_TEXT, expected=Shape.SPKI_IN_BASE64URL) from None
-    check = _checker(public, alg)
+        raise _invalid_key_error(given=Shape.OTHER_TEXT, expected=Shape.SPKI_IN_BASE64URL) from None
+    check = _build_verifier(public, alg)
     if public.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo) != der:
-        raise _unfit(
+        raise _invalid_key_error(
             given=Shape.ANOTHER_ENCODING_OF_THE_KEY, expected=Shape.ITS_CANONICAL_DER_ENCODING
         )
     return VerifyingKey(alg, spki, check)
 
 
-def _checker(public: object, alg: Algorithm) -> _Check:
+def _build_verifier(public: object, alg: Algorithm) -> _Verifier:
     match public, alg:
         case EllipticCurvePublicKey() as key, Algorithm.ES256 if isinstance(key.curve, SECP256R1):
-            return _es256(key)
+            return _es256_verifier(key)
         case Ed25519PublicKey() as key, Algorithm.EDDSA:
             y = int.from_bytes(key.public_bytes_raw(), "little") & (2**255 - 1)
             if y in _ED25519_SMALL or y >= _ED25519_PRIME:
-                raise _unfit(
+                raise _invalid_key_error(
                     given=Shape.ED25519_POINT_OF_SMALL_ORDER, expected=Shape.HONESTLY_MADE_KEY
                 )
-            return _eddsa(key)
+            return _eddsa_verifier(key)
         case RSAPublicKey() as key, Algorithm.RS256 | Algorithm.PS256:
             if not _MIN_RSA_BITS <= key.key_size <= _MAX_RSA_BITS:
-                raise _unfit(
+                raise _invalid_key_error(
                     given=Shape.RSA_WITH_BITS(key.key_size),
                     expected=Shape.BITS_BETWEEN(_MIN_RSA_BITS, _MAX_RSA_BITS),
                 )
             if key.public_numbers().e != _RSA_EXPONENT:
-                raise _unfit(given=Shape.ANOTHER_RSA_EXPONENT, expected=str(_RSA_EXPONENT))
-            return _rsa(key, _PKCS1 if alg is Algorithm.RS256 else _PSS)
+                raise _invalid_key_error(
+                    given=Shape.ANOTHER_RSA_EXPONENT, expected=str(_RSA_EXPONENT)
+                )
+            return _rsa_verifier(key, _PKCS1 if alg is Algorithm.RS256 else _PSS)
         case _:
-            raise _unfit(given=Shape.ANOTHER_KIND_OF_KEY, expected=Shape.KEY_FOR(alg))
+            raise _invalid_key_error(given=Shape.ANOTHER_KIND_OF_KEY, expected=Shape.KEY_FOR(alg))
 
 
-def _es256(key: EllipticCurvePublicKey) -> _Check:
+def _es256_verifier(key: EllipticCurvePublicKey) -> _Verifier:
     def check(signature: bytes, message: bytes, digest: bytes | None) -> None:
         if len(signature) != 2 * _P256_BYTES:
             raise SignatureError(given=Shape.BYTES(len(signature)), expected=Shape.R_AND_S)
         r, s = signature[:_P256_BYTES], signature[_P256_BYTES:]
         if s > _P256_HALF:
             raise SignatureError(given=Shape.HIGH_S, expected=Shape.LOW_S)
-        key.verify(_der_of(r, s), digest or sha256(message).digest(), _ECDSA_OF_DIGEST)
+        key.verify(_encode_ecdsa_der(r, s), digest or sha256(message).digest(), _ECDSA_OF_DIGEST)
 
     return check
 
 
-def _der_of(r: bytes, s: bytes) -> bytes:
-    """A signature as ASN.1, for r and a low s."""
+def _encode_ecdsa_der(r: bytes, s: bytes) -> bytes:
+    """Encode an ECDSA signature as DER, given ``r`` and a low ``s``."""
     if not (r[0] and s[0]):
         return encode_dss_signature(int.from_bytes(r, "big"), int.from_bytes(s, "big"))
-    # Nearly always there is nothing to shorten; a first bit that is set would mean a negative number.
-    if r[0] < 0x80:  # noqa: PLR2004 - that bit
+    # Fast path without leading zero bytes. If the high bit of r is set, DER needs a zero byte to keep it
+    # positive.
+    if r[0] < 0x80:  # noqa: PLR2004 - the high bit
         return b"0D\x02 %b\x02 %b" % (r, s)
     return b"0E\x02!\0%b\x02 %b" % (r, s)
 
 
-def _eddsa(key: Ed25519PublicKey) -> _Check:
+def _eddsa_verifier(key: Ed25519PublicKey) -> _Verifier:
     def check(signature: bytes, message: bytes, _digest: bytes | None) -> None:
         key.verify(signature, message)
 
     return check
 
 
-def _rsa(key: RSAPublicKey, padding: PKCS1v15 | PSS) -> _Check:
+def _rsa_verifier(key: RSAPublicKey, padding: PKCS1v15 | PSS) -> _Verifier:
     def check(signature: bytes, message: bytes, digest: bytes | None) -> None:
         key.verify(signature, digest or sha256(message).digest(), padding, _DIGEST)
 

@@ -1,1 +1,1 @@
-"""What a publisher or contributor needs to test against the log: stories, strategies, contract suites and real servers."""
+"""Test helpers for publishers and contributors: given-when-then stories, strategies, contract suites and real servers."""

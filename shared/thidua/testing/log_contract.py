@@ -1,7 +1,7 @@
 """
-What every log promises, as a suite: subclass it and give a ``log`` and its ``dump``.
+The contract test suite for event log implementations. Subclass it and provide ``log`` and ``dump`` fixtures.
 
-``dump`` is everything the log holds, so that "nothing was written" can be said of all of it.
+``dump`` returns everything that the log stores, so that tests can assert that nothing was written.
 """
 
 from __future__ import annotations
@@ -43,23 +43,23 @@ OTHER_TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b8-01"
 
 
 def entry(number: int, *subjects: str, key: str | None = None) -> NewEntry:
-    """A recorded entry that moves *subjects*; its id is unique by *number*."""
+    """Build a recorded entry that affects *subjects*, with an event id derived from *number*."""
     raw = write_recorded(1_600_000_000_000 + number, "units/1", b"e30.e30.AA")
     receipt = Receipt("LCA", A_HASH, "recorded")
     return NewEntry(raw, subjects, key or f"{number:019x}", receipt)
 
 
 def request(**given: Any) -> AppendRequest:
-    """An append to the log that :meth:`LogContract.founded` leaves, with members as *given*."""
-    members = {"service": "units", "expected_offset": "0-0", "new_offset": "1-0", "followed": 2}
-    return AppendRequest(**{**members, **given})
+    """Build an append request for the log that :meth:`LogContract.founded` creates, with the *given* fields overridden."""
+    defaults = {"service": "units", "expected_offset": "0-0", "new_offset": "1-0", "followed": 2}
+    return AppendRequest(**{**defaults, **given})
 
 
 class LogContract:
-    """The promises of a log; every method is a test."""
+    """The tests that every event log implementation must pass."""
 
     async def founded(self, log: EventLog) -> None:
-        """A log with two entries under ``BVHTTDL`` and an open gate."""
+        """Initialise *log* with two entries for the subject ``BVHTTDL`` and open it for writing."""
         first = [
             (write_recorded(1_600_000_000_000, "genesis/1", b"e30.e30.AA"), f"f{n:018x}", "BVHTTDL")
             for n in (1, 2)
@@ -85,8 +85,8 @@ class LogContract:
             request(entries=[entry(1, SUBJECT), entry(2), entry(3, SUBJECT, "BVHTTDL")])
         )
         assert answer == Appended(3, 5)
-        assert [one.position for one in await log.read(0, 10)] == [1, 2, 3, 4, 5]
-        assert [one.position for one in await log.read(3, 1)] == [4]
+        assert [logged.position for logged in await log.read(0, 10)] == [1, 2, 3, 4, 5]
+        assert [logged.position for logged in await log.read(3, 1)] == [4]
         assert await log.tail() == 5
         assert await log.outline() == Outline(first=1, last=5, length=5, written=5)
 
@@ -272,11 +272,11 @@ class LogContract:
     ) -> None:
         await self.founded(log)
         refused = write_refused(1_600_000_000_000, "units/1", "STATE_FORBIDS", {}, b"e30.e30.AA")
-        told = NewEntry(
+        refusal = NewEntry(
             refused, (), None, Receipt("LCA", B_HASH, "refused", "STATE_FORBIDS"), b"erasable"
         )
         answers = [UnloggedAnswer("LCA", A_HASH, "{}"), UnloggedAnswer("", B_HASH, "{}")]
-        assert await log.append(request(entries=[told], answers=answers)) == Appended(3, 3)
+        assert await log.append(request(entries=[refusal], answers=answers)) == Appended(3, 3)
         assert await log.append(request(expected_offset="1-0", new_offset="2-0")) == Appended(4, 3)
         assert await log.heads() == {"BVHTTDL": 2}
         assert await log.offset("units") == "2-0"
@@ -295,7 +295,7 @@ class LogContract:
         await log.append(request(entries=[entry(1), entry(2), entry(3)], traces={0: TRACE}))
         assert await log.traces([2, 3, 4, 5, 6]) == {3: TRACE}
         assert await log.traces([]) == {}
-        assert [one.raw for one in await log.read(2, 9)] == [entry(n).raw for n in (1, 2, 3)]
+        assert [logged.raw for logged in await log.read(2, 9)] == [entry(n).raw for n in (1, 2, 3)]
         later = [entry(number) for number in range(4, 4 + TRACED)]
         place = 3 + TRACED
         await log.append(

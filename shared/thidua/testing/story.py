@@ -1,4 +1,4 @@
-"""Given, when, then for judges: a story of events on a service's pure half, without log or broker."""
+"""Given-when-then tests for a service's decision logic (its judge), without a log or a broker."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ P = ParamSpec("P")
 
 
 def local(text: str) -> datetime:
-    """A local moment (+07:00) such as ``2020-11-21 08:00``, as UTC."""
+    """Parse a local time (+07:00) such as ``2020-11-21 08:00`` into a UTC datetime."""
     return (datetime.fromisoformat(text) - timedelta(hours=7)).replace(tzinfo=UTC)
 
 
 class Story(Generic[S]):
     """
-    What happened so far, and what a judge makes of the next event.
+    A test scenario: a history of events against which a judge decides on the next one.
 
     >>> story = Story(JUDGE, authority="BVHTTDL", cycle="BVHTTDL/BGPB/2020")  # doctest: +SKIP
     >>> story.given("2020-03-12 08:00", "/units/LCA", ParticipationRegistered(...))  # doctest: +SKIP
@@ -40,10 +40,10 @@ class Story(Generic[S]):
         self.authority = authority
         self.cycle = cycle
         self.events: list[Event] = []
-        self._told = 0
+        self._event_count = 0
 
     def branch(self) -> Story[S]:
-        """The same story, to be told on in another way; this one stays as it is."""
+        """Return an independent copy of the story, which can be continued without affecting this one."""
         other = copy(self)
         other.fold = self.fold.copy()
         other.events = [*self.events]
@@ -57,18 +57,18 @@ class Story(Generic[S]):
         subject: str | None = None,
         cause: str | None = None,
     ) -> Event:
-        """An event as it would arrive *at* a local time; its hash is made up and unique in the story."""
-        self._told += 1
+        """Build an event that arrives at the local time *at*, with a fake hash that is unique within the story."""
+        self._event_count += 1
         rx = local(at) if isinstance(at, str) else at
         newest = upcast(data)
-        digest = hashlib.sha256(f"{self._told} {newest.TYPE}".encode()).digest()
-        under = subject or (self.cycle if data.SCOPE == "cycle" else self.authority)
-        made_up = urlsafe_b64encode(digest).rstrip(b"=").decode()
+        digest = hashlib.sha256(f"{self._event_count} {newest.TYPE}".encode()).digest()
+        event_subject = subject or (self.cycle if data.SCOPE == "cycle" else self.authority)
+        fake_hash = urlsafe_b64encode(digest).rstrip(b"=").decode()
         return Event(
-            hash=made_up,
-            id=f"e-{self._told}",
+            hash=fake_hash,
+            id=f"e-{self._event_count}",
             source=source,
-            subject=under,
+            subject=event_subject,
             time=rx,
             rx=rx,
             kid=f"{source.rsplit('/', 1)[1]}/1",
@@ -80,7 +80,7 @@ class Story(Generic[S]):
     def given(
         self, at: str | datetime, source: str, data: EventData, subject: str | None = None
     ) -> Event:
-        """*data* stands in the log as recorded, whatever the judge thinks of it (also another service's)."""
+        """Record an event without asking the judge. It may belong to another service."""
         event = self.event(at, source, data, subject)
         self._record(event)
         return event
@@ -89,46 +89,49 @@ class Story(Generic[S]):
         self, at: str | datetime, source: str, data: EventData, subject: str | None = None
     ) -> Judgement:
         """
-        The judgement on *data*; recorded, it and what follows become part of the story.
+        Submit an event to the judge and return the decision.
 
-        What is due before it is recorded first, as the service does it.
+        As in the real service, any derived events that are due are recorded first. If the event is accepted,
+        it and the events derived from it are added to the story.
         """
         event = self.event(at, source, data, subject)
         self.due(event.subject, event.rx)
         judgement = self.judge.judge(event, self.fold.view(), event.rx)
         if isinstance(judgement, Recorded):
             self._record(event)
-            for own in judgement.follows:
-                self._record(self._own(own, event.rx, own.cause or event.hash))
+            for derived in judgement.follows:
+                self._record(self._derived_event(derived, event.rx, derived.cause or event.hash))
         return judgement
 
     def due(self, subject: str | None = None, at: str | datetime | None = None) -> list[EventData]:
-        """Record all that *subject* owes at a moment, and return it; nothing is left due afterwards."""
-        under = subject or self.cycle
+        """Record and return all derived events that are due for *subject* at time *at*, until none remain."""
+        due_subject = subject or self.cycle
         rx = local(at) if isinstance(at, str) else (at or self.events[-1].rx)
-        done: list[EventData] = []
+        recorded: list[EventData] = []
         owed: tuple[Own, ...] = ()
         for _ in range(100):
-            owed = self.judge.due(self.fold.view(), under, rx)
+            owed = self.judge.due(self.fold.view(), due_subject, rx)
             if not owed:
-                return done
-            for own in owed:
-                self._record(self._own(own, rx, own.cause))
-                done.append(own.data)
-        msg = f"{under} still owes events after 100 rounds: {owed}"
+                return recorded
+            for derived in owed:
+                self._record(self._derived_event(derived, rx, derived.cause))
+                recorded.append(derived.data)
+        msg = f"{due_subject} still owes events after 100 rounds: {owed}"
         raise AssertionError(msg)
 
     @property
     def state(self) -> S:
-        """The service's state of the story's cycle."""
+        """The service's current state for the story's cycle."""
         return self.fold.cycle(self.cycle)
 
     def told(self, kind: type[EventData]) -> list[EventData]:
-        """All recorded data of one event type, in order."""
+        """Return the data of all recorded events of one type, in order."""
         return [event.data for event in self.events if isinstance(event.data, kind)]
 
-    def _own(self, own: Own, rx: datetime, cause: str) -> Event:
-        return self.event(rx, f"/services/{self.judge.service}", own.data, own.subject, cause)
+    def _derived_event(self, derived: Own, rx: datetime, cause: str) -> Event:
+        return self.event(
+            rx, f"/services/{self.judge.service}", derived.data, derived.subject, cause
+        )
 
     def _record(self, event: Event) -> None:
         self.fold.apply(event)
@@ -136,13 +139,17 @@ class Story(Generic[S]):
 
 
 def told_once(tell: Callable[P, Story[S]]) -> Callable[P, Story[S]]:
-    """A stage at which many tests begin: told once where nothing is changed in it, and each goes on with a branch."""
-    known = cache(tell)
+    """
+    Cache a story builder that many tests start from, and give each caller its own copy.
+
+    The cache is bypassed if any argument is not ``None``.
+    """
+    cached = cache(tell)
 
     @wraps(tell)
     def stage(*args: P.args, **kwargs: P.kwargs) -> Story[S]:
-        if any(one is not None for one in (*args, *kwargs.values())):
+        if any(argument is not None for argument in (*args, *kwargs.values())):
             return tell(*args, **kwargs)
-        return known().branch()
+        return cached().branch()
 
     return stage

@@ -1,8 +1,8 @@
 """
-Waiting in tests: look again until what is needed is there, and say what did not come.
+Polling helpers for tests, which wait for a condition and report what was missing on timeout.
 
-The deadline only ends a test that would hang. It is far longer than any machine at work needs, so no test
-fails because others use the machine too.
+The timeout only ends a test that would otherwise hang. It is far longer than a busy machine needs, so that
+load does not make tests fail.
 """
 
 from __future__ import annotations
@@ -19,38 +19,38 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 What = str | Callable[[], object]
-"""What is waited for, in words, or a function that says it when time is up, with what is there instead."""
+"""A description of the awaited condition, or a function that describes it and the actual state on timeout."""
 
 PATIENCE: Final = 180.0
 PAUSE: Final = 0.01
 MOST_PAUSE: Final = 0.1
-"""Looking is work for what is looked at: whoever waits long looks seldom."""
+"""The longest pause between polls, in seconds. Polling puts load on the system under test, so long waits back off."""
 
 
 def wait_until(look: Callable[[], T], what: What) -> T:
-    """What *look* gives as soon as that is true; fails when it never is."""
+    """Poll *look* until it returns a truthy value and return that value. Raise ``AssertionError`` on timeout."""
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
-    while not (found := look()):
+    while not (result := look()):
         if time.monotonic() > deadline:
-            raise AssertionError(_missing(what))
+            raise AssertionError(_timeout_message(what))
         time.sleep(pause)
         pause = min(1.2 * pause, MOST_PAUSE)
-    return found
+    return result
 
 
 async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
-    """:func:`wait_until` for coroutines; *look* may be one itself."""
+    """Poll like :func:`wait_until` from a coroutine. *look* may be synchronous or asynchronous."""
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
-    while not (found := await _value(look())):
+    while not (result := await _resolve(look())):
         if time.monotonic() > deadline:
-            raise AssertionError(_missing(what))
+            raise AssertionError(_timeout_message(what))
         await asyncio.sleep(pause)
         pause = min(1.2 * pause, MOST_PAUSE)
-    return found
+    return result
 
 
 def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply:
-    """The door's answer to an event once it is judged; it is sent again while it waits, which changes nothing."""
+    """Submit an event repeatedly, which is idempotent, until it has been decided, and return the gateway's reply."""
     last: list[Reply] = []
 
     def answer() -> Reply | None:
@@ -62,9 +62,9 @@ def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply
     return reply
 
 
-async def _value(given: Awaitable[T] | T) -> T:
-    return await given if isinstance(given, Awaitable) else given
+async def _resolve(value: Awaitable[T] | T) -> T:
+    return await value if isinstance(value, Awaitable) else value
 
 
-def _missing(what: What) -> str:
+def _timeout_message(what: What) -> str:
     return f"did not come within {PATIENCE:.0f} s: {what if isinstance(what, str) else what()}"
