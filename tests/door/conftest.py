@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def year(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
-    """A sandbox in the middle of a year: registered, scored, the cross-check planned."""
+    """Yield a sandbox in the middle of a year: units registered, scores submitted and the cross-check planned."""
     folder = tmp_path_factory.mktemp("year")
     async with a_house(folder, origin="sandbox/three-2023", judges=tuple(APPS)) as house:
         await settle_a_year(house)
@@ -23,6 +23,6 @@ async def year(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
-    """A real log, its door open, and the units service deciding."""
+    """Yield a production-mode log with the gateway and the units service running."""
     async with a_house(tmp_path_factory.mktemp("real"), origin=REAL, judges=("units",)) as house:
         yield house

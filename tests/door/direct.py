@@ -1,4 +1,4 @@
-"""Units that publish straight into Redis: let in, adding to their streams, reading their receipts."""
+"""Helpers for units that publish directly to Redis: granting access, adding events and reading receipts."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ APPOINTED: Final = "thidua.units.delegate-appointed.v1"
 
 
 async def let_in(house: House, code: str) -> None:
-    """A unit with a key, and with access."""
+    """Register a unit and its key, and grant it direct Redis access."""
     unit = {"unit": code, "name_vi": f"Sở {code}", "short_vi": code, "kind": "other"}
     unit |= {"province": code, "valid_from": "2015-01-01", "basis": "QĐ 2"}
     house.publishers[code] = house.publisher(code, Algorithm.ES256)
@@ -28,13 +28,15 @@ async def let_in(house: House, code: str) -> None:
 
 
 async def say(house: House, wire_type: str, data: dict[str, Any]) -> None:
-    """The authority says something that is recorded."""
-    answer = await house.send(AUTHORITY, house.sign(AUTHORITY, wire_type, data, subject=AUTHORITY))
-    assert answer.json()["outcome"] == "recorded", answer.text
+    """Submit an event as the authority and assert that it is recorded."""
+    response = await house.send(
+        AUTHORITY, house.sign(AUTHORITY, wire_type, data, subject=AUTHORITY)
+    )
+    assert response.json()["outcome"] == "recorded", response.text
 
 
 def appointed(house: House, publisher: str) -> str:
-    """The publisher's next event, which the units service records."""
+    """Sign a valid ``delegate-appointed`` event as the next one in the publisher's chain."""
     signer = house.publishers[publisher]
     seq = signer.heads["units"].seq + 1 if "units" in signer.heads else 1
     data = {"unit": publisher, "delegate": f"dai-dien-{seq}", "role_vi": "Chuyên viên"}
@@ -47,33 +49,38 @@ async def add(house: House, publisher: str, token: str | bytes, entry_id: str = 
 
 
 async def told(house: House, publisher: str, after: bytes | str = "-") -> list[dict[bytes, bytes]]:
-    """What stands in a publisher's receipts."""
-    found = await house.redis.xrange(NAMES.receipts(publisher), min=after)
-    return [fields for _, fields in found]
+    """Return the entries of a publisher's receipt stream."""
+    entries = await house.redis.xrange(NAMES.receipts(publisher), min=after)
+    return [fields for _, fields in entries]
 
 
 async def recorded(house: House, publisher: str, jws: str) -> None:
-    """Return when the event is recorded and its receipt stands in its publisher's stream."""
-    name = parse_jws(jws).hash.encode()
+    """Wait until the event's ``recorded`` receipt is in the publisher's stream, then advance the publisher's chain."""
+    event_hash = parse_jws(jws).hash.encode()
 
-    async def stands() -> bool:
+    async def has_receipt() -> bool:
         receipts = await told(house, publisher)
-        return any(one[b"hash"] == name and one.get(b"outcome") == b"recorded" for one in receipts)
+        return any(
+            receipt[b"hash"] == event_hash and receipt.get(b"outcome") == b"recorded"
+            for receipt in receipts
+        )
 
-    await until(stands, f"{publisher}: no receipt")
+    await until(has_receipt, f"{publisher}: no receipt")
     house.moved(publisher, jws)
 
 
 async def answered(house: House, publisher: str, code: Code) -> dict[str, Any]:
-    """The problem document with this code from a publisher's receipts."""
-    found: list[dict[str, Any]] = []
+    """Wait for problem details with this code in a publisher's receipt stream and return them."""
+    matches: list[dict[str, Any]] = []
 
-    async def stands() -> bool:
+    async def has_problem() -> bool:
         answers = [
-            json.loads(one[b"answer"]) for one in await told(house, publisher) if b"answer" in one
+            json.loads(receipt[b"answer"])
+            for receipt in await told(house, publisher)
+            if b"answer" in receipt
         ]
-        found[:] = [answer for answer in answers if answer["code"] == code]
-        return bool(found)
+        matches[:] = [answer for answer in answers if answer["code"] == code]
+        return bool(matches)
 
-    await until(stands, f"{publisher}: no {code}")
-    return found[-1]
+    await until(has_problem, f"{publisher}: no {code}")
+    return matches[-1]

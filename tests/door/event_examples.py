@@ -1,4 +1,4 @@
-"""The examples that the door shows are the contracts' golden ones; ``make golden`` writes them down."""
+"""The generator of the gateway's example events from the contracts' golden files, run by ``make golden``."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from thidua.contracts import CONTRACTS
 
 
 def document_text() -> str:
-    """The examples as they are kept, one event a line."""
+    """Return the examples as JSON text with one event per line."""
     lines = (
         f"{json.dumps(wire_type)}: {json.dumps(json.loads((GOLDEN / f'{wire_type}.json').read_bytes()), ensure_ascii=False)}"
         for wire_type in sorted(CONTRACTS)

@@ -1,4 +1,4 @@
-"""A door and the deciding services over an embedded Valkey, all in this process, and publishers with keys."""
+"""An in-process test stack: the gateway and deciding services on an embedded Valkey, plus publishers with keys."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ ALGORITHMS: Final = {
 }
 APPS: Final = {"units": units_app, "ballots": ballots_app, "pledges": pledges_app}
 WAIT: Final = 30
-"""So many seconds a publisher here waits for a judgement: as long as a door allows."""
+"""The number of seconds that test publishers wait for a decision, which is the gateway's maximum."""
 UNIT_REGISTERED: Final = "thidua.units.unit-registered.v1"
 KEY_REGISTERED: Final = "thidua.units.key-registered.v1"
 REPORT: Final = "thidua.units.report-submitted.v1"
@@ -62,7 +62,7 @@ REPORT: Final = "thidua.units.report-submitted.v1"
 
 @dataclass(slots=True)
 class House:
-    """One log with its door (``http``) and whoever has signed for it; ``now`` is the sandbox's moment."""
+    """A test stack: one log, an HTTP client for its gateway, and its publishers. ``now`` is the sandbox time."""
 
     server: RedisServer
     founding: Founding
@@ -75,7 +75,7 @@ class House:
 
     @property
     def log(self) -> RedisLog:
-        """The log beside the door."""
+        """Direct access to the log, bypassing the gateway."""
         return RedisLog(self.redis, NAMES)
 
     def sign(
@@ -87,12 +87,12 @@ class House:
         subject: str = CYCLE,
         event_id: str | None = None,
     ) -> str:
-        """The next event of a publisher's chain, now."""
+        """Sign the next event in a publisher's chain at the current sandbox time."""
         signer = self.publishers[publisher]
         return signer.sign(wire_type, subject, data, time=self.now, event_id=event_id)
 
     def signed(self, publisher: str, **changed: Any) -> str:
-        """A report of a publisher's own unit with envelope members changed, or left out where ``None``."""
+        """Sign a report for the publisher's unit with some envelope fields changed, or omitted if ``None``."""
         signer = self.publishers[publisher]
         payload = payload_of(self.sign(publisher, REPORT, {"unit": publisher, "kind": "half-year"}))
         payload |= changed
@@ -102,54 +102,56 @@ class House:
     async def post(
         self, body: str | bytes, *, wait: int | None = WAIT, **headers: str
     ) -> httpx.Response:
-        """The door's answer to a request's body."""
-        given = {name.replace("_", "-"): value for name, value in headers.items()}
+        """Post a request body to ``/v1/events`` and return the response."""
+        request_headers = {name.replace("_", "-"): value for name, value in headers.items()}
         if wait is not None:
-            given.setdefault("prefer", f"wait={wait}")
+            request_headers.setdefault("prefer", f"wait={wait}")
         if self.now is not None:
-            given.setdefault("thidua-arrival", format_instant(self.now))
-        return await self.http.post("/v1/events", content=body, headers=given)
+            request_headers.setdefault("thidua-arrival", format_instant(self.now))
+        return await self.http.post("/v1/events", content=body, headers=request_headers)
 
     async def send(self, publisher: str, jws: str, *, wait: int = WAIT) -> httpx.Response:
-        """The door's answer to one event; the publisher's chain moves when it entered the log."""
+        """Submit one event and return the response, advancing the publisher's chain if the event was logged."""
         response = await self.post(jws, wait=wait)
         if response.json().get("position") is not None:
             self.moved(publisher, jws)
         return response
 
     async def heads_from_log(self) -> None:
-        """Let every publisher go on where the log says its chain stands."""
+        """Reset every publisher's chain heads to those in the log."""
         for publisher in self.publishers.values():
             for service in SERVICES:
                 seq, _, last = (await self.log.chain(f"{service}/{publisher.kid}")).partition(" ")
                 publisher.heads[service] = ChainHead(int(seq), last) if seq else ChainHead()
 
     def moved(self, publisher: str, jws: str) -> None:
-        """The event entered the log: its publisher's next one follows it."""
+        """Advance a publisher's chain past an event that was written to the log."""
         self.publishers[publisher].entered(payload_of(jws)["type"], jws)
 
     async def entries(self) -> list[Entry]:
-        """The whole log."""
+        """Return all entries of the log."""
         return await self.log.read(0, 100_000)
 
     async def entry_of(self, jws: str) -> Entry | None:
-        """Where an event stands in the log."""
+        """Return an event's log entry, or ``None`` if it is not in the log."""
         wanted = parse_jws(jws).hash
         for entry in await self.entries():
-            said = None if entry.said is None else entry.said["hash"]
-            if wanted == (said or parse_jws(entry.jws or b"").hash):
+            summary_hash = None if entry.said is None else entry.said["hash"]
+            if wanted == (summary_hash or parse_jws(entry.jws or b"").hash):
                 return entry
         return None
 
     async def goes_on(self) -> None:
-        """Hold the door to it: another key's next event is recorded, and everybody is well."""
-        answer = await self.send(AUTHORITY, self.new_unit())
-        assert (answer.status_code, answer.json()["outcome"]) == (200, "recorded"), answer.text
+        """Assert that the gateway still works: an event from another key is recorded and the readiness check passes."""
+        response = await self.send(AUTHORITY, self.new_unit())
+        assert (response.status_code, response.json()["outcome"]) == (200, "recorded"), (
+            response.text
+        )
         ready = await self.http.get("/health/ready")
         assert ready.status_code == 200, ready.text
 
     def new_unit(self) -> str:
-        """The authority's next event: it registers a unit that nobody has heard of."""
+        """Sign the authority's next event, which registers a new unit."""
         self.units += 1
         code = f"M{self.units:04}"
         data = {"unit": code, "name_vi": f"Sở {code}", "short_vi": code, "kind": "other"}
@@ -157,12 +159,12 @@ class House:
         return self.sign(AUTHORITY, UNIT_REGISTERED, data, subject=AUTHORITY)
 
     def publisher(self, code: str, algorithm: Algorithm, *, kid: str | None = None) -> Publisher:
-        """A unit's system with a new key that nobody has registered yet."""
+        """Create a publisher for a unit, with a new key that is not registered yet."""
         key = SigningKey.generate(algorithm)
         return Publisher(self.founding.origin, f"/units/{code}", kid or f"{code}/1", key)
 
     def registration(self, publisher: Publisher) -> dict[str, str]:
-        """What the authority says to register a publisher's key."""
+        """Return the data of the event with which the authority registers a publisher's key."""
         key, origin = publisher.key, self.founding.origin
         return {
             "kid": publisher.kid,
@@ -177,16 +179,16 @@ NAMES: Final = Names()
 
 
 def payload_of(jws: str) -> dict[str, Any]:
-    """What was signed."""
+    """Return the parsed payload of a JWS."""
     payload: dict[str, Any] = json.loads(parse_jws(jws).payload)
     return payload
 
 
 @asynccontextmanager
 async def a_house(
-    folder: Path, *, origin: str, judges: tuple[str, ...] = (), **told: Any
+    folder: Path, *, origin: str, judges: tuple[str, ...] = (), **settings: Any
 ) -> AsyncIterator[House]:
-    """An empty log on a server of its own, its door open with settings as *told*, and the named services deciding."""
+    """Start a new log on its own server, with a gateway that uses *settings* and the deciding services in *judges*."""
     with own_redis() as server:
         founding = plan(
             folder,
@@ -200,8 +202,8 @@ async def a_house(
         async with AsyncExitStack() as stack:
             redis = new_client(server.url)
             stack.push_async_callback(redis.aclose)
-            told.setdefault("signing_key", founding.services["door"].to_pem().decode())
-            app = door_app(DoorSettings(origin=origin, redis_url=SecretStr(server.url), **told))
+            settings.setdefault("signing_key", founding.services["door"].to_pem().decode())
+            app = door_app(DoorSettings(origin=origin, redis_url=SecretStr(server.url), **settings))
             transport = httpx.ASGITransport(app=app)
             http = httpx.AsyncClient(transport=transport, base_url="http://door", timeout=60)
             await stack.enter_async_context(http)
@@ -218,7 +220,7 @@ async def a_house(
 
 @asynccontextmanager
 async def deciding(house: House, service: str) -> AsyncIterator[None]:
-    """A deciding service at work."""
+    """Run a deciding service for the duration of the block."""
     settings = BallotsSettings(
         origin=house.founding.origin,
         redis_url=SecretStr(house.server.url),
@@ -230,14 +232,14 @@ async def deciding(house: House, service: str) -> AsyncIterator[None]:
 
 @asynccontextmanager
 async def alive(app: Any) -> AsyncIterator[None]:
-    """An ASGI app between its lifespan's start and end, in a task of its own."""
+    """Run an ASGI app's lifespan in a separate task for the duration of the block."""
     to_app: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
     from_app: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
     scope = {"type": "lifespan", "asgi": {"version": "3.0"}, "state": {}}
     task = asyncio.create_task(app(scope, to_app.get, from_app.put))
     await to_app.put({"type": "lifespan.startup"})
-    told = await asyncio.wait_for(from_app.get(), PATIENCE)
-    assert told["type"] == "lifespan.startup.complete", told
+    message = await asyncio.wait_for(from_app.get(), PATIENCE)
+    assert message["type"] == "lifespan.startup.complete", message
     try:
         yield
     finally:
@@ -247,16 +249,16 @@ async def alive(app: Any) -> AsyncIterator[None]:
 
 async def settle_a_year(house: House) -> None:
     """
-    Play the year of three up to the plan of the cross-check.
+    Play the three-unit scenario up to the planning of the cross-check.
 
-    ``SOD`` is a member that never registered, ``SOE`` a unit that is no member.
+    ``SOD`` is a member that never registered, and ``SOE`` is a unit that is not a member.
     """
     batch: list[tuple[str, str]] = []
-    for line in _year():
+    for line in _scenario_lines():
         for wire_type, data in said_by(house, line):
             before = payload_of(batch[-1][1])["type"] if batch else wire_type
-            new_voice = batch and batch[-1][0] != line.publisher
-            if new_voice or service_of(before) != service_of(wire_type):
+            publisher_changed = batch and batch[-1][0] != line.publisher
+            if publisher_changed or service_of(before) != service_of(wire_type):
                 await _flush(house, batch)
             signer = house.publishers[line.publisher]
             jws = signer.sign(wire_type, line.subject, data, time=line.arrival)
@@ -268,38 +270,41 @@ async def settle_a_year(house: House) -> None:
     house.now = moment
 
 
-def _year() -> list[Line]:
+def _scenario_lines() -> list[Line]:
     lines = list(read_scenario(THREE).lines)
     end = next(n for n, line in enumerate(lines) if line.type == UNTIL) + 1
     lines = [line for line in lines[:end] if line.expect is None]
-    at = next(n for n, line in enumerate(lines) if line.type.endswith("cycle-opened.v1"))
+    opened = next(n for n, line in enumerate(lines) if line.type.endswith("cycle-opened.v1"))
     unit = next(line for line in lines if line.type == UNIT_REGISTERED)
     member = next(line for line in lines if line.type.endswith("membership-started.v1"))
     guests = [
-        *(_as(unit, lines[at], unit=code, short_vi=code, province=code) for code in ("SOD", "SOE")),
-        _as(member, lines[at], unit="SOD"),
+        *(
+            _copy_line(unit, lines[opened], unit=code, short_vi=code, province=code)
+            for code in ("SOD", "SOE")
+        ),
+        _copy_line(member, lines[opened], unit="SOD"),
     ]
-    return [*lines[:at], *guests, *lines[at:]]
+    return [*lines[:opened], *guests, *lines[opened:]]
 
 
-def _as(line: Line, when: Line, **data: Any) -> Line:
+def _copy_line(line: Line, when: Line, **data: Any) -> Line:
     return line.model_copy(update={"data": {**line.data, **data}, "time": when.time})
 
 
 def said_by(house: House, line: Line) -> list[tuple[str, dict[str, Any]]]:
-    """What a line says; the authority registers a new unit's key right after the unit."""
-    said = [(line.type, line.data)]
+    """Return the events for a scenario line. Registering a unit also registers its key."""
+    events = [(line.type, line.data)]
     if line.type == UNIT_REGISTERED:
         code = line.data["unit"]
         house.publishers[code] = house.publisher(code, ALGORITHMS[code])
-        said.append((KEY_REGISTERED, house.registration(house.publishers[code])))
-    return said
+        events.append((KEY_REGISTERED, house.registration(house.publishers[code])))
+    return events
 
 
 async def _flush(house: House, batch: list[tuple[str, str]]) -> None:
     moment, house.now = house.now, None
-    told = await house.post(json.dumps([jws for _, jws in batch]))
+    response = await house.post(json.dumps([jws for _, jws in batch]))
     house.now = moment
-    outcomes = [result["outcome"] for result in told.json()["results"]]
-    assert outcomes == ["recorded"] * len(batch), told.text
+    outcomes = [result["outcome"] for result in response.json()["results"]]
+    assert outcomes == ["recorded"] * len(batch), response.text
     batch.clear()

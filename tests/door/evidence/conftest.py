@@ -26,7 +26,7 @@ sys.exit(1 if b"EICAR-STANDARD" in content else 0)
 
 
 def store_settings(folder: Path) -> dict[str, Any]:
-    """A door's settings of its store under *folder*, with a scanner that can be made to wait."""
+    """Return gateway settings for an evidence store in *folder*, with a stub scanner that can be made to stall."""
     stub = folder / "stub.py"
     stub.write_text(STUB, encoding="utf-8")
     key = kept_key(folder / "keys" / "door.pem", Algorithm.EDDSA)
@@ -41,13 +41,13 @@ def store_settings(folder: Path) -> dict[str, Any]:
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Where the door keeps its key, its scanner and the store."""
+    """Return the folder for the gateway's key, stub scanner and evidence store."""
     return tmp_path_factory.mktemp("evidence")
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def house(folder: Path) -> AsyncIterator[House]:
-    """A sandbox in the middle of a year whose door takes evidence."""
+    """Yield a sandbox in the middle of a year whose gateway accepts evidence files."""
     judges = ("units", "ballots", "pledges")
     settings = store_settings(folder)
     async with a_house(folder, origin="sandbox/three-2023", judges=judges, **settings) as house:
@@ -57,5 +57,5 @@ async def house(folder: Path) -> AsyncIterator[House]:
 
 @pytest.fixture
 def sender(house: House) -> Sender:
-    """A member's own uploads."""
+    """Return an upload client for a member unit."""
     return Sender(house, "SOA")

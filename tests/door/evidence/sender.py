@@ -1,4 +1,4 @@
-"""A unit that uploads over raw HTTP, header by header, as any tus client would."""
+"""A test client that uploads evidence over raw HTTP, setting each tus header explicitly."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ STORED = "thidua.units.evidence-stored.v2"
 
 @dataclass(slots=True)
 class Sender:
-    """One unit's hands on the store; ``said`` is the Authorization header of a statement."""
+    """A client for one unit's requests to the evidence store."""
 
     house: House
     unit: str
 
     def said(self, content: bytes, **changed: Any) -> dict[str, str]:
-        """What the unit says of a file, with members changed."""
+        """Return the tus and Authorization headers for uploading *content*, with some statement fields changed."""
         statement = {
             "aud": self.house.founding.origin,
             "unit": self.unit,
@@ -47,59 +47,61 @@ class Sender:
         }
 
     async def begin(self, content: bytes, **changed: Any) -> httpx.Response:
-        """Begin an upload."""
-        said = self.said(content, **changed)
+        """Start an upload."""
+        headers = self.said(content, **changed)
         size = changed.get("size", len(content))
-        return await self.house.http.post(UPLOADS, headers={**said, "upload-length": str(size)})
+        return await self.house.http.post(UPLOADS, headers={**headers, "upload-length": str(size)})
 
     async def part(
-        self, place: str, content: bytes, offset: int, size: int | None = None, **headers: str
+        self, url: str, content: bytes, offset: int, size: int | None = None, **headers: str
     ) -> httpx.Response:
-        """Send a part of a file."""
+        """Send one chunk of a file."""
         end = None if size is None else offset + size
-        given = {name.replace("_", "-"): value for name, value in headers.items()}
-        given = {
+        request_headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        request_headers = {
             "content-type": "application/offset+octet-stream",
             "upload-offset": str(offset),
             **self.said(content),
-            **given,
+            **request_headers,
         }
-        return await self.house.http.patch(place, content=content[offset:end], headers=given)
+        return await self.house.http.patch(
+            url, content=content[offset:end], headers=request_headers
+        )
 
     async def put(self, content: bytes, **changed: Any) -> tuple[httpx.Response, str]:
-        """Send a whole file at once; the answer to its last part, and its address."""
-        begun = await self.begin(content, **changed)
-        assert begun.status_code == 201, begun.text
-        place = begun.headers["location"]
-        said = {
+        """Upload a whole file in one chunk and return the response and the upload's URL."""
+        created = await self.begin(content, **changed)
+        assert created.status_code == 201, created.text
+        url = created.headers["location"]
+        headers = {
             "content-type": "application/offset+octet-stream",
             "upload-offset": "0",
             **self.said(content, **changed),
         }
-        return await self.house.http.patch(place, content=content, headers=said), place
+        return await self.house.http.patch(url, content=content, headers=headers), url
 
-    async def offset(self, place: str, content: bytes) -> int:
-        """Where an upload stands."""
-        answer = await self.house.http.head(place, headers=self.said(content))
-        assert answer.status_code == 200
-        assert answer.headers["cache-control"] == "no-store"
-        return int(answer.headers["upload-offset"])
+    async def offset(self, url: str, content: bytes) -> int:
+        """Return the number of bytes that the server has received for an upload."""
+        response = await self.house.http.head(url, headers=self.said(content))
+        assert response.status_code == 200
+        assert response.headers["cache-control"] == "no-store"
+        return int(response.headers["upload-offset"])
 
-    async def becomes(self, place: str, content: bytes, state: str, **changed: Any) -> Any:
-        """What is told of an upload once it is in a state."""
-        told: dict[str, Any] = {}
+    async def becomes(self, url: str, content: bytes, state: str, **changed: Any) -> Any:
+        """Wait until an upload reaches *state* and return its status document."""
+        status: dict[str, Any] = {}
 
-        async def there() -> bool:
-            answer = await self.house.http.get(place, headers=self.said(content, **changed))
-            told.clear()
-            told.update(answer.json())
-            return told.get("state") == state
+        async def has_state() -> bool:
+            response = await self.house.http.get(url, headers=self.said(content, **changed))
+            status.clear()
+            status.update(response.json())
+            return status.get("state") == state
 
-        await until(there, f"not {state}: {told}")
-        return told
+        await until(has_state, f"not {state}: {status}")
+        return status
 
     async def fetch(self, sha256: str, **changed: Any) -> httpx.Response:
-        """Ask for a file."""
+        """Download a file by hash."""
         statement = {
             "aud": self.house.founding.origin,
             "hash": sha256,
@@ -107,5 +109,7 @@ class Sender:
             **changed,
         }
         key = self.house.publishers[self.unit]
-        said = say(DownloadStatement.model_validate(statement), key.key, key.kid)
-        return await self.house.http.get(f"/v1/evidence/{sha256}", headers={"authorization": said})
+        authorization = say(DownloadStatement.model_validate(statement), key.key, key.kid)
+        return await self.house.http.get(
+            f"/v1/evidence/{sha256}", headers={"authorization": authorization}
+        )

@@ -1,4 +1,4 @@
-"""PDFs that are signed here, with keys and certificates of the tests alone."""
+"""PDFs signed with test-only keys and certificates."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from tests import certificates
 
 with warnings.catch_warnings():
-    # pyHanko names kinds of keys that its own libraries are giving up.
+    # pyHanko refers to key types that its dependencies have deprecated.
     warnings.simplefilter("ignore")
     from pyhanko.keys import load_certs_from_pemder_data, load_private_key_from_pemder_data
     from pyhanko.pdf_utils import generic
@@ -37,46 +37,46 @@ def _signer() -> signers.SimpleSigner:
 
 @cache
 def plain() -> bytes:
-    """One page with a little text."""
-    writer, made = PdfFileWriter(), io.BytesIO()
+    """Return an unsigned one-page PDF."""
+    writer, output = PdfFileWriter(), io.BytesIO()
     text = writer.add_object(generic.StreamObject(stream_data=b"BT ET"))
     size = generic.ArrayObject(map(generic.NumberObject, (0, 0, 595, 842)))
     writer.insert_page(PageObject(contents=text, media_box=size))
-    writer.write(made)
-    return made.getvalue()
+    writer.write(output)
+    return output.getvalue()
 
 
 @cache
 def signed(*fields: str) -> bytes:
-    """The page, signed once for each of the *fields*, one after the other."""
+    """Return the one-page PDF signed once for each signature field in *fields*, in order."""
     content = plain()
     for field in fields:
         writer = IncrementalPdfFileWriter(io.BytesIO(content))
-        named = signers.PdfSignatureMetadata(field_name=field)
-        content = signers.sign_pdf(writer, named, signer=_signer()).getvalue()
+        metadata = signers.PdfSignatureMetadata(field_name=field)
+        content = signers.sign_pdf(writer, metadata, signer=_signer()).getvalue()
     return content
 
 
 def added_to(content: bytes) -> bytes:
-    """A signed file whose page got more text afterwards, as a program that edits PDFs saves it."""
-    writer, made = IncrementalPdfFileWriter(io.BytesIO(content)), io.BytesIO()
+    """Return a signed PDF with text added afterwards in an incremental update, as a PDF editor would save it."""
+    writer, output = IncrementalPdfFileWriter(io.BytesIO(content)), io.BytesIO()
     text = generic.StreamObject(stream_data=b"BT ET BT ET")
     writer.add_stream_to_page(0, writer.add_object(text))
-    writer.write(made)
-    return made.getvalue()
+    writer.write(output)
+    return output.getvalue()
 
 
 def revoking(
     days_ago: int, *, serial: int = 0, issuer: x509.Name = certificates.AUTHORITY
 ) -> bytes:
-    """A list that is current for a week and revokes the signer's certificate, or that of *serial*."""
+    """Return a revocation list, valid for a week, that revokes the test signer's certificate or the one with *serial*."""
     when = datetime.now(UTC) - timedelta(days=days_ago)
-    own = _signer().signing_cert
-    assert own is not None
-    entry = x509.RevokedCertificateBuilder(serial or own.serial_number, when).build()
-    made = x509.CertificateRevocationListBuilder(issuer, when, when + timedelta(days=7))
+    certificate = _signer().signing_cert
+    assert certificate is not None
+    entry = x509.RevokedCertificateBuilder(serial or certificate.serial_number, when).build()
+    builder = x509.CertificateRevocationListBuilder(issuer, when, when + timedelta(days=7))
     return (
-        made.add_revoked_certificate(entry)
+        builder.add_revoked_certificate(entry)
         .sign(certificates.KEY, SHA256())
         .public_bytes(Encoding.PEM)
     )
