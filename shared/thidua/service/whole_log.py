@@ -95,7 +95,7 @@ class WholeLog(RedisLog):
     def __init__(self, client: Redis, names: Names, sealed: Sealed | None) -> None:
         super().__init__(client, names)
         self.sealed = sealed
-        self._cached_bundle: tuple[int, list[bytes]] = (-1, [])
+        self._held: tuple[int, list[bytes]] = (-1, [])
 
     async def read(self, after: int, most: int) -> list[Entry]:
         """Return up to *most* entries after position *after*, in order. Fewer are returned only at the end of the log."""
@@ -138,11 +138,11 @@ class WholeLog(RedisLog):
     async def _bundle_containing(self, position: int, begins: int) -> list[bytes]:
         """Return the archive bundle that contains *position*, refetching it if the cached copy ends earlier."""
         index, offset = divmod(position - 1, WIDTH)
-        if self._cached_bundle[0] != index or len(self._cached_bundle[1]) <= offset:
-            self._cached_bundle = (index, await self._bundle(index, begins))
-        if len(self._cached_bundle[1]) <= offset:
+        if self._held[0] != index or len(self._held[1]) <= offset:
+            self._held = (index, await self._bundle(index, begins))
+        if len(self._held[1]) <= offset:
             raise LogTrimmedError(begins, f"the archive ends before position {position}")
-        return self._cached_bundle[1]
+        return self._held[1]
 
     async def _bundle(self, index: int, begins: int) -> list[bytes]:
         if self.sealed is None:
