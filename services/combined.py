@@ -14,19 +14,19 @@ from services.reporting.metrics import ProjectorMetrics
 
 
 class ReportingMetrics(ProjectorMetrics, ArchiveMetrics):
-    """Both, for the process that is both."""
+    """The projector and archive metrics, combined for the process that runs both."""
 
 
 def create_app(settings: ReportingSettings | None = None) -> FastAPI:
-    """All of reporting in one process. Without *settings* they are read from the environment."""
+    """Create the app that runs projector, archive and portal in one process. *settings* default to the environment."""
     settings = settings or ReportingSettings.from_environment()
     side, engine = LogSide.of(settings, "reporting"), engine_of(settings)
     metrics = ReportingMetrics()
     metrics.watch_disk(settings.disks)
     projecting = Projecting(side, engine, settings.archive_dir, metrics)
     sealed = Sealed(side, engine, settings, metrics, lambda: projecting.position)
-    watched = FollowingProcess("reporting", side, engine, (projecting, sealed), metrics)
-    app = watched.app()
+    process = FollowingProcess("reporting", side, engine, (projecting, sealed), metrics)
+    app = process.app()
     page = settings.voting_page
     add_site(app, engine, sealed.archive, sandbox=settings.is_sandbox, voting_page=page)
     return app

@@ -1,1 +1,1 @@
-"""The archive service: seals the log, operates the write gate, collects witness signatures and trims Redis."""
+"""The archive service: seals the log under signed checkpoints, runs the write gate, collects cosignatures, trims Redis."""

@@ -31,11 +31,11 @@ if TYPE_CHECKING:
     from services.archive.cosigning import Cosigning
     from thidua.tlog.policy import Policy
 
-ASK_SECONDS: Final = 0.5
+POLL_SECONDS: Final = 0.5
 
 
 def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
-    """The archive and its gate as a process of their own. They only read the database of the read models."""
+    """Create the app of the standalone archive process, which runs the write gate and only reads the read models."""
     settings = settings or ReportingSettings.from_environment()
     side, engine, metrics = LogSide.of(settings, "archive"), engine_of(settings), ArchiveMetrics()
     metrics.watch_disk(settings.disks)
@@ -43,39 +43,41 @@ def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
     return FollowingProcess("archive", side, engine, (sealed,), metrics).app()
 
 
-class ReadModels:
+class ReadModelPositionPoller:
     """
-    The position of the read models that another process writes, as last read from their database.
+    A poller for the log position of read models that another process writes.
 
-    While the database does not answer, the last known position is used.
+    While the database is unreachable, the last known position is used.
     """
 
     def __init__(self, engine: Engine) -> None:
         self.position = 0
         self._engine = engine
 
-    async def keep_asking(self) -> None:
-        """Asks again and again until it is cancelled."""
+    async def poll_forever(self) -> None:
+        """Refresh the position periodically until cancelled."""
         while True:
-            await self.ask()
-            await asyncio.sleep(ASK_SECONDS)
+            await self.refresh()
+            await asyncio.sleep(POLL_SECONDS)
 
-    async def ask(self) -> None:
-        """Asks once."""
+    async def refresh(self) -> None:
+        """Read the position from the database, keeping the previous value on error."""
         try:
-            self.position = await asyncio.to_thread(self._asked)
+            self.position = await asyncio.to_thread(self._query_position)
         except SQLAlchemyError:
             return
 
-    def _asked(self) -> int:
+    def _query_position(self) -> int:
         if not is_prepared(self._engine):
             return 0
         with looking(self._engine) as connection:
-            return max((one.position for one in all_generations(connection)), default=0)
+            return max(
+                (generation.position for generation in all_generations(connection)), default=0
+            )
 
 
-def _cosigning(archive: Archive, policy: Policy) -> Cosigning:
-    import httpx  # noqa: PLC0415 - a log without witnesses starts without what asks them
+def _create_cosigner(archive: Archive, policy: Policy) -> Cosigning:
+    import httpx  # noqa: PLC0415 - slow import that only a log with witnesses needs
 
     from services.archive.cosigning import Cosigning  # noqa: PLC0415 - it imports httpx
 
@@ -83,7 +85,12 @@ def _cosigning(archive: Archive, policy: Policy) -> Cosigning:
 
 
 class Sealed:
-    """The archive: seals the log into tiles and checkpoints, opens the gate, asks witnesses, publishes fingerprints, checks itself."""
+    """
+    The process component that runs the archive.
+
+    It seals the log into tiles and checkpoints, operates the write gate, collects witness cosignatures,
+    publishes the read models' fingerprints, and verifies the archive.
+    """
 
     name = "archive"
 
@@ -101,17 +108,19 @@ class Sealed:
         )
         self._metrics, self._engine = metrics, engine
         self._own_policy = settings.own_policy(policy)
-        self._models = None if projected is not None else ReadModels(engine)
+        self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
         recent = settings.redis_entries
-        self._cosigning = [] if policy is None else [_cosigning(self.archive, policy)]
+        self._cosigners = [] if policy is None else [_create_cosigner(self.archive, policy)]
         self.sealing = Sealing(
             side.broker,
             side.names.log,
             self.archive,
             side.log,
             {
-                "the projector": projected or self._read_models,
-                "a witness": lambda: max((one.seen for one in self._cosigning), default=0),
+                "the projector": projected or self._projected_position,
+                "a witness": lambda: max(
+                    (cosigner.seen for cosigner in self._cosigners), default=0
+                ),
             },
             lambda: other_history(engine, side.log, self.archive),
             metrics,
@@ -122,47 +131,47 @@ class Sealed:
 
     @property
     def position(self) -> int:
-        """The last sealed position."""
+        """The last sealed log position."""
         return self.sealing.position
 
     @property
     def faults(self) -> list[str]:
-        """Why it cannot seal, or why the gate is closed."""
+        """The reasons why the archive cannot seal entries or the write gate is closed."""
         return self.sealing.faults
 
     @property
     def halted(self) -> bool:
-        """Whether it has stopped after a fatal error."""
+        """Whether the archive has stopped after a fatal error."""
         return bool(self.follower.halted or self.sealing.fault)
 
     async def begin(self) -> None:
-        """Becomes the archive's only writer, and opens the log if it matches the archive."""
-        # An archive that was restored from an old copy must not be continued.
-        await asyncio.gather(*(one.look() for one in self._cosigning))
-        if self._models is not None:
-            await self._models.ask()
+        """Become the archive's only writer, and open the write gate if the log matches the archive."""
+        # Query the witnesses first: an archive that was restored from an old copy must not be continued.
+        await asyncio.gather(*(cosigner.look() for cosigner in self._cosigners))
+        if self._position_poller is not None:
+            await self._position_poller.refresh()
         await self.sealing.begin()
 
     def work(self) -> Sequence[Coroutine[None, None, None]]:
-        """Background tasks: gate, published fingerprints, self-check, shrinking, witnesses."""
-        asking = () if self._models is None else (self._models.keep_asking(),)
+        """Return the background tasks: write gate, fingerprint publication, self-check, compaction and cosigning."""
+        polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
         return (
             self.sealing.run(),
             publish_at_rest(self._engine, self.archive),
             check_at_rest(self.archive, self._own_policy, WallClock().now),
             Shrinking(self.archive, time.monotonic).run(),
-            *(one.run() for one in self._cosigning),
-            *asking,
+            *(cosigner.run() for cosigner in self._cosigners),
+            *polling,
         )
 
     async def end(self) -> None:
-        """Releases the archive for another writer."""
-        await asyncio.gather(*(one.close() for one in self._cosigning))
+        """Close the witness connections and release the archive's writer lock."""
+        await asyncio.gather(*(cosigner.close() for cosigner in self._cosigners))
         self.archive.stop()
 
     async def measure(self) -> None:
-        """Updates the metric of the last sealed position."""
+        """Update the gauge of the last sealed position."""
         self._metrics.sealed.set(self.position)
 
-    def _read_models(self) -> int:
-        return 0 if self._models is None else self._models.position
+    def _projected_position(self) -> int:
+        return 0 if self._position_poller is None else self._position_poller.position

@@ -1,4 +1,4 @@
-"""What the service's own verifications of its archive found, and the three lamps that pages show of the last one."""
+"""The stored results of the archive's self-verification, and the three status indicators that pages show for the latest."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ if TYPE_CHECKING:
 
 FILE: Final = "checks.json"
 MOST: Final = 20
-"""So many past checks are kept; of those before the last, only what came of them."""
+"""The number of past verifications that are kept. Only the latest keeps its detailed results."""
 
 LAMPS: Final[dict[str, tuple[str, ...]]] = {
     "chain": ("V01", "V02", "V05", "V08", "V09", "V10", "V11"),
     "signatures": ("V03", "V04", "V06", "V07", "V12"),
     "figures": ("V13", "V14", "V15", "V16"),
 }
-"""Each lamp, and the numbered checks of ``thidua verify`` that it stands for."""
+"""The numbered ``thidua verify`` checks that each status indicator summarises."""
 
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """One verification: when it ended, of how many entries, under which root, and what came of each check."""
+    """One verification of the archive: its end time, the tree size and root hash, and the result of each check."""
 
     at: str
     position: int
@@ -39,9 +39,10 @@ class Check:
 @dataclass(frozen=True, slots=True)
 class Lamp:
     """
-    One lamp: ``holds``, ``fails``, ``not-checked``, or ``stored`` before anything was checked.
+    A status indicator that summarises a group of verification checks.
 
-    ``results`` are the checks behind it; ``position`` is the first bad position where there is one.
+    ``state`` is ``holds``, ``fails``, ``not-checked``, or ``stored`` if no verification has run yet.
+    ``results`` lists the underlying checks, and ``position`` is the first failing log position, if any.
     """
 
     name: str
@@ -51,26 +52,32 @@ class Lamp:
 
 
 def read_checks(folder: Path) -> list[Check]:
-    """The checks that were kept, the last first; none before there was one."""
+    """Return the stored verifications, newest first, or an empty list if there are none."""
     try:
-        found = json.loads((folder / FILE).read_bytes())
+        stored = json.loads((folder / FILE).read_bytes())
     except FileNotFoundError:
         return []
     return [
-        Check(**{**one, "witnesses": tuple(one["witnesses"]), "results": tuple(one["results"])})
-        for one in found
+        Check(
+            **{
+                **fields,
+                "witnesses": tuple(fields["witnesses"]),
+                "results": tuple(fields["results"]),
+            }
+        )
+        for fields in stored
     ]
 
 
 def keep_check(folder: Path, check: Check) -> None:
-    """Write the newest check before those that were kept."""
-    earlier = [{**asdict(one), "results": ()} for one in read_checks(folder)]
+    """Store *check* as the latest verification, and drop the detailed results of earlier ones."""
+    earlier = [{**asdict(previous), "results": ()} for previous in read_checks(folder)]
     kept = [asdict(check), *earlier][:MOST]
     write_whole(folder / FILE, json.dumps(kept, ensure_ascii=False).encode())
 
 
 def check_of(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> Check:
-    """The check in the JSON report of ``thidua verify``."""
+    """Build a :class:`Check` from the JSON report of ``thidua verify``."""
     if document["fails"]:
         verdict = Verdict.FAILS
     else:
@@ -86,31 +93,32 @@ def check_of(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> C
 
 
 def lamps(check: Check | None) -> list[Lamp]:
-    """The three lamps of a check; nothing is called verified that was only stored."""
+    """Return the three status indicators for *check*. Without a verification, they are ``stored``, not verified."""
     if check is None:
         return [Lamp(name, "stored") for name in LAMPS]
-    found = {one["check"]: one for one in check.results}
+    by_code = {result["check"]: result for result in check.results}
     return [
-        _lamp(name, [found[of] for of in checks if of in found]) for name, checks in LAMPS.items()
+        _build_indicator(name, [by_code[code] for code in checks if code in by_code])
+        for name, checks in LAMPS.items()
     ]
 
 
-def _lamp(name: str, results: list[dict[str, Any]]) -> Lamp:
-    worded = tuple({**one, **_words(one["check"])} for one in results)
-    failing = [one for one in results if one["verdict"] == Verdict.FAILS]
+def _build_indicator(name: str, results: list[dict[str, Any]]) -> Lamp:
+    labelled = tuple({**result, **_check_labels(result["check"])} for result in results)
+    failing = [result for result in results if result["verdict"] == Verdict.FAILS]
     if failing:
-        positions = [one["position"] for one in failing if one["position"] is not None]
-        return Lamp(name, "fails", worded, min(positions, default=None))
-    good = {str(Verdict.HOLDS), str(Verdict.NOTHING)}
-    whole = results and all(one["verdict"] in good for one in results)
-    return Lamp(name, "holds" if whole else "not-checked", worded)
+        positions = [result["position"] for result in failing if result["position"] is not None]
+        return Lamp(name, "fails", labelled, min(positions, default=None))
+    passing_verdicts = {str(Verdict.HOLDS), str(Verdict.NOTHING)}
+    all_passed = results and all(result["verdict"] in passing_verdicts for result in results)
+    return Lamp(name, "holds" if all_passed else "not-checked", labelled)
 
 
-def _words(check: str) -> dict[str, str]:
-    words = CHECKS[check]
+def _check_labels(check: str) -> dict[str, str]:
+    labels = CHECKS[check]
     return {
-        "title_vi": words.title_vi,
-        "title_en": words.title_en,
-        "proves_vi": words.proves_vi,
-        "proves_en": words.proves_en,
+        "title_vi": labels.title_vi,
+        "title_en": labels.title_en,
+        "proves_vi": labels.proves_vi,
+        "proves_en": labels.proves_en,
     }

@@ -1,4 +1,4 @@
-"""Collecting cosignatures: every witness of the policy is shown that the newest checkpoint continues what it saw."""
+"""Collection of witness cosignatures, by proving to each witness that the latest checkpoint extends the last one it saw."""
 
 from __future__ import annotations
 
@@ -19,19 +19,20 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-EVERY_SECONDS: Final = 10.0
-ANSWER_SECONDS: Final = 10.0
-TRIES: Final = 3
+POLL_SECONDS: Final = 10.0
+RESPONSE_TIMEOUT_SECONDS: Final = 10.0
+MAX_ATTEMPTS: Final = 3
 DAY_SECONDS: Final = 86_400.0
 
 
 class Asking:
     """
-    Asks the witnesses of a policy how much they have seen of a log.
+    A client that asks the witnesses in a policy how much of the log they have seen.
 
-    ``ahead`` names the witnesses that have seen more than the archive holds: it was restored from an old copy or
-    forked, and goes on only when a person has looked. ``heard`` is what each that answered has seen, ``contrary`` are
-    those that hold another history.
+    ``ahead`` lists the witnesses that have seen more than the archive contains. That means the archive was
+    restored from an old copy or forked, and it must not continue until an operator has investigated.
+    ``heard`` is the log size that each responding witness has seen. ``contrary`` lists the witnesses that
+    have seen a different history.
     """
 
     def __init__(self, archive: SealedLog, policy: Policy, client: httpx.AsyncClient) -> None:
@@ -45,51 +46,60 @@ class Asking:
 
     @property
     def seen(self) -> int:
-        """The most that a witness has seen of a log longer than ours, 0 when none has."""
+        """The largest log size reported by a witness that is ahead of the archive, or 0 if none is."""
         return max(self.ahead.values(), default=0)
 
     async def look(self) -> dict[str, str]:
         """
-        Ask how much the witnesses have seen of the newest checkpoint's log, before anything is written to it.
+        Submit the latest checkpoint to the witnesses to learn how much they have seen, before anything is written.
 
-        Gives the answers of those that have seen no more, which are cosignature lines; nothing of them is kept.
+        Return the cosignature line of each witness that is not ahead, by name. The cosignatures are not
+        stored.
         """
         checkpoint = self.archive.checkpoint()
         if checkpoint is None:
             return {}
         bare = checkpoint.only([checkpoint.origin])
-        named = dict(self._named())
-        lines = await asyncio.gather(*(self._ask(name, url, bare) for name, url in named.items()))
-        return {name: line for name, line in zip(named, lines, strict=True) if line is not None}
+        urls = dict(self._witness_urls())
+        lines = await asyncio.gather(
+            *(self._submit_checkpoint(name, url, bare) for name, url in urls.items())
+        )
+        return {name: line for name, line in zip(urls, lines, strict=True) if line is not None}
 
     async def close(self) -> None:
-        """Close the connections."""
+        """Close the HTTP client."""
         await self._client.aclose()
 
-    def _named(self) -> list[tuple[str, str]]:
-        return [one for one in self.policy.urls.items() if one[0] in self.policy.witnesses]
+    def _witness_urls(self) -> list[tuple[str, str]]:
+        return [item for item in self.policy.urls.items() if item[0] in self.policy.witnesses]
 
-    async def _ask(self, name: str, url: str, checkpoint: Checkpoint) -> str | None:
+    async def _submit_checkpoint(self, name: str, url: str, checkpoint: Checkpoint) -> str | None:
         files = self.archive.files(checkpoint.size)
-        for _ in range(TRIES):
+        for _ in range(MAX_ATTEMPTS):
             old = self._seen.get(name, 0)
             try:
                 body = await asyncio.to_thread(write_request, files, checkpoint, old)
-                answer = await self._client.post(
-                    f"{url.rstrip('/')}/add-checkpoint", content=body, timeout=ANSWER_SECONDS
+                response = await self._client.post(
+                    f"{url.rstrip('/')}/add-checkpoint",
+                    content=body,
+                    timeout=RESPONSE_TIMEOUT_SECONDS,
                 )
             except httpx.HTTPError as error:
                 log.warning("witness_away", witness=name, error=type(error).__name__)
                 return None
-            told = answer.text.strip()
-            if answer.status_code == HTTPStatus.OK:
+            response_text = response.text.strip()
+            if response.status_code == HTTPStatus.OK:
                 self.heard[name] = checkpoint.size
                 self._seen[name] = checkpoint.size
                 self.ahead.pop(name, None)
-                return answer.text
-            is_size = answer.headers.get("content-type", "").startswith(SIZE_TYPE)
-            if answer.status_code == HTTPStatus.CONFLICT and is_size and told.isdecimal():
-                seen = self.heard[name] = int(told)
+                return response.text
+            is_size = response.headers.get("content-type", "").startswith(SIZE_TYPE)
+            if (
+                response.status_code == HTTPStatus.CONFLICT
+                and is_size
+                and response_text.isdecimal()
+            ):
+                seen = self.heard[name] = int(response_text)
                 if seen == old:
                     self.contrary.add(name)
                 if seen > checkpoint.size or seen == old:
@@ -100,30 +110,32 @@ class Asking:
                     return None
                 self._seen[name] = seen
                 continue
-            if answer.status_code == HTTPStatus.UNPROCESSABLE_ENTITY:
+            if response.status_code == HTTPStatus.UNPROCESSABLE_ENTITY:
                 self.contrary.add(name)
                 if old == checkpoint.size:
-                    # As long as ours, and another: whoever goes on writes beside what was seen.
+                    # Same size, different history: continuing would fork the log that the witness has seen.
                     self.heard[name] = self.ahead[name] = old
-            log.critical("witness_refused", witness=name, status=answer.status_code)
+            log.critical("witness_refused", witness=name, status=response.status_code)
             return None
         return None
 
 
 class Cosigning(Asking):
-    """Collects cosignatures for the archive's writer, and keeps them under its checkpoints."""
+    """A witness client that collects cosignatures for the archive's writer and stores them with the checkpoints."""
 
     def __init__(self, archive: Archive, policy: Policy, client: httpx.AsyncClient) -> None:
         super().__init__(archive, policy, client)
-        self._own = archive
+        self._writer_archive = archive
 
     async def ask(self, checkpoint: Checkpoint) -> Checkpoint:
-        """*checkpoint* with the cosignatures of everybody who gave one; it is kept in the archive."""
-        named = dict(self._named())
+        """Request cosignatures from all witnesses, then store and return *checkpoint* with those received."""
+        urls = dict(self._witness_urls())
         bare = checkpoint.only([checkpoint.origin])
-        lines = await asyncio.gather(*(self._ask(name, url, bare) for name, url in named.items()))
+        lines = await asyncio.gather(
+            *(self._submit_checkpoint(name, url, bare) for name, url in urls.items())
+        )
         cosigned = checkpoint
-        for name, line in zip(named, lines, strict=True):
+        for name, line in zip(urls, lines, strict=True):
             if line is None:
                 continue
             try:
@@ -131,7 +143,7 @@ class Cosigning(Asking):
             except ArchiveFaultError as error:
                 log.warning("witness_signed_wrongly", witness=name, reason=str(error))
         if cosigned != checkpoint:
-            await asyncio.to_thread(self._own.cosigned, cosigned)
+            await asyncio.to_thread(self._writer_archive.cosigned, cosigned)
         quorum = self.policy.check(cosigned)
         level = log.info if quorum.reached else log.warning
         level(
@@ -142,16 +154,18 @@ class Cosigning(Asking):
         )
         return cosigned
 
-    async def run(self, *, every: float = EVERY_SECONDS) -> None:
-        """Ask for each new checkpoint, for one that is not final again, and once a day when nothing is new."""
-        asked, final, rested = -1, False, 0.0
+    async def run(self, *, every: float = POLL_SECONDS) -> None:
+        """Request cosignatures for each new checkpoint, retrying until it has a quorum, and daily if the log is idle."""
+        last_size, final, idle_seconds = -1, False, 0.0
         while True:
-            checkpoint = self._own.checkpoint() if self._own.is_writer else None
+            checkpoint = (
+                self._writer_archive.checkpoint() if self._writer_archive.is_writer else None
+            )
             if checkpoint is not None and (
-                checkpoint.size != asked or not final or rested >= DAY_SECONDS
+                checkpoint.size != last_size or not final or idle_seconds >= DAY_SECONDS
             ):
                 cosigned = await self.ask(checkpoint)
-                asked, rested = checkpoint.size, 0.0
+                last_size, idle_seconds = checkpoint.size, 0.0
                 final = self.policy.check(cosigned).reached
             await asyncio.sleep(every)
-            rested += every
+            idle_seconds += every

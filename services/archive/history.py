@@ -22,35 +22,41 @@ if TYPE_CHECKING:
 
 async def other_history(engine: Engine, event_log: EventLog, archive: SealedLog) -> str | None:
     """
-    Why the read models are not of this log; ``None`` when they are.
+    Return an error message if the read models were projected from a different log, otherwise ``None``.
 
-    A log restored after a loss may hold another entry where the read models hold one that was never sealed.
+    After data loss, a restored log may have a different entry at a position that the read models projected
+    but that was never sealed.
     """
     try:
-        last = await asyncio.to_thread(_last, engine)
+        last = await asyncio.to_thread(_last_projected_entry, engine)
     except SQLAlchemyError:
-        # Opened unasked, the log could grow at positions that the read models have passed already.
+        # Without this check, the log could grow at positions that the read models have already passed.
         return "the database of the read models does not answer"
     if last is None:
         return None
-    position, known = last
-    found = await event_log.read(position - 1, 1)
-    if not found or found[0].position != position:
-        # Trimmed, and then it is sealed.
+    position, projected_hash = last
+    entries = await event_log.read(position - 1, 1)
+    if not entries or entries[0].position != position:
+        # The entry was trimmed from Redis, so it must be in the archive.
         files = archive.files()
-        found = [read_entry(at, raw) for at, raw in files.entries(position - 1, position)]
-    if not found:
+        entries = [
+            read_entry(entry_position, raw)
+            for entry_position, raw in files.entries(position - 1, position)
+        ]
+    if not entries:
         return f"position {position}, which the read models hold, is not in the log"
-    entry = found[0]
-    held = parse_jws(entry.jws).hash if entry.jws is not None else (entry.said or {}).get("hash")
-    if held == known:
+    entry = entries[0]
+    log_hash = (
+        parse_jws(entry.jws).hash if entry.jws is not None else (entry.said or {}).get("hash")
+    )
+    if log_hash == projected_hash:
         return None
     return (
         f"position {position} of the read models is another entry than the log's: build them anew"
     )
 
 
-def _last(engine: Engine) -> tuple[int, str] | None:
+def _last_projected_entry(engine: Engine) -> tuple[int, str] | None:
     if not is_prepared(engine):
         return None
     try:

@@ -6,7 +6,7 @@ from thidua.service.metrics import Metrics
 
 
 class ArchiveMetrics(Metrics):
-    """The archive's figures."""
+    """The metrics of the archive service."""
 
     def __init__(self) -> None:
         super().__init__()

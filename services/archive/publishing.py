@@ -1,4 +1,4 @@
-"""Publishing what the read models are: their signed fingerprints beside the sealed log, whenever it rests."""
+"""Publication of the read models' signed fingerprints next to the sealed log, whenever the log is idle."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 REST_SECONDS: Final = 2.0
-"""How long nothing new must have come before the figures are published."""
+"""The time for which the log must be idle before the fingerprints are published."""
 
 
 async def publish_at_rest(engine: Engine, archive: Archive) -> None:
-    """Publish for ever, once for each position at which everything is sealed and projected and nothing more came."""
+    """Publish the fingerprints once for each position at which the log is idle, sealed and projected. Run until cancelled."""
     last = -1
     while True:
         await asyncio.sleep(REST_SECONDS)
@@ -46,27 +46,30 @@ async def publish_at_rest(engine: Engine, archive: Archive) -> None:
 
 
 def is_published(archive: SealedLog, position: int) -> bool:
-    """Whether the figures of *position*, the newest, were published; also by the process before this one."""
+    """Return whether the fingerprints for the latest *position* were published, possibly by an earlier process."""
     return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
 def prints_at(engine: Engine, position: int) -> dict[str, str] | None:
     """
-    The fingerprints of the live read models if they stand at *position* and can be read; else ``None``.
+    Return the fingerprints of the live read models, or ``None`` if they are unreadable or not at *position*.
 
-    Those that another release projected are not published as if this one had.
+    Also return ``None`` if another release built them, so that they are not published under this release's
+    versions.
     """
     try:
         with reading(engine) as read:
-            is_ours = are_of_this_release(read)
-            return fingerprints_of(read) if is_ours and read.position == position else None
+            is_current_release = are_of_this_release(read)
+            return (
+                fingerprints_of(read) if is_current_release and read.position == position else None
+            )
     except (SQLAlchemyError, NothingYetError) as error:
         log.warning("figures_not_published", error=type(error).__name__)
         return None
 
 
 def publish(archive: Archive, position: int, prints: dict[str, str]) -> PublishedPrints:
-    """Write the signed note of fingerprints by today's projections; the archive must have sealed *position*."""
+    """Write the signed note with the fingerprints and current projection versions. *position* must be sealed."""
     published = PublishedPrints(archive.signer.name, position, prints, versions())
     path = archive.public / published.path
     if not path.exists():

@@ -1,8 +1,8 @@
 """
-What the archive's writer knows of the entries it has sealed, on disk beside them: ids in use, and where every chain stands.
+The archive writer's on-disk cache of verification state: the event ids in use and the head of each key's chain.
 
-It follows from the archive, and may be deleted while nobody writes: then all entries are read again. It is believed for
-the very tree that it was written for.
+The cache is derived from the archive. It may be deleted while no writer runs, in which case all entries are
+read again. It is trusted only for the Merkle tree that it was written for.
 """
 
 from __future__ import annotations
@@ -23,105 +23,107 @@ if TYPE_CHECKING:
 
 FILE: Final = "sealed-state.sqlite3"
 EVERY: Final = 1_000
-"""After so many entries it is written again; a writer that was killed reads no more than those."""
+"""The number of entries between saves of the state, and so the most that a killed writer has to read again."""
 _FORMAT: Final = 1
 _ID_BYTES: Final = 10
-_TABLES: Final = """
+_SCHEMA: Final = """
 CREATE TABLE IF NOT EXISTS used (id BLOB PRIMARY KEY) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS state (format INTEGER PRIMARY KEY, tree BLOB NOT NULL, document TEXT NOT NULL);
 """
 
 
 class SealedState:
-    """The one file; also the ids that an :class:`Authenticity` asks for."""
+    """The SQLite file that caches the verification state. It also serves as the id set of an :class:`Authenticity`."""
 
     def __init__(self, folder: Path) -> None:
         self._path = folder / FILE
-        self._rows: sqlite3.Connection | None = None
-        self._fresh: set[int] = set()
-        self._written = 0
+        self._connection: sqlite3.Connection | None = None
+        self._unsaved_ids: set[int] = set()
+        self._saved_position = 0
 
     def __contains__(self, used: object) -> bool:
-        """Whether a sealed event has this id."""
-        if used in self._fresh:
+        """Return whether a sealed event has this id."""
+        if used in self._unsaved_ids:
             return True
         assert isinstance(used, int)  # noqa: S101 - ids are numbers
-        asked = "SELECT 1 FROM used WHERE id = ?"
-        with _as_disk_fault():
-            rows = self._open()
-            if not rows.in_transaction:
-                # It lasts until the next write; without it SQLite locks the file anew for every id.
-                rows.execute("BEGIN")
-            return rows.execute(asked, (_id(used),)).fetchone() is not None
+        query = "SELECT 1 FROM used WHERE id = ?"
+        with _sqlite_errors_as_os_errors():
+            connection = self._open()
+            if not connection.in_transaction:
+                # Keep one transaction open until the next write. Otherwise SQLite locks the file for every
+                # lookup.
+                connection.execute("BEGIN")
+            return connection.execute(query, (_encode_id(used),)).fetchone() is not None
 
     def add(self, used: int) -> None:
-        """Another event has this id."""
-        self._fresh.add(used)
+        """Mark an event id as used."""
+        self._unsaved_ids.add(used)
 
     def resume(self, authentic: Authenticity, files: TileFolder) -> None:
-        """Have *authentic* know what was written down, if that is of these *files*, and keep its ids here."""
+        """Restore the saved state into *authentic* if it matches *files*, and become the id set of *authentic*."""
         self.close()
         try:
-            document = self._document(files)
+            document = self._load_matching_state(files)
         except sqlite3.DatabaseError:
             document = None
         if document is None:
             self.close()
             self._path.unlink(missing_ok=True)
         else:
-            authentic.resume(document, lambda at: _entry_at(files, at))
-        self._written = authentic.position
+            authentic.resume(document, lambda position: _entry_at(files, position))
+        self._saved_position = authentic.position
         authentic.ids = self
 
     def keep(self, authentic: Authenticity, tree: bytes, *, at_once: bool = False) -> None:
-        """Write down what *authentic* knows, *at_once* or after many entries; *tree* is the root by now."""
-        if authentic.position - self._written < (1 if at_once else EVERY):
+        """Save the state of *authentic*, if *at_once* is set or enough entries have passed. *tree* is the current root hash."""
+        if authentic.position - self._saved_position < (1 if at_once else EVERY):
             return
-        with _as_disk_fault(), self._open() as rows:
-            rows.executemany(
-                "INSERT INTO used VALUES (?)", sorted((_id(used),) for used in self._fresh)
+        with _sqlite_errors_as_os_errors(), self._open() as connection:
+            connection.executemany(
+                "INSERT INTO used VALUES (?)",
+                sorted((_encode_id(used),) for used in self._unsaved_ids),
             )
-            told = (_FORMAT, tree, json.dumps(authentic.document()))
-            rows.execute("INSERT OR REPLACE INTO state VALUES (?, ?, ?)", told)
-        self._fresh.clear()
-        # Only a verifier asks what publishers have seen.
+            state_row = (_FORMAT, tree, json.dumps(authentic.document()))
+            connection.execute("INSERT OR REPLACE INTO state VALUES (?, ?, ?)", state_row)
+        self._unsaved_ids.clear()
+        # Only the verifier needs the positions that publishers claim to have seen.
         authentic.seen.clear()
-        self._written = authentic.position
+        self._saved_position = authentic.position
 
     def close(self) -> None:
-        """Let go of the file."""
-        if self._rows is not None:
-            self._rows.close()
-            self._rows = None
-        self._fresh.clear()
+        """Close the database file and discard unsaved ids."""
+        if self._connection is not None:
+            self._connection.close()
+            self._connection = None
+        self._unsaved_ids.clear()
 
     def _open(self) -> sqlite3.Connection:
-        if self._rows is None:
-            # The archive's lock orders the threads that seal.
-            self._rows = sqlite3.connect(self._path, check_same_thread=False)
-            self._rows.executescript(_TABLES)
-        return self._rows
+        if self._connection is None:
+            # The archive's lock serialises the threads that seal.
+            self._connection = sqlite3.connect(self._path, check_same_thread=False)
+            self._connection.executescript(_SCHEMA)
+        return self._connection
 
-    def _document(self, files: TileFolder) -> dict[str, Any] | None:
-        asked = "SELECT tree, document FROM state WHERE format = ?"
-        found = self._open().execute(asked, (_FORMAT,)).fetchone()
-        if found is None:
+    def _load_matching_state(self, files: TileFolder) -> dict[str, Any] | None:
+        query = "SELECT tree, document FROM state WHERE format = ?"
+        row = self._open().execute(query, (_FORMAT,)).fetchone()
+        if row is None:
             return None
-        document: dict[str, Any] = json.loads(found[1])
+        document: dict[str, Any] = json.loads(row[1])
         size = document["position"]
-        return document if size <= files.size and files.root(size) == found[0] else None
+        return document if size <= files.size and files.root(size) == row[0] else None
 
 
 @contextmanager
-def _as_disk_fault() -> Iterator[None]:
-    """A file that cannot be read or written is a fault of the disk: who seals begins again from what is on it."""
+def _sqlite_errors_as_os_errors() -> Iterator[None]:
+    """Convert SQLite errors to ``OSError``, so that the archive writer reloads its state from disk."""
     try:
         yield
     except sqlite3.Error as error:
         raise OSError(f"{FILE}: {error}") from error
 
 
-def _id(used: int) -> bytes:
+def _encode_id(used: int) -> bytes:
     return used.to_bytes(_ID_BYTES, "big")
 
 

@@ -1,4 +1,4 @@
-"""Sealing while the process lives: the archive's writer follows the log and keeps the gate, replicas stand by."""
+"""The sealing loop: the archive's writer consumes the log and runs the write gate, while replicas stand by."""
 
 from __future__ import annotations
 
@@ -30,14 +30,15 @@ log = structlog.get_logger(__name__)
 
 STANDBY_SECONDS: Final = 0.5
 SEAL_SECONDS: Final = 0.2
-"""At most so often a checkpoint is signed while entries trickle in."""
+"""The minimum interval between signed checkpoints while entries arrive slowly."""
 
 
 class Sealing:
     """
-    The archive's place in a process.
+    The task that seals log entries into the archive, either as the writer or as a standby replica.
 
-    ``fault`` says why nothing is sealed here any more; a replica that stands by has none.
+    ``fault`` is the reason why this process has stopped sealing. It is ``None`` for a healthy standby
+    replica.
     """
 
     def __init__(
@@ -58,35 +59,36 @@ class Sealing:
         self._spans = spans
         self.fault: str | None = None
         self.follower = Follower(
-            broker, stream, self._take, lambda: f"{self.position}-0", most=PAGE, who="archive"
+            broker, stream, self._seal_batch, lambda: f"{self.position}-0", most=PAGE, who="archive"
         )
         self._log = event_log
         self._gatekeeper = Gatekeeper(archive, event_log, others, history, trimming)
 
     @property
     def faults(self) -> list[str]:
-        """What keeps this process from sealing, and the gate shut."""
+        """The reasons why this process cannot seal or the write gate is closed."""
         gate = self.archive.gate()
-        shut = None if gate.is_open else f"gate: {gate.reason}"
-        told = (self.fault, shut, self.follower.halted, self.follower.failing)
-        return [fault for fault in told if fault]
+        gate_reason = None if gate.is_open else f"gate: {gate.reason}"
+        reasons = (self.fault, gate_reason, self.follower.halted, self.follower.failing)
+        return [fault for fault in reasons if fault]
 
     @property
     def position(self) -> int:
-        """The last sealed position, whoever seals."""
+        """The last sealed position, whichever replica sealed it."""
         if self.archive.is_writer:
             return self.archive.position
         newest = self.archive.checkpoint()
         return newest.size if newest is not None else 0
 
     async def begin(self) -> None:
-        """Become the writer if nobody else is, and open the log if it may be opened."""
+        """Become the writer unless another process is, and open the write gate if that is safe."""
         try:
             await asyncio.to_thread(self.archive.start)
         except SealedElsewhereError:
             return
         except ThiduaError as error:
-            # Pages stay readable; what cannot be held to its archive must not grow.
+            # Keep serving pages, but stop writes: a log that cannot be checked against its archive must not
+            # grow.
             self.fault = str(error)
             log.critical("archive_not_started", reason=str(error), remedy=error.diagnostics())
             await self._log.open_gate(CLOSED)
@@ -95,7 +97,7 @@ class Sealing:
         await self._gatekeeper.check()
 
     async def run(self) -> None:
-        """Keep the gate for ever; a replica takes over when the writer is gone."""
+        """Run the write gate until cancelled. A standby replica first waits until it can take over as the writer."""
         while not self.archive.is_writer:
             if self.fault is not None:
                 return
@@ -104,8 +106,12 @@ class Sealing:
                 await self.begin()
         await self._gatekeeper.keep()
 
-    async def _take(self, entries: list[RawEntry]) -> None:
-        """Seal a batch, or stand by until the writer has sealed it; entries that trickle in are sealed together."""
+    async def _seal_batch(self, entries: list[RawEntry]) -> None:
+        """
+        Seal a batch, or on a standby replica wait until the writer has sealed it.
+
+        Pause after a partial batch, so that entries that arrive slowly are sealed together.
+        """
         batch = [(int(name.partition("-")[0]), fields[b"e"]) for name, fields in entries]
         while not self.archive.is_writer:
             if self.fault is not None:

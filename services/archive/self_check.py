@@ -1,4 +1,4 @@
-"""Verifying one's own archive while the log rests: the auditors' command in a process of its own, its result kept."""
+"""The archive's self-verification: runs ``thidua verify`` in a subprocess while the log is idle and stores the result."""
 
 from __future__ import annotations
 
@@ -32,29 +32,29 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 REST_SECONDS: Final = 10.0
-"""How long nothing new must have come before the archive is verified."""
-AGAIN: Final = timedelta(hours=6)
-"""A disk may rot while nothing comes: so often what rests is verified again."""
+"""The time for which the log must be idle before the archive is verified."""
+RECHECK_INTERVAL: Final = timedelta(hours=6)
+"""The interval at which an unchanged archive is verified again, to detect disk corruption."""
 POLICY: Final = "own-policy.txt"
 _COMMAND: Final = "import os; os.nice(10); from thidua.cli.app import main; main()"
 
 
 class SelfCheckError(Exception):
-    """The command gave no report."""
+    """An error raised when ``thidua verify`` produces no report."""
 
 
 async def check_at_rest(archive: Archive, policy: Policy, now: Callable[[], datetime]) -> None:
     """
-    Verify for ever: whenever figures were published for all that is sealed and nothing more came, and again later.
+    Verify the archive whenever the log is idle and its fingerprints are published, and periodically after that.
 
-    Only the archive's writer does; replicas show what it found.
+    Run until cancelled. Only the archive's writer verifies; replicas display its results.
     """
     last = -1
     while True:
         await asyncio.sleep(REST_SECONDS)
         position = archive.position
-        rests = position == last and is_published(archive, position)
-        if archive.is_writer and rests and _is_due(archive, position, now()):
+        is_idle = position == last and is_published(archive, position)
+        if archive.is_writer and is_idle and _is_due(archive, position, now()):
             began = time.monotonic()
             try:
                 check = await verify_own(archive, policy, now)
@@ -68,9 +68,10 @@ async def check_at_rest(archive: Archive, policy: Policy, now: Callable[[], date
 
 async def verify_own(archive: SealedLog, policy: Policy, now: Callable[[], datetime]) -> Check:
     """
-    What ``thidua verify`` says of the archive under *policy*, kept beside it.
+    Run ``thidua verify`` on the archive under *policy*, then store and return the result.
 
-    Raises :class:`SelfCheckError` when it gives no report; the process is ended when this one is cancelled.
+    Raise :class:`SelfCheckError` if the command produces no report. The subprocess is killed if this task is
+    cancelled.
     """
     path = archive.folder / POLICY
     write_whole(path, write_policy(policy).encode())
@@ -82,17 +83,17 @@ async def verify_own(archive: SealedLog, policy: Policy, now: Callable[[], datet
         cwd=Path(__file__).parents[2],
     )
     try:
-        told, fault = await process.communicate()
+        stdout, stderr = await process.communicate()
     finally:
         with suppress(ProcessLookupError):
             if process.returncode is None:
                 process.kill()
                 await process.wait()
     try:
-        document: dict[str, Any] = json.loads(told)
+        document: dict[str, Any] = json.loads(stdout)
     except ValueError:
-        raise SelfCheckError(fault.decode(errors="replace")[-400:]) from None
-    check = check_of(document, format_instant(now()), _witnesses(archive, policy))
+        raise SelfCheckError(stderr.decode(errors="replace")[-400:]) from None
+    check = check_of(document, format_instant(now()), _cosigning_witnesses(archive, policy))
     keep_check(archive.folder, check)
     return check
 
@@ -101,11 +102,11 @@ def _is_due(archive: SealedLog, position: int, now: datetime) -> bool:
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True
-    return now - parse_instant(checks[0].at) > AGAIN
+    return now - parse_instant(checks[0].at) > RECHECK_INTERVAL
 
 
-def _witnesses(archive: SealedLog, policy: Policy) -> tuple[str, ...]:
-    """Who of the policy has cosigned the newest checkpoint."""
+def _cosigning_witnesses(archive: SealedLog, policy: Policy) -> tuple[str, ...]:
+    """Return the names of the witnesses in *policy* that have cosigned the latest checkpoint."""
     checkpoint = archive.checkpoint()
     try:
         return tuple(policy.check(checkpoint).cosigned) if checkpoint else ()

@@ -1,7 +1,8 @@
 """
-Trimming the log by itself: Redis holds what is recent, the archive everything.
+Automatic trimming of the log, so that Redis keeps only recent entries while the archive keeps all of them.
 
-The rules are those of ``thidua log trim``; what is backed up, the last ``thidua backup`` has left word of in Redis.
+The rules are those of ``thidua log trim``. The extent of the last backup is read from a note that ``thidua
+backup`` stores in Redis.
 """
 
 from __future__ import annotations
@@ -27,26 +28,26 @@ log = structlog.get_logger(__name__)
 
 REST_SECONDS: Final = 3600.0
 AT_ONCE: Final = 10_000
-"""Entries trimmed in one step: Redis does nothing else meanwhile."""
+"""The maximum number of entries trimmed in one step, because trimming blocks Redis."""
 LEAST_PART: Final = 10
-"""It is worth a step when a tenth more than what is recent is there."""
+"""The divisor for the minimum trim size: trim only when the log exceeds the retained entries by a tenth."""
 
 
 class SelfTrim:
-    """Keeps the latest *recent* entries in Redis, and of those before them what may not go yet."""
+    """A trimmer that keeps the latest *recent* entries in Redis, plus any older ones that are not yet safe to remove."""
 
     def __init__(
         self, archive: SealedLog, event_log: RedisLog, policy: Policy, recent: int
     ) -> None:
         self._archive, self._log, self._policy, self._recent = archive, event_log, policy, recent
-        self._rests_until = 0.0
+        self._paused_until = 0.0
         self._backup: str | None = None
 
     async def trim(self) -> int:
         """
-        Trim one step of what is no longer recent; how many entries went.
+        Trim one batch of old entries and return the number removed.
 
-        Raises :class:`NotTrimmedError` when there is such, and nothing of it may go.
+        Raise :class:`NotTrimmedError` if there are old entries but none is safe to remove.
         """
         outline = await self._log.outline()
         to = outline.last - self._recent
@@ -55,31 +56,35 @@ class SelfTrim:
         self._backup = note = await self._log.backed_up()
         if note is None:
             raise NotTrimmedError("chưa có bản sao lưu nào", "no backup was made yet")
-        files, found = await asyncio.to_thread(self._held, note)
-        least = min(await bounds(self._log, *found), key=lambda bound: bound.position)
-        if least.position < outline.first:
+        files, limits = await asyncio.to_thread(self._read_trim_limits, note)
+        tightest = min(await bounds(self._log, *limits), key=lambda bound: bound.position)
+        if tightest.position < outline.first:
             raise NotTrimmedError(
-                f"chỉ cắt được đến {least.position}: {least.vi}",
-                f"at most to {least.position}: {least.en}",
+                f"chỉ cắt được đến {tightest.position}: {tightest.vi}",
+                f"at most to {tightest.position}: {tightest.en}",
             )
-        return await trim(self._log, files, min(to, least.position, outline.first + AT_ONCE))
+        return await trim(self._log, files, min(to, tightest.position, outline.first + AT_ONCE))
 
     async def step(self, now: float) -> None:
-        """Trim a step, and say so; when nothing may go, look again after an hour from *now*, or after the next backup."""
-        if now < self._rests_until and await self._log.backed_up() == self._backup:
+        """Trim one batch and log the result. After a failure, wait for an hour from *now* or until the next backup."""
+        if now < self._paused_until and await self._log.backed_up() == self._backup:
             return
         try:
-            went = await self.trim()
+            removed = await self.trim()
         except (ThiduaError, RedisError, OSError) as error:
-            self._rests_until = now + REST_SECONDS
+            self._paused_until = now + REST_SECONDS
             log.warning("log_not_trimmed", reason=str(error))
         else:
-            self._rests_until = 0.0
-            if went:
-                log.info("log_trimmed", entries=went)
+            self._paused_until = 0.0
+            if removed:
+                log.info("log_trimmed", entries=removed)
 
-    def _held(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, Bound]]:
-        """The archive's files, its newest final checkpoint, and the backup as a bound; a backup of another history is none."""
+    def _read_trim_limits(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, Bound]]:
+        """
+        Return the archive's files, its latest final checkpoint, and the trim limit set by the last backup.
+
+        Raise :class:`NotTrimmedError` if the backup is of a different history.
+        """
         final = newest_final(self._archive.public, self._policy)
         files, copy = self._archive.files(), read_checkpoint(note)
         self._policy.check(copy)

@@ -17,51 +17,63 @@ from thidua.tlog.policy import Policy, read_policy
 
 
 class ReportingSettings(ReadingSettings):
-    """The settings of who seals: those, and under which key and before which witnesses."""
+    """The settings of a process that seals the log: the read-only settings plus the signing key and the witnesses."""
 
     signing_key: SecretStr
-    """Ed25519 private key, PEM, that signs checkpoints; give ``THIDUA_SIGNING_KEY_FILE``."""
+    """The Ed25519 private key (PEM) that signs checkpoints. Set it with ``THIDUA_SIGNING_KEY_FILE``."""
 
     witnesses: Path | None = None
-    """C2SP policy with the witnesses and their addresses; without it, or without a line in it, nobody cosigns."""
+    """The C2SP policy file with the witnesses and their URLs. If unset or empty, checkpoints are not cosigned."""
 
     root_spki: str | None = None
-    """Public half of the log's root key as founding printed it; what the service verifies by itself is held to it."""
+    """The public root key of the log, as printed at initialisation. The self-check verifies the archive against it."""
 
     redis_entries: Annotated[int, Field(ge=0)] = 0
-    """So many of the latest entries stay in Redis once older ones are sealed, final, backed up and followed; 0: all stay."""
+    """
+    The number of recent entries to keep in Redis; 0 keeps all.
+
+    Older entries are trimmed once they are sealed, final, backed up and processed by every service.
+    """
 
     redis_folder: Path | None = None
-    """Where Redis keeps its files, if this machine sees it; only the room on that disk is looked at."""
+    """The Redis data directory, if this machine can see it. It is used only to monitor free disk space."""
 
     @property
     def disks(self) -> dict[str, Path]:
-        """Folders whose disks are watched, by their short names."""
-        own = {"archive": self.archive_dir}
-        return own if self.redis_folder is None else own | {"redis": self.redis_folder}
+        """The directories whose free disk space is monitored, by short name."""
+        archive_disk = {"archive": self.archive_dir}
+        return (
+            archive_disk
+            if self.redis_folder is None
+            else archive_disk | {"redis": self.redis_folder}
+        )
 
     def signer(self) -> NoteSigner:
-        """The log's voice under its checkpoints."""
+        """Return the signer of the log's checkpoints."""
         key = SigningKey.from_pem(self.signing_key.get_secret_value().encode())
         return NoteSigner(self.origin, key)
 
     def policy(self) -> Policy | None:
-        """The policy in its file, if that says anything; raises ``SettingsError`` when it is none for this log."""
+        """
+        Return the witness policy, or ``None`` if the file is unset or empty.
+
+        Raise ``SettingsError`` if the policy is unreadable, invalid or for another log.
+        """
         if self.witnesses is None:
             return None
         try:
             text = self.witnesses.read_text(encoding="utf-8")
             if not any(line.partition("#")[0].strip() for line in text.splitlines()):
                 return None
-            known = read_policy(text)
+            parsed = read_policy(text)
         except (OSError, ValueError, ArchiveFaultError) as error:
             raise SettingsError("THIDUA_WITNESSES", str(error)) from None
-        own = self.signer().public
-        if known.log != own:
-            raise SettingsError("THIDUA_WITNESSES", f"expected: log {own.vkey}")
-        return known
+        log_key = self.signer().public
+        if parsed.log != log_key:
+            raise SettingsError("THIDUA_WITNESSES", f"expected: log {log_key.vkey}")
+        return parsed
 
     def own_policy(self, policy: Policy | None) -> Policy:
-        """What the service holds its own archive to: the *policy* if there is one, else its own key."""
-        known = policy or Policy(self.signer().public)
-        return replace(known, root_spki=known.root_spki or self.root_spki)
+        """Return the policy for self-verification: *policy* if given, otherwise one with only the log's own key."""
+        effective = policy or Policy(self.signer().public)
+        return replace(effective, root_spki=effective.root_spki or self.root_spki)

@@ -1,8 +1,8 @@
 """
-Shrinking the archive while it grows: what was needed for an hour at most is given up, and old notes are packed.
+Compaction of the growing archive: deletes superseded partial files after an hour, and packs old signed notes.
 
-A log that is sealed one event at a time writes every bundle 128 times and a checkpoint for each entry. Nothing that
-anybody was ever told an address of is lost: :func:`thidua.tlog.addresses.read_address` answers for it.
+A log that is sealed one event at a time writes every bundle 128 times and one checkpoint per entry. Every
+path that was ever published remains readable through :func:`thidua.tlog.addresses.read_address`.
 """
 
 from __future__ import annotations
@@ -33,77 +33,79 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 AGE_SECONDS: Final = 3600.0
-"""So long every file stays: whoever copies the folder may still be asking for it."""
+"""The minimum time for which every file is kept, because a client that is mirroring the archive may still request it."""
 EVERY_SECONDS: Final = 300.0
 
 
 class Shrinking:
     """
-    The archive's shrinking in the process that writes it.
+    The compaction task of the archive's writer process.
 
-    *seconds* tells time that only runs, from any moment on: a clock that is put right or wrong ages nothing.
+    *seconds* is a monotonic clock, so that changes to the system time do not age files.
     """
 
     def __init__(self, archive: Archive, seconds: Callable[[], float]) -> None:
         self._archive = archive
         self._seconds = seconds
-        self._sealed: deque[tuple[float, int]] = deque()
-        self._settled = dict.fromkeys((KEPT, PRINTS), 0)
+        self._position_history: deque[tuple[float, int]] = deque()
+        self._packed_until = dict.fromkeys((KEPT, PRINTS), 0)
 
     def shrink(self) -> int:
-        """Shrink what was sealed, and read back, an hour ago; how many files went."""
+        """Compact what was sealed and read back at least an hour ago, and return the number of files removed."""
         now = self._seconds()
-        self._sealed.append((now, self._archive.position))
-        while len(self._sealed) > 1 and self._sealed[1][0] <= now - AGE_SECONDS:
-            self._sealed.popleft()
-        moment, until = self._sealed[0]
+        self._position_history.append((now, self._archive.position))
+        while len(self._position_history) > 1 and self._position_history[1][0] <= now - AGE_SECONDS:
+            self._position_history.popleft()
+        moment, until = self._position_history[0]
         if moment > now - AGE_SECONDS:
             return 0
-        went = delete_partials(self._archive.public, until)
-        return went + sum(self._pack(folder, until) for folder in self._settled)
+        removed = delete_partials(self._archive.public, until)
+        return removed + sum(self._pack(folder, until) for folder in self._packed_until)
 
     async def run(self, *, every: float = EVERY_SECONDS) -> None:
-        """Shrink for ever, while this process writes the archive."""
+        """Compact periodically until cancelled, whenever this process is the archive's writer."""
         while True:
             await asyncio.sleep(every)
             if not self._archive.is_writer:
-                self._sealed.clear()
+                self._position_history.clear()
                 continue
             try:
-                went = await asyncio.to_thread(self.shrink)
+                removed = await asyncio.to_thread(self.shrink)
             except (ThiduaError, OSError) as error:
                 log.warning("archive_not_shrunk", reason=str(error))
             else:
-                if went:
-                    log.info("archive_shrunk", files=went)
+                if removed:
+                    log.info("archive_shrunk", files=removed)
 
     def _pack(self, folder: str, until: int) -> int:
-        """Pack the notes of *folder* up to a position, but for the last of each day."""
-        notes, went = KeptNotes(self._archive.public, folder), 0
-        known = range(self._settled[folder], self._archive.position + 1)
-        alone = [position for position in notes.alone() if position in known]
-        for positions in _together(_not_last_of_a_day(self._archive.files(), alone, until)):
+        """Pack the notes in *folder* up to position *until*, except the last of each day, and return how many were packed."""
+        notes, removed = KeptNotes(self._archive.public, folder), 0
+        unprocessed = range(self._packed_until[folder], self._archive.position + 1)
+        unpacked = [position for position in notes.alone() if position in unprocessed]
+        for positions in _group_by_pack(_not_last_of_a_day(self._archive.files(), unpacked, until)):
             self._archive.pack(notes, positions)
-            went += len(positions)
-        self._settled[folder] = max((at for at in alone if at <= until), default=0)
-        return went
+            removed += len(positions)
+        self._packed_until[folder] = max(
+            (note_position for note_position in unpacked if note_position <= until), default=0
+        )
+        return removed
 
 
 def _not_last_of_a_day(files: TileFolder, positions: list[int], until: int) -> Iterator[int]:
-    """Of *positions* up to a bound those that another one follows on the same day in Vietnam, by the entries' arrival."""
+    """Yield the *positions* up to *until* that are not the last of their day, by arrival time in Vietnam."""
     bundle = lru_cache(maxsize=2)(files.bundle)
 
     @lru_cache(maxsize=2)
     def day(position: int) -> date:
-        index, place = divmod(position - 1, WIDTH)
-        return local_day(from_ms(arrival_of(bundle(index)[place])))
+        index, offset = divmod(position - 1, WIDTH)
+        return local_day(from_ms(arrival_of(bundle(index)[offset])))
 
     for position, following in pairwise(positions):
         if position <= until and day(position) == day(following):
             yield position
 
 
-def _together(positions: Iterator[int]) -> Iterator[list[int]]:
-    """Positions by the pack that they go into."""
+def _group_by_pack(positions: Iterator[int]) -> Iterator[list[int]]:
+    """Group *positions* by the pack file that they belong to."""
     for _, group in groupby(positions, lambda position: position // PACKED):
         yield list(group)

@@ -1,9 +1,10 @@
 """
-The archive: seals the entries of the log into tiles and signed checkpoints, in one folder with one writer.
+The archive store, which seals log entries into Merkle tiles and signed checkpoints in a single-writer directory.
 
-An entry is sealed once it and all tiles above it are on disk, were read back, and a signed checkpoint covers them.
-Sealed entries never change. Each entry's signature, key and chain are checked before it is sealed, so an entry that
-was edited in Redis stops here. Anybody can verify a copy of the folder without this program.
+An entry is sealed once it and all tiles above it are on disk, have been read back, and are covered by a
+signed checkpoint. Sealed entries never change. Each entry's signature, key and chain are checked before
+sealing, so an entry that was tampered with in Redis is caught here. Anyone can verify a copy of the directory
+without this program.
 """
 
 from __future__ import annotations
@@ -45,24 +46,24 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 PUBLIC: Final = "archive"
-"""The public part of the folder."""
+"""The name of the archive's public subdirectory."""
 ALARMS: Final = "alarms.journal"
-"""Every alarm that an operator cleared, with the reason."""
-_GATE: Final = "gate.json"
-_AT_ONCE: Final = 50_000
-"""At a start, progress is saved after so many entries."""
-_LOCK: Final = "writer.lock"
+"""The name of the journal that records every alarm that an operator cleared, with the reason."""
+_GATE_FILE: Final = "gate.json"
+_STARTUP_SAVE_INTERVAL: Final = 50_000
+"""The number of entries between saves of the state while the archive is re-read at startup."""
+_LOCK_FILE: Final = "writer.lock"
 
 
 class SealedElsewhereError(RetryError):
-    """Another process is writing the archive."""
+    """An error raised when another process is writing the archive."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"another process writes the archive in {folder}")
 
 
 class ArchiveForeignError(StopError):
-    """The folder holds the archive of another log, or one signed by another key."""
+    """An error raised when the directory contains the archive of another log, or one signed by another key."""
 
     remedy = "See that THIDUA_ARCHIVE_DIR and the checkpoint key belong to this log."
 
@@ -73,9 +74,9 @@ class ArchiveForeignError(StopError):
 @dataclass(frozen=True, slots=True)
 class GateState:
     """
-    Whether the log is open, and for which run of the Redis server.
+    The state of the write gate: whether it is open, and for which run of the Redis server.
 
-    ``alarm`` is a fault that no later comparison clears: an operator must investigate.
+    ``alarm`` is an error that no later comparison clears: an operator must investigate it.
     """
 
     run_id: str | None = None
@@ -85,14 +86,14 @@ class GateState:
 
 
 class SealedLog:
-    """Read access to an archive: the newest checkpoint, the entries below it, and the state of the gate."""
+    """A read-only view of an archive: the latest checkpoint, the entries that it covers, and the write gate's state."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.public = folder / PUBLIC
 
     def checkpoint(self) -> Checkpoint | None:
-        """The newest checkpoint; ``None`` before the first entry is sealed."""
+        """Return the latest checkpoint, or ``None`` before the first entry is sealed."""
         if not (self.public / CHECKPOINT).exists():
             return None
         return read_checkpoint(read_inside(self.public, CHECKPOINT, MOST_NOTE_BYTES))
@@ -104,21 +105,21 @@ class SealedLog:
         return newest.size if newest else 0
 
     def files(self, size: int | None = None) -> TileFolder:
-        """The files below the newest checkpoint, or below a smaller *size*."""
+        """Return the tile files covered by the latest checkpoint, or by a smaller tree *size*."""
         newest = self.checkpoint()
         return TileFolder(self.public, (newest.size if newest else 0) if size is None else size)
 
     def gate(self) -> GateState:
-        """The last stored state of the gate."""
+        """Return the last stored state of the write gate."""
         try:
-            return GateState(**json.loads((self.folder / _GATE).read_bytes()))
+            return GateState(**json.loads((self.folder / _GATE_FILE).read_bytes()))
         except FileNotFoundError:
             return GateState()
 
     @contextmanager
     def unwritten(self) -> Iterator[None]:
-        """Locks the archive against writers. Raises :class:`SealedElsewhereError` if a process is writing it."""
-        descriptor = _lock(self.folder)
+        """Lock the archive against writers. Raise :class:`SealedElsewhereError` if a process is writing it."""
+        descriptor = _acquire_writer_lock(self.folder)
         try:
             yield
         finally:
@@ -126,15 +127,16 @@ class SealedLog:
 
     def lift_alarm(self, lifted: Mapping[str, object]) -> None:
         """
-        Clears the alarm after an operator has investigated; the next comparison decides whether the log opens.
+        Clear the alarm after an operator has investigated. The next comparison decides whether the gate opens.
 
-        *lifted* says who found what and is kept beside the archive for good. Call it only while no process writes.
+        *lifted* records who investigated and what they found, and is stored permanently next to the archive.
+        Call this only while no process is writing.
         """
         journal = Journal(self.folder / ALARMS)
         with journal.locked():
             journal.read()
             journal.append([dict(lifted)])
-        _note(self.folder, replace(self.gate(), alarm=None))
+        _write_gate_state(self.folder, replace(self.gate(), alarm=None))
 
 
 class Archive(SealedLog):
@@ -156,8 +158,8 @@ class Archive(SealedLog):
         self._status = Status(0, EMPTY_ROOT)
         self._gate = GateState()
         self._writer: TileWriter | None = None
-        self._locked: int | None = None
-        self._one = threading.Lock()
+        self._lock_descriptor: int | None = None
+        self._thread_lock = threading.Lock()
 
     @property
     def position(self) -> int:
@@ -166,17 +168,17 @@ class Archive(SealedLog):
 
     @property
     def is_writer(self) -> bool:
-        """Whether this process holds the archive."""
+        """Whether this process is the archive's writer."""
         return self._writer is not None
 
     def start(self) -> int:
-        """Locks the archive and loads its state. Returns the position to continue from."""
+        """Lock the archive, load its state, and return the position to continue from."""
         self.public.mkdir(parents=True, exist_ok=True)
-        if self._locked is None:
-            self._locked = _lock(self.folder)
+        if self._lock_descriptor is None:
+            self._lock_descriptor = _acquire_writer_lock(self.folder)
         try:
-            with self._one:
-                self._take_up()
+            with self._thread_lock:
+                self._load_from_disk()
                 self._gate = self.gate()
         except Exception:
             self.stop()
@@ -184,92 +186,96 @@ class Archive(SealedLog):
         return self.position
 
     def stop(self) -> None:
-        """Releases the archive for another writer."""
-        with self._one:
+        """Save the state and release the archive's writer lock."""
+        with self._thread_lock:
             if self._writer is not None:
                 with suppress(OSError):
                     self._state.keep(self._authentic, self._status.root, at_once=True)
             self._state.close()
             self._writer = None
-            if self._locked is not None:
-                os.close(self._locked)
-                self._locked = None
+            if self._lock_descriptor is not None:
+                os.close(self._lock_descriptor)
+                self._lock_descriptor = None
 
     def seal(self, entries: Sequence[tuple[int, bytes]]) -> None:
         """
-        Seals the next entries. Entries that are sealed already are skipped.
+        Seal the next entries, skipping any that are already sealed.
 
-        Raises :class:`NotAuthenticError` at an entry with an invalid signature, key or chain, after sealing the
-        entries before it, and ``LogCorruptError`` if entries are missing. Both are alarms that an operator must
-        clear.
+        Raise :class:`NotAuthenticError` at an entry with an invalid signature, key or chain, after sealing
+        the entries before it. Raise ``LogCorruptError`` if entries are missing. Both set an alarm that an
+        operator must clear.
         """
-        with self._one:
+        with self._thread_lock:
             writer = self._writer
             if writer is None:
                 raise SealedElsewhereError(self.folder)
-            fresh = [(position, raw) for position, raw in entries if position > self.position]
-            if not fresh:
+            new_entries = [(position, raw) for position, raw in entries if position > self.position]
+            if not new_entries:
                 return
             try:
-                good, fault = self._authentic_part(fresh)
-                if good:
-                    writer.add(good)
-                    self._sign(writer)
+                verified, fault = self._verify_entries(new_entries)
+                if verified:
+                    writer.add(verified)
+                    self._sign_checkpoint(writer)
                 if fault is None:
                     self._state.keep(self._authentic, self._status.root)
             except (OSError, ArchiveFaultError, ArchiveUnreadableError):
                 # Memory and disk may differ now: reload the state from disk.
-                self._take_up()
+                self._load_from_disk()
                 raise
             if fault is not None:
-                self._take_up()
-                self._note(replace(self._gate, is_open=False, reason=str(fault), alarm=str(fault)))
+                self._load_from_disk()
+                self._set_gate_state(
+                    replace(self._gate, is_open=False, reason=str(fault), alarm=str(fault))
+                )
                 log.critical("archive_alarm", position=self.position + 1, reason=str(fault))
                 raise fault
 
     def note(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
-        """Stores the result of a comparison."""
-        with self._one:
-            self._note(GateState(run_id, is_open, reason, self._gate.alarm))
+        """Store the write gate's state after a comparison of log and archive."""
+        with self._thread_lock:
+            self._set_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
 
     def alarm(self) -> str | None:
-        """The fault that an operator must investigate before the log can open again."""
+        """Return the error that an operator must investigate before the write gate can reopen, or ``None``."""
         return self._gate.alarm
 
     def cosigned(self, checkpoint: Checkpoint) -> None:
-        """Stores one of our checkpoints with additional signatures."""
-        with self._one:
+        """Store one of this archive's checkpoints with its additional cosignatures."""
+        with self._thread_lock:
             raw = checkpoint.note.encode()
             write_whole(self.public / kept_path(checkpoint.size), raw)
             if checkpoint.size == self.position:
                 write_whole(self.public / CHECKPOINT, raw)
 
     def pack(self, notes: KeptNotes, positions: Sequence[int]) -> None:
-        """Packs kept checkpoints into one file; the lock keeps them from being signed meanwhile."""
-        with self._one:
+        """Pack stored checkpoints into one file, holding the lock so that they are not cosigned in the meantime."""
+        with self._thread_lock:
             if self._writer is None:
                 raise SealedElsewhereError(self.folder)
             notes.pack(positions)
 
-    def _authentic_part(
-        self, fresh: list[tuple[int, bytes]]
+    def _verify_entries(
+        self, new_entries: list[tuple[int, bytes]]
     ) -> tuple[list[bytes], LogCorruptError | NotAuthenticError | None]:
-        """The entries that may be sealed, and the fault of the first one that may not."""
-        good: list[bytes] = []
-        read = self._authentic.read_ahead(fresh)
-        for place, (position, raw) in enumerate(fresh, self.position + 1):
-            if position != place:
-                return good, LogCorruptError(place, "the next entry", f"position {position}")
+        """Return the leading entries that pass verification, and the error for the first entry that fails."""
+        verified: list[bytes] = []
+        parsed = self._authentic.read_ahead(new_entries)
+        for expected_position, (position, raw) in enumerate(new_entries, self.position + 1):
+            if position != expected_position:
+                return verified, LogCorruptError(
+                    expected_position, "the next entry", f"position {position}"
+                )
             try:
-                self._authentic.take(next(read))
+                self._authentic.take(next(parsed))
             except NotAuthenticError as error:
-                return good, error
+                return verified, error
             except StopError as error:
-                return good, LogCorruptError(position, "an entry", str(error))
-            good.append(raw)
-        return good, None
+                return verified, LogCorruptError(position, "an entry", str(error))
+            verified.append(raw)
+        return verified, None
 
-    def _sign(self, writer: TileWriter) -> None:
+    def _sign_checkpoint(self, writer: TileWriter) -> None:
         root = writer.write()
         checkpoint = unsigned(self.signer.name, writer.size, root)
         raw = checkpoint.signed(self.signer.line(checkpoint.text)).note.encode()
@@ -277,13 +283,13 @@ class Archive(SealedLog):
         write_whole(self.public / CHECKPOINT, raw)
         self._status = Status(writer.size, root)
 
-    def _take_up(self) -> None:
+    def _load_from_disk(self) -> None:
         checkpoint = self.checkpoint()
         size = 0
         if checkpoint is not None:
-            ours = self.signer.public
-            if checkpoint.origin != ours.name or not checkpoint.signed_by(ours)[0]:
-                raise ArchiveForeignError(ours.vkey, checkpoint.origin)
+            log_key = self.signer.public
+            if checkpoint.origin != log_key.name or not checkpoint.signed_by(log_key)[0]:
+                raise ArchiveForeignError(log_key.vkey, checkpoint.origin)
             size = checkpoint.size
         writer = TileWriter(self.public, size)
         if checkpoint is not None and writer.root() != checkpoint.root:
@@ -292,24 +298,24 @@ class Archive(SealedLog):
         self._state.resume(authentic, files)
         for position, raw in files.entries(authentic.position):
             authentic.take(read_entry(position, raw), signatures=False)
-            if position % _AT_ONCE == 0:
+            if position % _STARTUP_SAVE_INTERVAL == 0:
                 self._state.keep(authentic, files.root(position))
         self._authentic = authentic
         self._writer = writer
         self._status = Status(size, writer.root())
         self._state.keep(authentic, self._status.root)
 
-    def _note(self, gate: GateState) -> None:
+    def _set_gate_state(self, gate: GateState) -> None:
         self._gate = gate
-        _note(self.folder, gate)
+        _write_gate_state(self.folder, gate)
 
 
-def _note(folder: Path, gate: GateState) -> None:
-    write_whole(folder / _GATE, json.dumps(asdict(gate)).encode())
+def _write_gate_state(folder: Path, gate: GateState) -> None:
+    write_whole(folder / _GATE_FILE, json.dumps(asdict(gate)).encode())
 
 
-def _lock(folder: Path) -> int:
-    descriptor = os.open(folder / _LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+def _acquire_writer_lock(folder: Path) -> int:
+    descriptor = os.open(folder / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
@@ -320,7 +326,7 @@ def _lock(folder: Path) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """The last sealed position and the root hash there."""
+    """The last sealed position and the Merkle root hash at that position."""
 
     position: int
     root: bytes
@@ -329,7 +335,7 @@ class Status:
 def sealed_pages(
     archive: SealedLog, page: int, begins: int = 0
 ) -> Iterator[tuple[int, list[bytes]]]:
-    """The sealed entries after position *begins* in pages, each with the position before its first entry."""
+    """Yield the sealed entries after position *begins* in pages, each with the position before its first entry."""
     files = archive.files()
     for after in range(begins, files.size, page):
         yield after, [raw for _, raw in files.entries(after, after + page)]

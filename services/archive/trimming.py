@@ -1,4 +1,9 @@
-"""How far the log in Redis may be trimmed: only what is sealed, final, backed up and followed by everybody, and equal to the archive."""
+"""
+Safe trimming of the log in Redis.
+
+An entry may be removed only if it is sealed, final, backed up, processed by every service, and identical to
+its archived copy.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +31,7 @@ PAGE: Final = 1000
 
 
 class NotTrimmedError(ThiduaError):
-    """Nothing was trimmed, and why."""
+    """An error that explains why nothing was trimmed."""
 
     remedy = "Chưa cắt gì. / Nothing was trimmed."
 
@@ -36,7 +41,7 @@ class NotTrimmedError(ThiduaError):
 
 @dataclass(frozen=True, slots=True)
 class Bound:
-    """How far the log may be trimmed and what keeps it from more."""
+    """A limit on how far the log may be trimmed, with its reason in Vietnamese and English."""
 
     position: int
     vi: str
@@ -44,10 +49,10 @@ class Bound:
 
 
 def newest_final(folder: Path, policy: Policy) -> Checkpoint:
-    """The newest checkpoint with a quorum, the kept ones looked at from the newest down."""
+    """Return the latest checkpoint that has a witness quorum, searching the stored ones from newest to oldest."""
     newest = read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)
-    kept = (note.raw for note in KeptNotes(folder, KEPT).every(newest_first=True))
-    for raw in chain([newest], kept):
+    stored = (note.raw for note in KeptNotes(folder, KEPT).every(newest_first=True))
+    for raw in chain([newest], stored):
         checkpoint = read_checkpoint(raw)
         if policy.check(checkpoint).reached:
             return checkpoint
@@ -55,23 +60,24 @@ def newest_final(folder: Path, policy: Policy) -> Checkpoint:
 
 
 async def bounds(log: RedisLog, final: Checkpoint, backup: Bound) -> list[Bound]:
-    """Everything that bounds how far a log may be trimmed that is sealed up to *final*."""
+    """Return all limits on how far the log may be trimmed, given that it is sealed and cosigned up to *final*."""
     followed = await log.followed()
     slowest = min(FOLLOWERS, key=lambda name: followed.get(name, 0))
     return [
         Bound(final.size, "đã niêm phong và đủ nhân chứng", "sealed and cosigned"),
         backup,
         Bound(followed.get(slowest, 0), f"{slowest} đã theo đến", f"followed by {slowest}"),
-        # The last entry stays, so that the log always says where it ends.
+        # Keep the last entry, so that the log's end position can always be read.
         Bound(await log.tail() - 1, "trước mục cuối", "before the last entry"),
     ]
 
 
 async def trim(log: RedisLog, files: TileFolder, to: int) -> int:
     """
-    Trim the log up to a position; how many entries were trimmed.
+    Trim the log up to position *to*, and return the number of entries removed.
 
-    Raises :class:`NotTrimmedError` when Redis holds anything else there than what is sealed: that is evidence.
+    Raise :class:`NotTrimmedError` if an entry in Redis differs from the archive, because it must be kept as
+    evidence.
     """
     first = await log.read(0, 1)
     if not first or first[0].position > to:
@@ -85,8 +91,8 @@ async def trim(log: RedisLog, files: TileFolder, to: int) -> int:
             raise NotTrimmedError(
                 f"Redis giữ thứ khác: {error}", f"not an entry: {error}"
             ) from None
-        kept = list(islice(sealed, len(page)))
-        if [(entry.position, entry.raw) for entry in page] != kept or not page:
+        archived = list(islice(sealed, len(page)))
+        if [(entry.position, entry.raw) for entry in page] != archived or not page:
             raise NotTrimmedError(
                 f"sau vị trí {after} Redis khác kho lưu",
                 f"after position {after} Redis is not what was sealed",

@@ -23,15 +23,15 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
 
-DATABASE_SECONDS: Final = 60.0
-"""So long a process that starts waits for the database; then it ends and is started again."""
+DATABASE_WAIT_SECONDS: Final = 60.0
+"""The time for which a starting process waits for the database before it exits and is restarted."""
 
 
-ASK_SECONDS: Final = 0.5
+DATABASE_RETRY_SECONDS: Final = 0.5
 
 
 def create_projector(settings: ReadingSettings | None = None) -> FastAPI:
-    """The projector as a process of its own. It reads the archive and holds no key."""
+    """Create the app of the standalone projector process, which reads the archive and holds no key."""
     settings = settings or ReadingSettings.from_environment()
     side, engine, metrics = (
         LogSide.of(settings, "projector"),
@@ -43,7 +43,7 @@ def create_projector(settings: ReadingSettings | None = None) -> FastAPI:
 
 
 class Projecting:
-    """The projector: writes the log into the read models."""
+    """The process component that runs the projector, which applies the log to the read models."""
 
     name = "projector"
 
@@ -68,43 +68,43 @@ class Projecting:
 
     @property
     def position(self) -> int:
-        """The last position whose rows are committed."""
+        """The last log position whose rows are committed."""
         return self.projector.position
 
     @property
     def faults(self) -> list[str]:
-        """Why it is not ready, such as entries that were in the log at its start and are not shown yet."""
-        told = (self.follower.halted, self.follower.failing, self.backlog.fault)
-        return [fault for fault in told if fault]
+        """The reasons why the projector is not ready, such as a backlog of entries left from before startup."""
+        reasons = (self.follower.halted, self.follower.failing, self.backlog.fault)
+        return [reason for reason in reasons if reason]
 
     @property
     def halted(self) -> bool:
-        """Whether it has stopped after a fatal error."""
+        """Whether the projector has stopped after a fatal error."""
         return self.follower.halted is not None
 
     async def begin(self) -> None:
-        """Waits for the database, finds the position to continue from, and projects entries that were trimmed from Redis."""
-        deadline = time.monotonic() + DATABASE_SECONDS
+        """Wait for the database, find the position to resume from, and project entries that were trimmed from Redis."""
+        deadline = time.monotonic() + DATABASE_WAIT_SECONDS
         while True:
             try:
                 await asyncio.to_thread(self.projector.start)
             except OperationalError as error:
                 if time.monotonic() > deadline:
                     raise DatabaseAwayError(str(error.orig)) from None
-                await asyncio.sleep(ASK_SECONDS)
+                await asyncio.sleep(DATABASE_RETRY_SECONDS)
             else:
                 break
         await take_trimmed(self._side.log, self._archive_dir, self.projector)
-        # The process is ready once the read models show all that the log held at its start.
+        # The process is ready once the read models include every entry that was in the log at startup.
         self.backlog.until = await self._side.log.tail()
 
     def work(self) -> Sequence[Coroutine[None, None, None]]:
-        """No background tasks."""
+        """Return no background tasks: the projector has none."""
         return ()
 
     async def end(self) -> None:
-        """Nothing to release."""
+        """Do nothing: the projector has no resources to release."""
 
     async def measure(self) -> None:
-        """Asks the database for the position of the live read models."""
+        """Update the read-model metrics from the database."""
         await asyncio.to_thread(self._metrics.ask, self._engine)

@@ -1,4 +1,4 @@
-"""The read models as they were at an earlier position, in memory, for pages with ``?as_of=``."""
+"""In-memory read models as of an earlier log position, for pages requested with ``?as_of=``."""
 
 from __future__ import annotations
 
@@ -21,20 +21,22 @@ if TYPE_CHECKING:
 
 def as_of(pages: Pages, position: int, projections: Iterable[Projection] = ALL) -> Engine:
     """
-    An engine on the read models of the first *position* entries; ``dispose()`` frees them.
+    Return an in-memory database engine with the read models of the first *position* entries.
 
-    One thread at a time may use it.
+    Only one thread at a time may use the engine. Call ``dispose()`` to free its memory.
     """
     engine = open_engine("sqlite://")
     try:
-        _fill(engine, pages, position, projections)
+        _project_until(engine, pages, position, projections)
     except BaseException:
         engine.dispose()
         raise
     return engine
 
 
-def _fill(engine: Engine, pages: Pages, position: int, projections: Iterable[Projection]) -> None:
+def _project_until(
+    engine: Engine, pages: Pages, position: int, projections: Iterable[Projection]
+) -> None:
     projector = Projector(engine, projections)
     projector.start()
     while projector.position < position:

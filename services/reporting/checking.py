@@ -1,4 +1,4 @@
-"""The read models of a log built anew, to compare with those that are served."""
+"""Temporary rebuilds of the read models from the log, for comparing their fingerprints with the served ones."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ if TYPE_CHECKING:
     from thidua.log import Entry
 
 MOST: Final = 500
-"""Entries in one transaction."""
+"""The maximum number of entries per transaction."""
 
 
 @contextmanager
 def rebuilding() -> Iterator[Rebuild]:
-    """All read models built anew in a file of their own, which is gone afterwards."""
+    """Yield a :class:`Rebuild` backed by a temporary SQLite file, which is deleted on exit."""
     with TemporaryDirectory(prefix="thidua-") as folder:
         engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
         try:
@@ -46,9 +46,9 @@ def rebuilding() -> Iterator[Rebuild]:
 
 class Rebuild:
     """
-    The read models of entries that are given in order.
+    A temporary set of read models, built from entries that are supplied in log order.
 
-    Of rows that are written once and never read it keeps digests, so that memory does not grow by the log.
+    For append-only tables, only row digests are kept, to limit memory use on a long log.
     """
 
     def __init__(self, engine: Engine) -> None:
@@ -56,49 +56,51 @@ class Rebuild:
         self._plan = Plan(ALL)
         prepare(engine)
         with writing(engine) as connection:
-            made = create_generation(connection, "live", self._plan.version)
+            generation = create_generation(connection, "live", self._plan.version)
         self._digests = {
             table.name: RowDigests(table) for table in self._plan.tables if table.info[APPENDED]
         }
         elsewhere = {name: digests.add for name, digests in self._digests.items()}
-        self._rows = Rows(made.number, self._plan.tables, elsewhere)
+        self._rows = Rows(generation.number, self._plan.tables, elsewhere)
         self._batch: list[ProjectedEntry] = []
-        self._left_out: dict[int, str] = {}
+        self._skipped: dict[int, str] = {}
         self.versions = versions()
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
-        """The next entry; its event is read here unless it was *opened* before."""
+        """Add the next log entry, parsing its event unless *opened* already contains it."""
         try:
             self._batch.append(projected(entry, opened))
         except (RejectError, EnvelopeError, FormError) as error:
-            self._left_out[entry.position] = UnprojectableError(entry.position, error).reason
+            self._skipped[entry.position] = UnprojectableError(entry.position, error).reason
         if len(self._batch) >= MOST:
-            self._write()
+            self._flush_batch()
 
     def prints(self) -> dict[str, str]:
-        """The fingerprint of every read model as the entries until here give it."""
-        self._write()
+        """Return the fingerprint of each read model for the entries added so far."""
+        self._flush_batch()
         with reading(self._engine) as read:
             return fingerprints_of(read, elsewhere=self._digests)
 
-    def _write(self) -> None:
-        while self._batch or self._left_out:
+    def _flush_batch(self) -> None:
+        while self._batch or self._skipped:
             try:
-                self._transact()
+                self._write_batch()
             except UnprojectableError as error:
-                self._left_out[error.position] = error.reason
+                self._skipped[error.position] = error.reason
             else:
                 self._batch.clear()
-                self._left_out.clear()
+                self._skipped.clear()
 
-    def _transact(self) -> None:
+    def _write_batch(self) -> None:
         rows = self._rows
         try:
             with writing(self._engine, lasting=False) as connection:
                 rows.begin(connection)
-                park(rows, self._left_out)
-                kept = [one for one in self._batch if one.position not in self._left_out]
-                self._plan.project_batch(kept, rows)
+                park(rows, self._skipped)
+                projectable = [
+                    entry for entry in self._batch if entry.position not in self._skipped
+                ]
+                self._plan.project_batch(projectable, rows)
                 rows.flush()
         except BaseException:
             rows.forget()
@@ -107,9 +109,9 @@ class Rebuild:
 
 def fingerprints_at(pages: Pages, position: int) -> dict[str, str]:
     """
-    The fingerprint of every read model after the first *position* entries, which *pages* gives.
+    Return the fingerprint of each read model after the first *position* entries from *pages*.
 
-    Raises ``LogCorruptError`` when there are fewer, and what the reading of a malformed entry raises.
+    Raise ``LogCorruptError`` if there are fewer entries. Errors from parsing a malformed entry propagate.
     """
     with rebuilding() as rebuild:
         after = 0
@@ -124,7 +126,7 @@ def fingerprints_at(pages: Pages, position: int) -> dict[str, str]:
 
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
-    """The fingerprint of every read model as these entries alone give them."""
+    """Return the fingerprint of each read model built from exactly these *entries*."""
     with rebuilding() as rebuild:
         for entry in entries:
             rebuild.take(entry)

@@ -1,8 +1,8 @@
 """
-The columns read models are made of: plain texts, numbers, flags and documents.
+Column types for read-model tables: text, integers, booleans and JSON documents.
 
-Moments, days and points are kept as the texts they have in the log, so that every database holds
-the same values and one fingerprint fits all.
+Timestamps, dates and points are stored as the strings that appear in the log, so every database stores the
+same values and produces the same fingerprint.
 """
 
 from __future__ import annotations
@@ -16,55 +16,56 @@ from sqlalchemy import BigInteger, Boolean, Column, Integer, MetaData, Table, Te
 from sqlalchemy.types import TypeDecorator
 
 METADATA: Final = MetaData()
-"""Every read model's tables under their plain names; a generation holds copies of them."""
+"""The SQLAlchemy metadata of all read-model tables, under their base names. Each generation has its own copies."""
 
 BOUND_TO_LOG: Final = "bound_to_log"
 """
-Mark of columns that depend on where in one log something stands.
+The ``Column.info`` key that marks columns whose values depend on the order of entries in a particular log.
 
-Positions and event hashes do, and a service's own ``seq`` and ids, which follow from hashes.
+Examples are log positions, event hashes, and a service's ``seq`` and event ids, which derive from hashes.
 """
 
 APPENDED: Final = "appended"
-"""Mark of tables whose rows are written once and never read while projecting."""
+"""The ``Table.info`` key that marks append-only tables, whose rows are never read during projection."""
 
 
 def as_json(value: Any) -> str:
     """
-    The one JSON text of *value*: sorted names, no spaces, Vietnamese as it is.
+    Serialise *value* as canonical JSON: sorted keys, no whitespace, and non-ASCII characters unescaped.
 
-    Published fingerprints rest on it. Read models hold no floats, which writers of JSON spell differently.
+    Published fingerprints depend on this format. Read models contain no floats, because JSON libraries format
+    them differently.
     """
     try:
         return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
     except orjson.JSONEncodeError:
-        # Numbers beyond 64 bits, names that are numbers, named tuples.
+        # orjson rejects integers beyond 64 bits, integer keys and named tuples.
         return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
 class Document(TypeDecorator[Any]):
-    """A list or mapping, kept as JSON text."""
+    """A SQLAlchemy column type that stores a list or mapping as JSON text."""
 
     impl = Text
     cache_ok = True
 
-    def process_bind_param(self, value: Any, dialect: Any) -> str | None:  # noqa: ARG002 - the signature is the library's
-        """Write it as its one JSON text."""
+    def process_bind_param(self, value: Any, dialect: Any) -> str | None:  # noqa: ARG002 - signature required by SQLAlchemy
+        """Serialise *value* as canonical JSON."""
         return None if value is None else as_json(value)
 
-    def process_result_value(self, value: Any, dialect: Any) -> Any:  # noqa: ARG002 - the signature is the library's
-        """Read it back."""
+    def process_result_value(self, value: Any, dialect: Any) -> Any:  # noqa: ARG002 - signature required by SQLAlchemy
+        """Parse the stored JSON text."""
         return None if value is None else from_json(value)
 
 
-_WHOLE = BigInteger().with_variant(Integer(), "sqlite")
+_INTEGER = BigInteger().with_variant(Integer(), "sqlite")
 
 
 class Meaning(NamedTuple):
     """
-    What a table or a column holds, for people who read it with other tools.
+    The description of a table or column, shown in the data dictionary for users of exported data.
 
-    ``kind`` is ``table``, or how the values of a column are written: the name of its function below.
+    ``kind`` is ``table``, or the format of the column's values, named after the column factory below.
     """
 
     kind: str
@@ -73,87 +74,92 @@ class Meaning(NamedTuple):
 
 
 MEANING: Final = "meaning"
-"""Mark of tables and columns with their :class:`Meaning`."""
+"""The ``info`` key under which a table or column stores its :class:`Meaning`."""
 
 
 def text(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
-    """A text: names, reasons."""
+    """Return a column for free text, such as names and reasons."""
     return _column(name, Text, "text", vi, en, key=key, index=index)
 
 
 def code(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
-    """A code: of a unit, a ballot, a state."""
+    """Return a column for an identifier, such as a unit code, a ballot code or a state name."""
     return _column(name, Text, "code", vi, en, key=key, index=index)
 
 
 def moment(name: str, vi: str = "", en: str = "") -> Column[Any]:
-    """A moment, in UTC."""
+    """Return a column for a UTC timestamp."""
     return _column(name, Text, "moment", vi, en)
 
 
 def day(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
-    """A day."""
+    """Return a column for a calendar date."""
     return _column(name, Text, "day", vi, en, key=key)
 
 
 def points(name: str, vi: str = "", en: str = "") -> Column[Any]:
-    """Points, or a figure, with their decimals."""
+    """Return a column for a decimal number, such as points or a reported figure."""
     return _column(name, Text, "points", vi, en)
 
 
 def digest(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
-    """A hash that does not depend on the log."""
+    """Return a column for a hash that does not depend on the order of log entries."""
     return _column(name, Text, "hash", vi, en, key=key, index=index)
 
 
 def number(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
-    """A whole number."""
-    return _column(name, _WHOLE, "number", vi, en, key=key)
+    """Return an integer column."""
+    return _column(name, _INTEGER, "number", vi, en, key=key)
 
 
 def flag(name: str, vi: str = "", en: str = "") -> Column[Any]:
-    """Yes or no."""
+    """Return a boolean column."""
     return _column(name, Boolean, "flag", vi, en)
 
 
 def document(name: str, vi: str = "", en: str = "") -> Column[Any]:
-    """A list or a mapping without positions or hashes of events in it."""
+    """Return a JSON column for a list or mapping, which must not contain log positions or event hashes."""
     return _column(name, Document, "json", vi, en)
 
 
 def position(
     name: str = "position", vi: str = "", en: str = "", *, key: bool = False
 ) -> Column[Any]:
-    """A position in the log."""
-    return bound(_column(name, _WHOLE, "position", vi, en, key=key))
+    """Return a column for a log position."""
+    return bound(_column(name, _INTEGER, "position", vi, en, key=key))
 
 
 def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
-    """An event's hash; a service's own event has another one wherever its chain ran otherwise."""
+    """
+    Return a column for an event hash.
+
+    The column is log-dependent, because a derived event's hash depends on the order of the service's earlier
+    events.
+    """
     return bound(_column(name, Text, "hash", vi, en))
 
 
 def bound(column: Column[Any]) -> Column[Any]:
-    """The column, marked as depending on where in one log something stands."""
+    """Mark *column* as dependent on the order of entries in a particular log, and return it."""
     column.info[BOUND_TO_LOG] = True
     return column
 
 
 def read_model(name: str, vi: str, en: str, *columns: Column[Any], appended: bool = False) -> Table:
     """
-    A table of a read model, and what it holds in Vietnamese and in English.
+    Define a read-model table with a Vietnamese and an English description.
 
-    Raises :class:`TypeError` for a column that does not say what it means and has no name of ``_OF_MANY``.
+    Raise :class:`TypeError` if a column has no description and its name is not in ``_DEFAULT_DESCRIPTIONS``.
     """
     for column in columns:
         if not column.info[MEANING].vi:
-            msg = f"{name}.{column.name}: say beside its name what it means, in Vietnamese and in English"
+            msg = f"{name}.{column.name}: add a Vietnamese and an English description after the column name"
             raise TypeError(msg)
     info = {APPENDED: appended, MEANING: Meaning("table", vi, en)}
     return Table(name, METADATA, *columns, info=info)
@@ -161,7 +167,7 @@ def read_model(name: str, vi: str, en: str, *columns: Column[Any], appended: boo
 
 def _column(
     name: str,
-    holds: Any,
+    sql_type: Any,
     kind: str,
     vi: str,
     en: str,
@@ -169,81 +175,81 @@ def _column(
     key: bool = False,
     index: bool = False,
 ) -> Column[Any]:
-    words = (vi, en) if vi else _OF_MANY.get(name, ("", ""))
+    descriptions = (vi, en) if vi else _DEFAULT_DESCRIPTIONS.get(name, ("", ""))
     return Column(
         name,
-        holds,
+        sql_type,
         primary_key=key,
         index=index or None,
         autoincrement=False,
-        info={MEANING: Meaning(kind, *words)},
+        info={MEANING: Meaning(kind, *descriptions)},
     )
 
 
-_OF_MANY: Final = {
-    "about": ("việc đưa ra bỏ phiếu", "matter of the ballot"),
+_DEFAULT_DESCRIPTIONS: Final = {
+    "about": ("việc đưa ra bỏ phiếu", "title or office that the ballot is about"),
     "answer": ("câu trả lời", "answer"),
     "authority": ("cơ quan chủ trì", "authority"),
     "ballot": ("mã phiếu", "ballot"),
     "basis": ("căn cứ pháp lý", "legal basis"),
-    "body": ("toàn văn quy định", "the whole body of rules"),
-    "closed": ("lúc đóng", "when closed"),
-    "closed_at": ("mục đóng", "entry of the closing"),
-    "closes": ("hạn đóng", "when it closes"),
+    "body": ("toàn văn quy định", "full text of the rules"),
+    "closed": ("lúc đóng", "closing time"),
+    "closed_at": ("mục đóng", "log position of the closing"),
+    "closes": ("hạn đóng", "closing deadline"),
     "cluster": ("cụm thi đua", "cluster"),
     "code": ("mã từ chối", "refusal code"),
     "conference": ("hội nghị", "conference"),
     "contents": ("nội dung", "contents"),
     "criterion": ("tiêu chí", "criterion"),
     "cycle": ("năm thi đua: cơ quan/cụm/năm", "cycle: authority/cluster/year"),
-    "decided_at": ("mục kết quả", "entry of the outcome"),
-    "decided_on": ("ngày quyết định", "day of the decision"),
+    "decided_at": ("mục kết quả", "log position of the outcome"),
+    "decided_on": ("ngày quyết định", "date of the decision"),
     "document": ("mã băm văn bản", "hash of the document"),
-    "done": ("việc đã làm", "what was done"),
+    "done": ("việc đã làm", "actions taken"),
     "evidence": ("minh chứng", "evidence"),
-    "example": ("mã điển hình", "the example's name"),
+    "example": ("mã điển hình", "example code"),
     "facts": ("dữ kiện", "facts"),
     "figures": ("số liệu báo cáo", "figures reported"),
-    "for_year": ("cho năm", "for the year"),
+    "for_year": ("cho năm", "year that it applies to"),
     "hash": ("mã băm của sự kiện", "event hash"),
-    "held_on": ("ngày họp", "day held"),
+    "held_on": ("ngày họp", "date of the meeting"),
     "id": ("mã sự kiện", "event id"),
-    "inspection": ("mã cuộc kiểm tra", "the inspection's name"),
+    "inspection": ("mã cuộc kiểm tra", "inspection code"),
     "invalid": ("phiếu không hợp lệ theo lý do", "invalid ballots by reason"),
     "issued": ("số phiếu phát ra", "ballots issued"),
-    "kid": ("khóa ký", "key"),
+    "kid": ("khóa ký", "signing key id"),
     "kind": ("loại", "kind"),
-    "last_at": ("mục lần cuối", "entry of the last time"),
+    "last_at": ("mục lần cuối", "log position of the last occurrence"),
     "name_en": ("tên tiếng Anh", "English name"),
     "name_vi": ("tên", "Vietnamese name"),
     "nominees": ("các đơn vị được đưa ra", "nominees"),
     "office": ("chức danh", "office"),
-    "on": ("ngày", "day"),
-    "opened": ("lúc mở", "when opened"),
-    "opened_at": ("mục mở", "entry of the opening"),
+    "on": ("ngày", "date"),
+    "opened": ("lúc mở", "opening time"),
+    "opened_at": ("mục mở", "log position of the opening"),
     "outcome": ("kết quả", "outcome"),
     "place": ("nơi họp", "place"),
-    "places": ("số chỗ", "places"),
+    "places": ("số chỗ", "number of places to fill"),
     "points": ("điểm", "points"),
     "position": ("vị trí trong nhật ký", "position in the log"),
     "previous": ("phiếu trước", "previous ballot"),
     "ranking": ("bản xếp hạng", "version of the ranking"),
     "reason": ("lý do", "reason"),
     "replaced_by": ("được thay bằng", "replaced by"),
-    "roll": ("danh sách được biểu quyết", "the roll"),
+    "roll": ("danh sách được biểu quyết", "voter roll"),
     "rule": ("điều kiện", "rule"),
     "rulebook": ("bản quy chế", "version of the rulebook"),
-    "rx": ("lúc nhật ký nhận", "arrival at the log"),
-    "seq": ("số thứ tự trong chuỗi của khóa", "number in the key's chain"),
+    "rx": ("lúc nhật ký nhận", "time the log received the event"),
+    "seq": ("số thứ tự trong chuỗi của khóa", "sequence number in the key's event chain"),
     "source": ("bên gửi", "publisher"),
-    "starts": ("bắt đầu", "when it starts"),
+    "starts": ("bắt đầu", "start time"),
     "state": ("trạng thái", "state"),
     "status": ("tình trạng", "status"),
     "subject": ("chủ thể của sự kiện", "subject of the event"),
     "summary": ("tóm tắt", "summary"),
     "target": ("chỉ tiêu", "target"),
     "theme": ("chủ đề", "theme"),
-    "times": ("số lần", "how often"),
+    "times": ("số lần", "number of occurrences"),
     "title": ("danh hiệu, hình thức", "title"),
     "total": ("tổng điểm", "total"),
     "type": ("loại sự kiện", "event type"),
@@ -252,7 +258,7 @@ _OF_MANY: Final = {
     "valid_from": ("có giá trị từ ngày", "valid from"),
     "value": ("giá trị đo", "measured value"),
     "version": ("phiên bản", "version"),
-    "void_reason": ("lý do hủy", "why it is void"),
+    "void_reason": ("lý do hủy", "reason for voiding"),
     "year": ("năm", "year"),
 }
-"""What a column of this name means in every table that does not say otherwise."""
+"""Default Vietnamese and English descriptions for column names that many tables share."""

@@ -1,8 +1,9 @@
 """
-The database of the read models: one engine by URL, and generations of tables in it.
+The read-model database: creating the engine and managing generations of tables.
 
-A generation is a full set of read models, built from position 1 by one version of the projections.
-One is live; another may be built beside it. Readers ask which one is live once per request.
+A generation is a full set of read models, built from position 1 by one version of the projections. One
+generation is live, and another may be built alongside it. Readers look up the live generation once per
+request.
 """
 
 from __future__ import annotations
@@ -36,12 +37,12 @@ from thidua.errors import RetryError
 
 State = Literal["live", "building", "kept"]
 
-OWN: Final = MetaData()
-"""Tables outside the generations."""
+BOOKKEEPING_METADATA: Final = MetaData()
+"""The SQLAlchemy metadata of the bookkeeping tables, which belong to no generation."""
 
 generations: Final = Table(
     "generation",
-    OWN,
+    BOOKKEEPING_METADATA,
     number("generation", key=True),
     Column("state", Text, nullable=False),
     Column("version", Text, nullable=False),
@@ -49,20 +50,20 @@ generations: Final = Table(
     Column("columns", Document, nullable=False),
 )
 
-_IMMEDIATE: Final = "thidua_immediate"
-_PG_LOCK: Final = 7_446_438
-_SOON_TOLD: Final = {
+_BEGIN_IMMEDIATE_OPTION: Final = "thidua_immediate"
+_PG_ADVISORY_LOCK_ID: Final = 7_446_438
+_PG_TIMEOUT_OPTIONS: Final = {
     "connect_timeout": 5,
     "keepalives_idle": 10,
     "keepalives_interval": 5,
     "keepalives_count": 3,
     "tcp_user_timeout": 15_000,
 }
-"""A server that went away without a word, as behind a cut line, is noticed within half a minute, not hours."""
+"""PostgreSQL connection options that detect a silently dropped connection within half a minute instead of hours."""
 
 
 class FencedError(RetryError):
-    """Another replica moved the position of this generation, or another generation went live."""
+    """An error raised when another replica has advanced this generation, or another generation has gone live."""
 
     def __init__(self, generation: int, position: int) -> None:
         super().__init__(f"generation {generation} is no longer at position {position}")
@@ -72,7 +73,7 @@ class FencedError(RetryError):
 
 @dataclass(frozen=True, slots=True)
 class Generation:
-    """One set of read models and how far it has followed the log."""
+    """One complete set of read-model tables, and the log position that it has reached."""
 
     number: int
     state: State
@@ -83,9 +84,9 @@ class Generation:
 
 def open_engine(url: str) -> Engine:
     """
-    The engine behind *url*; the names of asynchronous drivers mean their synchronous likes.
+    Create a synchronous engine for *url*, even if the URL names an asynchronous driver.
 
-    SQLite runs with WAL, so that readers never wait for the projector.
+    SQLite runs in WAL mode, so that readers never wait for the projector.
     """
     parsed = make_url(url)
     if parsed.get_backend_name() == "postgresql":
@@ -93,13 +94,13 @@ def open_engine(url: str) -> Engine:
             parsed.set(drivername="postgresql+psycopg"),
             pool_pre_ping=True,
             pool_size=8,
-            connect_args=_SOON_TOLD,
+            connect_args=_PG_TIMEOUT_OPTIONS,
         )
         sort_by_state(engine)
     else:
         options: dict[str, Any] = {"connect_args": {"timeout": 30}}
         if not parsed.database:
-            # All threads must see the one database that is only in memory.
+            # All threads must share one connection to see the same in-memory database.
             options = {"poolclass": StaticPool, "connect_args": {"check_same_thread": False}}
         engine = create_engine(parsed.set(drivername="sqlite"), **options)
         event.listen(engine, "connect", _prepare_sqlite)
@@ -108,7 +109,7 @@ def open_engine(url: str) -> Engine:
 
 
 def _prepare_sqlite(connection: Any, _: object) -> None:
-    # The driver must not begin transactions by itself: readers need theirs around SELECT.
+    # Disable the driver's implicit transactions: readers need an explicit one around their SELECTs.
     connection.isolation_level = None
     for pragma in (
         "journal_mode=WAL",
@@ -120,18 +121,22 @@ def _prepare_sqlite(connection: Any, _: object) -> None:
 
 
 def _begin_sqlite(connection: Connection) -> None:
-    immediate = connection.get_execution_options().get(_IMMEDIATE, False)
+    immediate = connection.get_execution_options().get(_BEGIN_IMMEDIATE_OPTION, False)
     connection.exec_driver_sql("BEGIN IMMEDIATE" if immediate else "BEGIN")
 
 
 @contextmanager
 def writing(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
     """
-    One writing transaction, committed at the end.
+    Open a write transaction that commits on exit.
 
-    One that need not be *lasting* may be lost by a crash of the server, as a whole: the log brings it again.
+    With ``lasting=False``, a server crash may lose the whole transaction. That is safe for data that can be
+    replayed from the log.
     """
-    with engine.connect().execution_options(**{_IMMEDIATE: True}) as connection, connection.begin():
+    with (
+        engine.connect().execution_options(**{_BEGIN_IMMEDIATE_OPTION: True}) as connection,
+        connection.begin(),
+    ):
         if engine.dialect.name == "postgresql" and not lasting:
             connection.execute(text("SET LOCAL synchronous_commit TO off"))
         yield connection
@@ -139,7 +144,7 @@ def writing(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
 
 @contextmanager
 def looking(engine: Engine) -> Iterator[Connection]:
-    """One reading transaction: all that is read in it is of one moment."""
+    """Open a read transaction in which all queries see the same snapshot."""
     with engine.connect() as plain:
         connection = plain
         if engine.dialect.name == "postgresql":
@@ -149,55 +154,55 @@ def looking(engine: Engine) -> Iterator[Connection]:
 
 
 def prepare(engine: Engine) -> None:
-    """Make the tables outside the generations when they are missing."""
+    """Create the bookkeeping tables if they do not exist."""
     with writing(engine) as connection:
         lock_changes(connection)
-        OWN.create_all(connection)
+        BOOKKEEPING_METADATA.create_all(connection)
 
 
 def is_prepared(engine: Engine) -> bool:
-    """Whether the tables outside the generations are there: nobody projected before they are."""
+    """Return whether the bookkeeping tables exist. If they do not, no projector has run yet."""
     return inspect(engine).has_table(generations.name)
 
 
 def lock_changes(connection: Connection) -> None:
-    """Let one process at a time change which generations there are."""
+    """Take the transaction-level lock that lets only one process at a time create, drop or switch generations."""
     if connection.dialect.name == "postgresql":
-        connection.execute(text(f"SELECT pg_advisory_xact_lock({_PG_LOCK})"))
+        connection.execute(text(f"SELECT pg_advisory_xact_lock({_PG_ADVISORY_LOCK_ID})"))
 
 
 def all_generations(connection: Connection) -> list[Generation]:
-    """Every generation, oldest first."""
-    found = connection.execute(select(generations).order_by(generations.c.generation))
+    """Return all generations, oldest first."""
+    rows = connection.execute(select(generations).order_by(generations.c.generation))
     return [
         Generation(row.generation, row.state, row.version, row.position, row.columns)
-        for row in found
+        for row in rows
     ]
 
 
 def live_generation(connection: Connection) -> Generation | None:
-    """The generation that readers see; ``None`` before the first start."""
+    """Return the generation that readers use, or ``None`` before the projector's first start."""
     return next((g for g in all_generations(connection) if g.state == "live"), None)
 
 
 def table_of(number: int, table: Table) -> Table:
-    """*table* as it is called in the generation."""
-    known = _COPIES.setdefault(number, MetaData())
+    """Return the copy of *table* that belongs to generation *number*."""
+    metadata = _METADATA_BY_GENERATION.setdefault(number, MetaData())
     name = f"g{number}_{table.name}"
-    if name in known.tables:
-        return known.tables[name]
-    copy = table.to_metadata(known, name=name)
+    if name in metadata.tables:
+        return metadata.tables[name]
+    copy = table.to_metadata(metadata, name=name)
     for index in copy.indexes:
-        # The index of an expression is copied with the name it was given.
+        # An expression index keeps its explicit name when copied, so add the generation prefix.
         index.name = conv(str(index.name).replace(f"ix_{table.name}_", f"ix_{name}_"))
     return copy
 
 
-_COPIES: Final[dict[int, MetaData]] = {}
+_METADATA_BY_GENERATION: Final[dict[int, MetaData]] = {}
 
 
 def create_generation(connection: Connection, state: State, version: str) -> Generation:
-    """A new, empty generation with all tables of the read models."""
+    """Create an empty generation with all read-model tables."""
     number = max((g.number for g in all_generations(connection)), default=0) + 1
     columns = {name: [c.name for c in table.columns] for name, table in METADATA.tables.items()}
     for table in METADATA.sorted_tables:
@@ -211,37 +216,37 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
 
 
 def make_indexes(connection: Connection, generation: Generation) -> None:
-    """Make the indexes that came later than this generation; they change neither rows nor versions."""
+    """Create the indexes that were added after *generation* was built. Indexes affect neither rows nor versions."""
     for table in METADATA.sorted_tables:
         for index in table_of(generation.number, table).indexes:
             if connection.dialect.name == "sqlite":
-                # SQLAlchemy does not see SQLite's indexes of expressions.
+                # SQLAlchemy cannot reflect SQLite's expression indexes.
                 connection.execute(CreateIndex(index, if_not_exists=True))
             else:
-                # IF NOT EXISTS would wait for the table while another replica writes it.
+                # IF NOT EXISTS would wait for a table lock while another replica writes to the table.
                 index.create(connection, checkfirst=True)
 
 
 def drop_generation(connection: Connection, generation: Generation) -> None:
-    """Remove a generation and its tables."""
-    there = set(inspect(connection).get_table_names())
+    """Delete a generation and drop its tables."""
+    existing_tables = set(inspect(connection).get_table_names())
     quote = connection.dialect.identifier_preparer.quote
     for name in generation.columns:
-        if (full := f"g{generation.number}_{name}") in there:
-            connection.exec_driver_sql(f"DROP TABLE {quote(full)}")
+        if (table_name := f"g{generation.number}_{name}") in existing_tables:
+            connection.exec_driver_sql(f"DROP TABLE {quote(table_name)}")
     connection.execute(generations.delete().where(generations.c.generation == generation.number))
-    _COPIES.pop(generation.number, None)
+    _METADATA_BY_GENERATION.pop(generation.number, None)
 
 
 def move_position(connection: Connection, generation: Generation, before: int, after: int) -> None:
-    """Move a generation's position in this transaction; ``FencedError`` when it was moved by another."""
-    mine = generations.c
+    """Advance a generation's position in this transaction. Raise ``FencedError`` if another process changed it."""
+    columns = generations.c
     moved = connection.execute(
         update(generations)
         .where(
-            mine.generation == generation.number,
-            mine.position == before,
-            mine.state == generation.state,
+            columns.generation == generation.number,
+            columns.position == before,
+            columns.state == generation.state,
         )
         .values(position=after)
     )

@@ -1,4 +1,4 @@
-"""Which errors of PostgreSQL pass: its SQLSTATE says so, the driver's class of exception does not."""
+"""Classification of transient PostgreSQL errors by SQLSTATE, which the driver's exception classes do not reflect."""
 
 from __future__ import annotations
 
@@ -13,21 +13,23 @@ if TYPE_CHECKING:
 
 PASSING: Final = ("08", "25", "28", "40", "42501", "53", "55", "57", "58")
 """
-What SQLSTATEs begin with after which the same transaction may go well: a lost connection, a transaction that the server ended or
-that met a read-only server, a refused login or a missing right, a conflict, no room, a lock, the operator, the machine.
+The SQLSTATE prefixes of transient errors, after which the same transaction may succeed.
+
+They cover a lost connection, a transaction that the server ended or that hit a read-only server, a failed
+login or missing privilege, a conflict, exhausted resources, a lock, operator intervention, and system errors.
 """
 SEVERED: Final = ("25006", "25P03", "25P04", "57P")
-"""Those after which this connection is of no more use: it is closed, or leads to a server that gave its place to another."""
+"""The SQLSTATE prefixes that make a connection unusable: it is closed, or its server is no longer the primary."""
 
 
 def sort_by_state(engine: Engine) -> None:
-    """Have an engine raise ``OperationalError`` for every fault that passes, and leave connections that will not mend."""
-    event.listen(engine, "handle_error", _sorted, retval=True)
+    """Make *engine* raise ``OperationalError`` for every transient error and discard unusable connections."""
+    event.listen(engine, "handle_error", _reclassify_error, retval=True)
 
 
 def raised_by_driver(connection: Connection, statement: str, error: Exception) -> DBAPIError:
-    """An error of the driver itself, met beside SQLAlchemy as in COPY, as the engine would have raised it."""
-    if _state_of(error).startswith(SEVERED):
+    """Wrap a raw driver error, such as one from COPY, in the exception that the engine would have raised."""
+    if _sqlstate(error).startswith(SEVERED):
         connection.invalidate(error)
     if passes(error):
         return OperationalError(statement, None, error)
@@ -35,22 +37,22 @@ def raised_by_driver(connection: Connection, statement: str, error: Exception) -
 
 
 def passes(error: BaseException) -> bool:
-    """Whether the same transaction may go well later; a connection that was lost names no state."""
-    import psycopg  # noqa: PLC0415 - SQLite needs none of it
+    """Return whether *error* is transient, so that a retry may succeed. A lost connection has no SQLSTATE."""
+    import psycopg  # noqa: PLC0415 - not needed with SQLite
 
-    state = _state_of(error)
+    state = _sqlstate(error)
     return state.startswith(PASSING) if state else isinstance(error, psycopg.OperationalError)
 
 
-def _sorted(context: ExceptionContext) -> BaseException | None:
+def _reclassify_error(context: ExceptionContext) -> BaseException | None:
     error = context.original_exception
-    if _state_of(error).startswith(SEVERED):
+    if _sqlstate(error).startswith(SEVERED):
         context.is_disconnect = True
-    known = context.sqlalchemy_exception
-    if known is None or isinstance(known, OperationalError) or not passes(error):
+    wrapped = context.sqlalchemy_exception
+    if wrapped is None or isinstance(wrapped, OperationalError) or not passes(error):
         return None
     return OperationalError(context.statement, None, error)
 
 
-def _state_of(error: Any) -> str:
+def _sqlstate(error: Any) -> str:
     return getattr(error, "sqlstate", None) or ""

@@ -1,8 +1,8 @@
 """
-Fingerprints of the read models: equal rows give equal fingerprints, on every database.
+Fingerprints (SHA-256 hashes) of the read models. Equal rows give equal fingerprints on every database.
 
-Without what is bound to one log (positions and event hashes) two runs compare in which the same
-events stand in another interleaving.
+Excluding the log-dependent columns (positions and event hashes) makes it possible to compare two runs whose
+logs contain the same events interleaved differently.
 """
 
 from __future__ import annotations
@@ -28,19 +28,23 @@ if TYPE_CHECKING:
     from services.reporting.projection import Projection
 
 SPARING: Final = 10
-"""What goes through the whole log takes longer every year: after each time it rests so many times as long."""
+"""The ratio of idle time to working time for jobs that scan the whole log, which take longer as the log grows."""
 QUICK_SECONDS: Final = 1.0
 
 
 def are_of_this_release(read: Reading) -> bool:
-    """Whether this release built what *read* looks at; else it is being replaced, and no fingerprint of it compares."""
+    """
+    Return whether the read models were built by this release.
+
+    Read models from another release are being replaced, and their fingerprints are not comparable.
+    """
     return read.version == Plan(ALL).version
 
 
 def fingerprints(
     engine: Engine, *, bound_to_log: bool = True, projections: Iterable[Projection] = ALL
 ) -> dict[str, str]:
-    """SHA-256 of the ordered rows of every live read model, by its name."""
+    """Return the SHA-256 of the sorted rows of each live read model, by read-model name."""
     with reading(engine) as read:
         return fingerprints_of(read, bound_to_log=bound_to_log, projections=projections)
 
@@ -52,20 +56,27 @@ def fingerprints_of(
     projections: Iterable[Projection] = ALL,
     elsewhere: Mapping[str, RowDigests] = MappingProxyType({}),
 ) -> dict[str, str]:
-    """The fingerprints of what *read* looks at; of tables that are kept *elsewhere*, their rows' digests are given."""
+    """
+    Return the fingerprint of each read model in the snapshot *read*.
+
+    *elsewhere* supplies the row digests of tables that are not stored in the database.
+    """
     return {
-        one.name: _fingerprint(read, one.tables, elsewhere, bound_to_log=bound_to_log)
-        for one in projections
+        projection.name: _fingerprint(read, projection.tables, elsewhere, bound_to_log=bound_to_log)
+        for projection in projections
     }
 
 
 def versions(projections: Iterable[Projection] = ALL) -> dict[str, str]:
-    """By which projection a fingerprint of today is: its number, and a digest of it with its columns."""
-    return {one.name: f"{one.version}-{Plan((one,)).version}" for one in projections}
+    """Return each projection's current version: its version number and a hash that also covers its columns."""
+    return {
+        projection.name: f"{projection.version}-{Plan((projection,)).version}"
+        for projection in projections
+    }
 
 
 class Figures(NamedTuple):
-    """The fingerprints of the read models at a position."""
+    """The fingerprints of the read models at one log position."""
 
     position: int
     fingerprints: dict[str, str]
@@ -73,64 +84,68 @@ class Figures(NamedTuple):
 
 class ShownFigures:
     """
-    The fingerprints that readers ask for: of now, unless the log is so long that computing them takes over a second.
+    A cache that limits the time spent computing fingerprints for API clients.
 
-    Then what one reader waited for is told to others for a while, so that readers never cost more than a tenth of the time.
-    *seconds* tells time that only runs.
+    Fingerprints are recomputed for each request while that takes under a second. For a longer log, the result
+    is reused long enough that requests use at most a tenth of the server's time. *seconds* is a monotonic
+    clock.
     """
 
     def __init__(self, seconds: Callable[[], float] = time.monotonic) -> None:
         self._seconds = seconds
-        self._kept: dict[bool, tuple[float, Figures]] = {}
-        self._one = threading.Lock()
+        self._cache: dict[bool, tuple[float, Figures]] = {}
+        self._lock = threading.Lock()
 
     def of(self, read: Reading, *, bound_to_log: bool = True) -> Figures:
-        """The fingerprints of what *read* looks at, or of a little before."""
+        """Return the fingerprints of the snapshot *read*, or a recent cached result."""
         if read.is_earlier:
             return Figures(read.position, fingerprints_of(read, bound_to_log=bound_to_log))
-        with self._one:
+        with self._lock:
             began = self._seconds()
-            until, told = self._kept.get(bound_to_log, (began, None))
-            if told is None or until <= began:
-                told = Figures(read.position, fingerprints_of(read, bound_to_log=bound_to_log))
+            until, cached = self._cache.get(bound_to_log, (began, None))
+            if cached is None or until <= began:
+                cached = Figures(read.position, fingerprints_of(read, bound_to_log=bound_to_log))
                 ended = self._seconds()
                 until = ended + SPARING * max(0, ended - began - QUICK_SECONDS)
-                self._kept[bound_to_log] = until, told
-            return told
+                self._cache[bound_to_log] = until, cached
+            return cached
 
 
 class RowDigests:
     """
-    A digest per row of one table: what is compared is the set of rows, in an order no database decides.
+    The SHA-256 digests of a table's rows, for comparing tables regardless of the database's row order.
 
-    A row takes 32 bytes here, whatever is in it.
+    Each row takes 32 bytes of memory, whatever its size.
     """
 
     def __init__(self, table: Table, *, bound_to_log: bool = True) -> None:
         columns = [c for c in table.columns if bound_to_log or BOUND_TO_LOG not in c.info]
         self.names = [column.name for column in columns]
-        # By their first byte, so that never more than a small part of them is sorted at once.
-        self._parts = tuple(bytearray() for _ in range(256))
+        # Bucketed by first byte, so that only a small part of the digests is sorted at a time.
+        self._buckets = tuple(bytearray() for _ in range(256))
 
     def add(self, rows: Iterable[Mapping[str, Any]]) -> None:
-        """More rows, each with every column."""
+        """Add the digests of *rows*, each a mapping that contains every column."""
         names = self.names
         self.add_values([row[name] for name in names] for row in rows)
 
     def add_values(self, rows: Iterable[Sequence[Any]]) -> None:
-        """More rows, each as its values in the order of ``names``."""
-        parts = self._parts
+        """Add the digests of *rows*, each a sequence of values in the order of ``names``."""
+        buckets = self._buckets
         for values in rows:
             digest = hashlib.sha256(as_json(values).encode()).digest()
-            parts[digest[0]].extend(digest)
+            buckets[digest[0]].extend(digest)
 
     def ordered(self) -> Iterator[bytes]:
-        """All digests in order."""
-        for part in self._parts:
-            yield from sorted(bytes(part[at : at + _LONG]) for at in range(0, len(part), _LONG))
+        """Yield all digests in sorted order."""
+        for part in self._buckets:
+            yield from sorted(
+                bytes(part[offset : offset + _DIGEST_SIZE])
+                for offset in range(0, len(part), _DIGEST_SIZE)
+            )
 
 
-_LONG: Final = hashlib.sha256().digest_size
+_DIGEST_SIZE: Final = hashlib.sha256().digest_size
 
 
 def _fingerprint(
@@ -140,19 +155,21 @@ def _fingerprint(
     *,
     bound_to_log: bool,
 ) -> str:
-    whole = hashlib.sha256()
+    hasher = hashlib.sha256()
     for table in tables:
-        whole.update(f"{table.name}\n".encode())
-        digests = elsewhere.get(table.name) or _digests(read, table, bound_to_log=bound_to_log)
+        hasher.update(f"{table.name}\n".encode())
+        digests = elsewhere.get(table.name) or _read_row_digests(
+            read, table, bound_to_log=bound_to_log
+        )
         for digest in digests.ordered():
-            whole.update(digest)
-    return whole.hexdigest()
+            hasher.update(digest)
+    return hasher.hexdigest()
 
 
-def _digests(read: Reading, table: Table, *, bound_to_log: bool) -> RowDigests:
-    here = read.table(table)
+def _read_row_digests(read: Reading, table: Table, *, bound_to_log: bool) -> RowDigests:
+    generation_table = read.table(table)
     digests = RowDigests(table, bound_to_log=bound_to_log)
-    asked = select(*(here.c[name] for name in digests.names))
-    found = read.connection.execute(asked, execution_options={"yield_per": 1000})
-    digests.add_values(map(tuple, found))
+    query = select(*(generation_table.c[name] for name in digests.names))
+    result = read.connection.execute(query, execution_options={"yield_per": 1000})
+    digests.add_values(map(tuple, result))
     return digests

@@ -1,8 +1,9 @@
 """
-Following the log into the read models: in order, each entry once, rows and position in one transaction.
+The projector, which applies log entries to the read models in order and exactly once.
 
-The projector decides where following goes on; a second replica, or one left over from before a
-rebuild, is fenced by a conditional update of the position and takes up what it finds.
+Rows and log position are committed in one transaction, and the stored position determines where reading
+resumes. A second replica, or one left over from before a rebuild, is fenced off by a conditional update of
+the position and then resumes from the stored state.
 """
 
 from __future__ import annotations
@@ -52,18 +53,18 @@ log = structlog.get_logger(__name__)
 
 MOST_PARKED = 50
 GATHER_SECONDS = 0.02
-"""Pause after a batch of several entries: a transaction costs as much as projecting twenty entries."""
+"""The pause after a multi-entry batch, to let entries accumulate. A transaction costs as much as twenty entries."""
 
 
 class DatabaseAwayError(RetryError):
-    """The database does not answer, is busy or takes no writes."""
+    """An error raised when the database is unreachable, busy or read-only."""
 
-    def __init__(self, fault: str) -> None:
-        super().__init__(f"the read models cannot be written now: {fault}")
+    def __init__(self, cause: str) -> None:
+        super().__init__(f"the read models cannot be written now: {cause}")
 
 
 class TooManyParkedError(StopError):
-    """So many entries cannot be projected that something else must be wrong."""
+    """An error raised when so many entries cannot be projected that the cause must be systematic."""
 
     remedy = "Read the table of parked entries, correct the projection, and start again."
 
@@ -74,9 +75,9 @@ class TooManyParkedError(StopError):
 
 class Projector:
     """
-    All read models of one database, kept at one position of the log.
+    The writer that keeps all read models of one database at the same log position.
 
-    ``start`` once, then ``apply`` entries in order; ``position`` is what stands committed.
+    Call ``start`` once, then ``apply`` with entries in order. ``position`` is the last committed position.
     """
 
     def __init__(
@@ -92,11 +93,11 @@ class Projector:
         self._generation: Generation | None = None
         self._rows: Rows | None = None
         self._position = 0
-        self._one = threading.Lock()
+        self._lock = threading.Lock()
 
     @property
     def position(self) -> int:
-        """The last position whose rows are committed."""
+        """The last log position whose rows are committed."""
         return self._position
 
     @property
@@ -109,47 +110,49 @@ class Projector:
 
     def start(self) -> int:
         """
-        Find the generation to write and its position.
+        Select the generation to write, and return its position.
 
-        Other versions of the projections than the live ones begin a new generation beside it, which
-        goes live as soon as it is no longer behind.
+        If the live generation has different projection versions, start a new generation alongside it. The new
+        one goes live as soon as it has caught up.
         """
         prepare(self.engine)
         with writing(self.engine) as connection:
             lock_changes(connection)
-            chosen = self._choose(connection)
-            # One that was built before this start may want no further entry.
-            if chosen.state == "building" and self._switch(connection, chosen, chosen.position):
-                chosen = self._choose(connection)
+            chosen = self._select_generation(connection)
+            # A generation that was built before this start may already have caught up.
+            if chosen.state == "building" and self._go_live_if_caught_up(
+                connection, chosen, chosen.position
+            ):
+                chosen = self._select_generation(connection)
                 log.info("read_models_switched", generation=chosen.number)
             make_indexes(connection, chosen)
-            self._adopt(chosen)
+            self._use_generation(chosen)
         return self._position
 
     def apply(self, entries: Sequence[tuple[int, bytes]]) -> None:
         """
-        Project entries in order and move the position, all or nothing.
+        Project *entries* in order and advance the position, atomically.
 
-        Entries at or before the position are passed over. ``FencedError`` when another replica has
-        moved it: the projector then stands where that one is.
+        Entries at or before the current position are skipped. Raise ``FencedError`` if another replica has
+        advanced the position; the projector then resumes from that replica's position.
         """
-        with self._one:
+        with self._lock:
             after = self._position
-            fresh = [(position, raw) for position, raw in entries if position > after]
-            if not fresh:
+            new_entries = [(position, raw) for position, raw in entries if position > after]
+            if not new_entries:
                 return
-            if [position for position, _ in fresh] != list(
-                range(after + 1, after + 1 + len(fresh))
+            if [position for position, _ in new_entries] != list(
+                range(after + 1, after + 1 + len(new_entries))
             ):
-                raise LogCorruptError(after + 1, "the next entry", f"position {fresh[0][0]}")
+                raise LogCorruptError(after + 1, "the next entry", f"position {new_entries[0][0]}")
             try:
-                self._apply_or_stand_where_others_are(fresh)
+                self._apply_or_resync(new_entries)
             except OperationalError as error:
                 raise DatabaseAwayError(str(error.orig)) from error
 
-    def _apply_or_stand_where_others_are(self, fresh: Sequence[tuple[int, bytes]]) -> None:
+    def _apply_or_resync(self, entries: Sequence[tuple[int, bytes]]) -> None:
         try:
-            self._apply(fresh)
+            self._apply(entries)
         except FencedError:
             self.start()
             raise
@@ -159,56 +162,60 @@ class Projector:
         went_live = False
         while True:
             try:
-                went_live = self._transact(entries, left_out)
+                went_live = self._write_batch(entries, left_out)
                 break
             except UnprojectableError as error:
                 left_out[error.position] = error.reason
-                log.error("entry_parked", position=error.position, reason=error.reason)  # noqa: TRY400 - a traceback could hold what the event said
+                log.error("entry_parked", position=error.position, reason=error.reason)  # noqa: TRY400 - a traceback could contain event data
         self._position = entries[-1][0]
         if went_live:
             log.info("read_models_switched", generation=self.generation.number)
             self.start()
 
-    def _transact(self, entries: Sequence[tuple[int, bytes]], left_out: dict[int, str]) -> bool:
+    def _write_batch(self, entries: Sequence[tuple[int, bytes]], left_out: dict[int, str]) -> bool:
         generation, rows = self.generation, self._rows
         assert rows is not None  # noqa: S101 - set with the generation
         last = entries[-1][0]
         try:
             with writing(self.engine, lasting=False) as connection:
                 rows.begin(connection)
-                # First, so that a second replica waits here and not at the rows.
+                # Do this first, so that a second replica blocks here instead of on row locks.
                 move_position(connection, generation, self._position, last)
                 self.plan.project_batch(read_batch(entries, left_out), rows)
                 if left_out:
                     park(rows, left_out)
-                    self._check_parked(rows, max(left_out))
+                    self._check_parked_limit(rows, max(left_out))
                 rows.flush()
-                return generation.state == "building" and self._switch(connection, generation, last)
+                return generation.state == "building" and self._go_live_if_caught_up(
+                    connection, generation, last
+                )
         except BaseException:
             rows.forget()
             raise
 
-    def _check_parked(self, rows: Rows, last: int) -> None:
+    def _check_parked_limit(self, rows: Rows, last: int) -> None:
         count = len(rows.where(parked))
         if count > self.most_parked:
             raise TooManyParkedError(count, last)
 
-    def _switch(self, connection: Connection, generation: Generation, last: int) -> bool:
+    def _go_live_if_caught_up(
+        self, connection: Connection, generation: Generation, last: int
+    ) -> bool:
         live = live_generation(connection)
         if live is not None and live.position > last:
             return False
         switch(connection, generation)
         return True
 
-    def _choose(self, connection: Connection) -> Generation:
+    def _select_generation(self, connection: Connection) -> Generation:
         version = self.plan.version
-        known = all_generations(connection)
-        live = next((g for g in known if g.state == "live"), None)
+        existing = all_generations(connection)
+        live = next((g for g in existing if g.state == "live"), None)
         if live is None:
             return create_generation(connection, "live", version)
         if live.version == version:
             return live
-        for old in known:
+        for old in existing:
             if old.state == "building" and old.version == version:
                 return old
             if old.state == "building":
@@ -217,7 +224,7 @@ class Projector:
         log.info("read_models_rebuild", generation=new.number, live=live.number)
         return new
 
-    def _adopt(self, generation: Generation) -> None:
+    def _use_generation(self, generation: Generation) -> None:
         self._generation = generation
         self._rows = Rows(generation.number, self.plan.tables)
         self._position = generation.position
@@ -226,9 +233,9 @@ class Projector:
 @dataclass(slots=True)
 class Backlog:
     """
-    What the log held when the process began: until it is projected, pages speak of the past.
+    The entries that were in the log at startup. Pages are out of date until these are projected.
 
-    A generation that is built beside the live one keeps nobody from reading that.
+    There is no backlog while a new generation is being built, because readers still use the live one.
     """
 
     projector: Projector
@@ -236,7 +243,7 @@ class Backlog:
 
     @property
     def fault(self) -> str | None:
-        """How far the read models are behind what was there before them; ``None`` when they are not."""
+        """A message that states how far the read models lag behind the backlog, or ``None`` if they have caught up."""
         position = self.projector.position
         if position >= self.until or self.projector.generation.state == "building":
             return None
@@ -250,10 +257,10 @@ def follow(
     metrics: ProjectorMetrics | None = None,
     spans: Followed | None = None,
 ) -> Follower:
-    """The subscriber that brings the log's entries to *projector*; it goes on from its position."""
+    """Return a subscriber that feeds log entries to *projector*, starting after the projector's position."""
     metrics = metrics or ProjectorMetrics()
 
-    async def take(entries: list[RawEntry]) -> None:
+    async def apply_batch(entries: list[RawEntry]) -> None:
         batch = [(int(name.partition("-")[0]), fields[b"e"]) for name, fields in entries]
         async with traced(spans, batch):
             with metrics.project.time():
@@ -262,7 +269,7 @@ def follow(
     return Follower(
         broker,
         stream,
-        take,
+        apply_batch,
         lambda: f"{projector.position}-0",
         most=MOST,
         who="projector",

@@ -17,17 +17,21 @@ if TYPE_CHECKING:
 
 
 async def take_trimmed(event_log: EventLog, archive_dir: Path, projector: Projector) -> None:
-    """Project from the archive what was trimmed from the log; raises ``LogTrimmedError`` when it ends before."""
-    begins = (await event_log.outline()).first
-    while projector.position + 1 < begins:
-        files, after = _sealed_files(archive_dir), projector.position
-        page = list(files.entries(after, min(after + MOST, begins - 1)))
+    """
+    Project the entries that were trimmed from Redis, reading them from the archive.
+
+    Raise ``LogTrimmedError`` if the archive ends before the first entry that is still in Redis.
+    """
+    first_in_redis = (await event_log.outline()).first
+    while projector.position + 1 < first_in_redis:
+        files, after = _open_tile_folder(archive_dir), projector.position
+        page = list(files.entries(after, min(after + MOST, first_in_redis - 1)))
         if not page:
-            raise LogTrimmedError(begins, f"the archive ends at position {files.size}")
+            raise LogTrimmedError(first_in_redis, f"the archive ends at position {files.size}")
         await asyncio.to_thread(projector.apply, page)
 
 
-def _sealed_files(archive_dir: Path) -> TileFolder:
+def _open_tile_folder(archive_dir: Path) -> TileFolder:
     public = archive_dir / "archive"
     if not (public / CHECKPOINT).exists():
         return TileFolder(public, 0)

@@ -1,4 +1,4 @@
-"""Lifecycle, health checks and metrics of a process whose parts follow the log."""
+"""Lifecycle, health checks and metrics of a process whose components consume the log."""
 
 from __future__ import annotations
 
@@ -53,50 +53,50 @@ class LogSide:
 
     @classmethod
     def of(cls, settings: Settings, who: str) -> Self:
-        """The connections for these settings; *who* is the name under which the process appears in Redis."""
+        """Create the connections from *settings*. *who* is the process's client name in Redis."""
         url, names = settings.redis_url.get_secret_value(), Names(settings.partition)
         log = RedisLog(new_client(url), names)
         return cls(new_broker(url, who), log, names, Tracing.of(settings, who))
 
-    def spans(self, done: str) -> Followed | None:
-        """The trace spans of a step that is *done*, if a collector is configured."""
-        return None if self.tracing is None else Followed(self.tracing, self.log, done)
+    def spans(self, step: str) -> Followed | None:
+        """Return the tracer for the processing step *step*, or ``None`` if no trace collector is configured."""
+        return None if self.tracing is None else Followed(self.tracing, self.log, step)
 
 
 class LogProcess(Protocol):
-    """A part of reporting that follows the log."""
+    """The interface of a process component that consumes the log, such as the projector or the archiver."""
 
     name: str
     follower: Follower
 
     @property
     def position(self) -> int:
-        """The last position that was processed."""
+        """The last log position that the component has processed."""
 
     @property
     def faults(self) -> list[str]:
-        """Why it is not ready; empty when it is."""
+        """The reasons why the component is not ready; empty if it is ready."""
 
     @property
     def halted(self) -> bool:
-        """Whether it has stopped after a fatal error."""
+        """Whether the component has stopped after a fatal error."""
 
     async def begin(self) -> None:
-        """Prepares the part before entries arrive."""
+        """Prepare the component before the first entry is delivered."""
 
     def work(self) -> Sequence[Coroutine[None, None, None]]:
-        """Background tasks that run until they are cancelled."""
+        """Return the component's background tasks, which run until they are cancelled."""
 
     async def end(self) -> None:
-        """Releases what the part holds."""
+        """Release the component's resources."""
 
     async def measure(self) -> None:
-        """Updates its metrics."""
+        """Update the component's metrics."""
 
 
 @dataclass(frozen=True, slots=True)
 class FollowingProcess:
-    """A process that follows the log: starts its parts, monitors them and shuts them down."""
+    """A process that consumes the log and starts, monitors and stops its components."""
 
     name: str
     side: LogSide
@@ -105,7 +105,7 @@ class FollowingProcess:
     metrics: Metrics
 
     def app(self) -> FastAPI:
-        """The app; its lifespan starts and stops the parts."""
+        """Create the FastAPI app, whose lifespan starts and stops the components."""
         app = new_app(self._lifespan)
         app.state.broker = self.side.broker
         tell_health(app, self.ready, self.page)
@@ -114,26 +114,28 @@ class FollowingProcess:
     @asynccontextmanager
     async def _lifespan(self, app: FastAPI) -> AsyncIterator[None]:
         client, event_log = self.side.log.client, self.side.log
-        telling = Telling(event_log, {part.name: _position_of(part) for part in self.parts})
+        position_reporter = Telling(
+            event_log, {part.name: _position_getter(part) for part in self.parts}
+        )
         await wait_for_redis(client)
         for part in self.parts:
             await part.begin()
-        await telling.tell()
+        await position_reporter.tell()
         for part in self.parts:
             part.follower.rewind()
         await self.side.broker.start()
-        keeping = [
-            asyncio.create_task(telling.keep()),
-            *(asyncio.create_task(one) for part in self.parts for one in part.work()),
+        tasks = [
+            asyncio.create_task(position_reporter.keep()),
+            *(asyncio.create_task(job) for part in self.parts for job in part.work()),
         ]
         collect_seldom()
         if hasattr(app.state, "ledger"):
             app.state.ledger.begin()
-        log.info("service_started", **self.told())
+        log.info("service_started", **self.positions())
         try:
             yield
         finally:
-            await ended(*keeping)
+            await ended(*tasks)
             await self.side.broker.stop()
             await client.aclose()
             stop(self.side.tracing)
@@ -142,10 +144,10 @@ class FollowingProcess:
             if hasattr(app.state, "moments"):
                 app.state.moments.dispose()
             self.engine.dispose()
-            log.info("service_stopped", **self.told())
+            log.info("service_stopped", **self.positions())
 
     async def why_not_ready(self) -> list[str]:
-        """The reasons why the process is not ready; empty when it is."""
+        """Return the reasons why the process is not ready, or an empty list if it is ready."""
         faults = [fault for part in self.parts for fault in part.faults]
         if not await self.side.broker.ping(1.0):
             faults.append(AWAY)
@@ -153,24 +155,24 @@ class FollowingProcess:
         return faults if running or faults else [NOT_RUNNING]
 
     async def ready(self) -> tuple[str, list[str]]:
-        """The process's name and position, and the reasons why it is not ready."""
-        told = self.told()
-        at = told.get("projector", told.get("archive"))
-        sealed = f" sealed={told['archive']}" if "archive" in told else ""
-        return f"{self.name} position={at}{sealed}", await self.why_not_ready()
+        """Return a status line with the process's name and position, and the reasons why it is not ready."""
+        positions = self.positions()
+        position = positions.get("projector", positions.get("archive"))
+        sealed = f" sealed={positions['archive']}" if "archive" in positions else ""
+        return f"{self.name} position={position}{sealed}", await self.why_not_ready()
 
     async def page(self) -> bytes:
-        """The current metrics."""
+        """Update the metrics and return them in the Prometheus text format."""
         halted = [part.name for part in self.parts if part.halted]
         faults = await self.why_not_ready()
         answers = AWAY not in faults
-        await self.metrics.look(self.side.log, self.told(), faults, halted, answers=answers)
+        await self.metrics.look(self.side.log, self.positions(), faults, halted, answers=answers)
         for part in self.parts:
             await part.measure()
         return self.metrics.page()
 
-    def told(self) -> dict[str, int]:
-        """The position that each part has reached."""
+    def positions(self) -> dict[str, int]:
+        """Return the log position that each component has reached, by component name."""
         return {part.name: part.position for part in self.parts}
 
 
@@ -178,7 +180,7 @@ def engine_of(settings: ReadingSettings) -> Engine:
     return open_engine(settings.database_url.get_secret_value())
 
 
-def _position_of(part: LogProcess) -> Callable[[], int]:
+def _position_getter(part: LogProcess) -> Callable[[], int]:
     return lambda: part.position
 
 

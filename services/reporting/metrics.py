@@ -15,21 +15,21 @@ if TYPE_CHECKING:
 
 
 class ReadModelMetrics(Figures):
-    """What anybody sees of the read models who reaches their database."""
+    """The read-model metrics that any process with database access can report."""
 
     def __init__(self) -> None:
         super().__init__()
         self._parked = self.gauge("parked_entries", "entries left out of the read models")
         self._database_up = self.gauge("database_up", "1 while the read models can be read")
-        self._read = self.gauge(
+        self._read_model_position = self.gauge(
             "read_model_position", "position of the read models that are served"
         )
 
     def ask(self, engine: Engine) -> None:
-        """Ask the database how far the live read models are, and what they leave out; it blocks."""
+        """Query the live read models' position and number of parked entries, and update the gauges. This call blocks."""
         try:
             with reading(engine) as read:
-                self._read.set(read.position)
+                self._read_model_position.set(read.position)
                 self._parked.set(read.count(parked))
         except (SQLAlchemyError, NothingYetError):
             self._database_up.set(0)
@@ -38,7 +38,7 @@ class ReadModelMetrics(Figures):
 
 
 class ProjectorMetrics(ReadModelMetrics, Metrics):
-    """The projector's figures."""
+    """The metrics of the projector process."""
 
     def __init__(self) -> None:
         super().__init__()

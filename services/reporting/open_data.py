@@ -1,4 +1,4 @@
-"""The read models as files for everybody, and the dictionary that says what their columns mean."""
+"""Public CSV and Excel exports of the read models, and the data dictionary that describes their columns."""
 
 from __future__ import annotations
 
@@ -21,60 +21,66 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from services.reporting.spreadsheets import Cell
 
-_POINTS: Final = re.compile(r"-?\d{1,15}(\.\d{1,6})?", re.ASCII)
+_DECIMAL_PATTERN: Final = re.compile(r"-?\d{1,15}(\.\d{1,6})?", re.ASCII)
 
 
 def all_tables() -> Iterator[tuple[str, Table]]:
-    """Every table, after the name of its read model."""
+    """Yield every read-model table as a (read-model name, table) pair."""
     for model in ALL:
         for table in model.tables:
             yield model.name, table
 
 
 def table_csv(table: Table, rows: Iterable[Row]) -> bytes:
-    """A table as CSV, its values as they stand in the log."""
+    """Return a table as CSV, with values formatted as they appear in the log."""
     names = [column.name for column in table.columns]
-    return csv_file(names, ([_plain(row[name]) for name in names] for row in rows))
+    return csv_file(names, ([_to_scalar(row[name]) for name in names] for row in rows))
 
 
 def tables_workbook(
     tables: Iterable[tuple[Table, Iterable[Row]]], created: datetime | None
 ) -> bytes:
-    """Tables as sheets of one workbook, with numbers, days and moments as such."""
-    return workbook("Thi đua", (_sheet(table, rows) for table, rows in tables), created)
+    """Return an Excel workbook with one sheet per table and typed cells for numbers, dates and timestamps."""
+    return workbook("Thi đua", (_to_sheet(table, rows) for table, rows in tables), created)
 
 
 def dictionary(empty: Mapping[str, str]) -> bytes:
-    """What every table and column holds, as CSV; *empty* says of tables why they have no rows."""
+    """
+    Return the data dictionary, which describes every table and column, as CSV.
+
+    *empty* maps a table name to the reason why the table is exported without rows.
+    """
     lines: list[tuple[str, ...]] = []
     for model, table in all_tables():
         lines.append((model, table.name, "", *table.info[MEANING], empty.get(table.name, "")))
-        lines += [(model, table.name, one.name, *one.info[MEANING], "") for one in table.columns]
+        lines += [
+            (model, table.name, column.name, *column.info[MEANING], "") for column in table.columns
+        ]
     return csv_file(("model", "table", "column", "kind", "vi", "en", "empty"), lines)
 
 
-def _sheet(table: Table, rows: Iterable[Row]) -> Sheet:
+def _to_sheet(table: Table, rows: Iterable[Row]) -> Sheet:
     kinds = {column.name: column.info[MEANING].kind for column in table.columns}
-    typed = ([_typed(kind, row[name]) for name, kind in kinds.items()] for row in rows)
+    typed = ([_to_cell(kind, row[name]) for name, kind in kinds.items()] for row in rows)
     return Sheet(table.name, list(kinds), typed)
 
 
-def _plain(value: Any) -> str | int | None:
+def _to_scalar(value: Any) -> str | int | None:
     return value if value is None or isinstance(value, str | int) else as_json(value)
 
 
-def _typed(kind: str, value: Any) -> Cell:
-    plain = _plain(value)
+def _to_cell(kind: str, value: Any) -> Cell:
+    plain = _to_scalar(value)
     if not isinstance(plain, str):
         return plain
-    if kind == "points" and _POINTS.fullmatch(plain):
+    if kind == "points" and _DECIMAL_PATTERN.fullmatch(plain):
         return Decimal(plain)
     if kind in ("moment", "day"):
-        return _time(plain) or plain
+        return _parse_date_or_timestamp(plain) or plain
     return plain
 
 
-def _time(value: str) -> date | None:
+def _parse_date_or_timestamp(value: str) -> date | None:
     try:
         if "T" in value:
             return parse_instant(value).astimezone(LOCAL).replace(tzinfo=None)

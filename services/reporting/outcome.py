@@ -1,4 +1,4 @@
-"""The outcome of a cycle as the demo prints it, as far as the read models know it."""
+"""A summary of a cycle's results from the read models, as printed by the demo."""
 
 from __future__ import annotations
 
@@ -19,36 +19,36 @@ if TYPE_CHECKING:
 
 def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     """
-    Officers and pledge of the next year; ranking, ballots, awards and money of *cycle*.
+    Return the ranking, ballots, awards and reward total of *cycle*, and the next year's officers and pledge.
 
-    ``classes`` stand there where the year has any.
-    ``entries``, ``recorded`` and ``refused`` count the whole log up to ``position``.
+    ``classes`` is included only if the year has performance classes. ``entries``, ``recorded`` and
+    ``refused`` are counts over the whole log up to ``position``.
     """
     cluster, _, year = cycle.rpartition("/")
-    following = f"{cluster}/{int(year) + 1}"
+    next_cycle = f"{cluster}/{int(year) + 1}"
     with reading(engine) as read:
-        officers = officers_of(read, following)
-        next_pledge = pledge(read, following)
+        officers = officers_of(read, next_cycle)
+        next_pledge = pledge(read, next_cycle)
         ranked = ranking(read, cycle)
         awards = awards_of(read, cycle)
         classes = classes_of(read, cycle)
-        classed = (
-            [{"unit": one.unit, "class": one.unit_class} for one in classes.units]
+        unit_classes = (
+            [{"unit": row.unit, "class": row.unit_class} for row in classes.units]
             if classes
             else []
         )
-        counted = entries_by_outcome(read)
+        entry_counts = entries_by_outcome(read)
         return {
             "cycle": cycle,
             "chair": officers.chair.unit if officers.chair else None,
             "deputy": officers.deputy.unit if officers.deputy else None,
-            "deputies": [one.unit for one in officers.deputies],
+            "deputies": [deputy.unit for deputy in officers.deputies],
             "signatures": len(next_pledge.signed) if next_pledge else 0,
             "ranking": [
                 {"unit": line.unit, "total": line.total, "rank": line.rank}
                 for line in (ranked.rows if ranked else [])
             ],
-            **({"classes": classed} if classes else {}),
+            **({"classes": unit_classes} if classes else {}),
             "ballots": [
                 {
                     "ballot": ballot.ballot,
@@ -64,11 +64,12 @@ def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
                 for ballot in ballots_of(read, cycle)
             ],
             "awards": [
-                {"unit": one.unit, "award": one.award, "state": one.state} for one in awards.rows
+                {"unit": award.unit, "award": award.award, "state": award.state}
+                for award in awards.rows
             ],
             "reward_total": awards.reward_total,
             "entries": read.position,
-            "recorded": counted["recorded"],
-            "refused": counted["refused"] + counted["said"],
+            "recorded": entry_counts["recorded"],
+            "refused": entry_counts["refused"] + entry_counts["said"],
             "position": read.position,
         }

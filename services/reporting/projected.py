@@ -1,4 +1,4 @@
-"""An entry of the log as read models see it: read once, typed, for all of them."""
+"""Log entries parsed into typed values, once, for use by all projections."""
 
 from __future__ import annotations
 
@@ -26,20 +26,20 @@ if TYPE_CHECKING:
 
 Outcome = Literal["recorded", "refused", "said"]
 
-_AT_ONCE: Final = 50
-"""Entries that are read before any of them is projected: one kind of work at a time stays in the processor's caches."""
-_RX: Final = slice(13, 37)
-"""Where the arrival stands in every entry: after ``{"v":1,"rx":"``."""
-_INSTANT: Final = r"^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\.[0-9]{3}Z$"
-"""How the log writes times; that there is such a moment was seen to when the event was judged."""
+_PARSE_CHUNK_SIZE: Final = 50
+"""The number of entries parsed before any is projected. Doing one kind of work at a time keeps the CPU caches warm."""
+_ARRIVAL_TIME_SLICE: Final = slice(13, 37)
+"""The byte range of the arrival timestamp in every raw entry, directly after ``{"v":1,"rx":"``."""
+_TIMESTAMP_PATTERN: Final = r"^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\.[0-9]{3}Z$"
+"""The log's timestamp format. The judge has already checked that the timestamp is a real date and time."""
 
 
 class ProjectedEntry(NamedTuple):
     """
-    An entry with its event's envelope and typed data.
+    A log entry with its event's envelope fields and typed data.
 
-    ``rx`` and ``time`` are the texts of the log. Of an event that was refused for its form only what
-    the log says of it is known: ``source`` and ``time`` are empty and ``data`` is ``None``.
+    ``rx`` and ``time`` are strings as they appear in the log. For an event that failed schema validation, the
+    log stores only a summary: ``source`` and ``time`` are empty and ``data`` is ``None``.
     """
 
     position: int
@@ -60,90 +60,95 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def service(self) -> str:
-        """The deciding service that wrote the entry."""
+        """The name of the service whose judge wrote the entry."""
         return self.by.partition("/")[0]
 
     @property
     def judge(self) -> int:
-        """The judge version that decided the entry."""
+        """The version of the judge that recorded or refused the event."""
         return int(self.by.partition("/")[2])
 
     @property
     def unit(self) -> str | None:
-        """Code of the publishing unit, ``None`` when an authority or a service speaks."""
+        """The code of the publishing unit, or ``None`` if an authority or a service published the event."""
         return self.source[7:] if self.source.startswith("/units/") else None
 
     @property
     def cluster(self) -> str:
-        """Code of the cluster of a cycle's event."""
+        """The cluster code in the event's subject, which must be a cycle."""
         return self.subject.split("/")[1]
 
     @property
     def authority(self) -> str:
-        """Code of the authority."""
+        """The authority code in the event's subject."""
         return self.subject.partition("/")[0]
 
     @property
     def year(self) -> int:
-        """Year of a cycle's event."""
+        """The year in the event's subject, which must be a cycle."""
         return int(self.subject.rpartition("/")[2])
 
     @property
     def day(self) -> date:
-        """The local day of arrival."""
+        """The local date on which the log received the event."""
         return local_day(parse_instant(self.rx))
 
 
 def as_text(moment: date | datetime | None) -> str | None:
-    """A moment as it stands in the log, or a day in ISO form."""
+    """Format a datetime in the log's timestamp format, or a date in ISO format."""
     if isinstance(moment, datetime):
         return format_instant(moment)
     return None if moment is None else moment.isoformat()
 
 
 class UnprojectableError(RejectError):
-    """An entry from which the read models can make nothing, because of *fault*."""
+    """An error raised when a log entry cannot be applied to the read models."""
 
-    def __init__(self, position: int, fault: Exception) -> None:
+    def __init__(self, position: int, cause: Exception) -> None:
         self.position = position
-        self.reason = f"{type(fault).__name__}: {fault}".splitlines()[0][:300]
+        self.reason = f"{type(cause).__name__}: {cause}".splitlines()[0][:300]
         super().__init__(f"position {position} cannot be projected: {self.reason}")
 
 
 def read_batch(
     entries: Sequence[tuple[int, bytes]], left_out: Container[int]
 ) -> Iterator[ProjectedEntry]:
-    """*entries* but those *left_out*, typed. Raises :class:`UnprojectableError` for a malformed one."""
-    for first in range(0, len(entries), _AT_ONCE):
-        read = []
-        for position, raw in entries[first : first + _AT_ONCE]:
+    """
+    Parse and yield *entries*, skipping the positions in *left_out*.
+
+    Raise :class:`UnprojectableError` for a malformed entry.
+    """
+    for first in range(0, len(entries), _PARSE_CHUNK_SIZE):
+        parsed = []
+        for position, raw in entries[first : first + _PARSE_CHUNK_SIZE]:
             if position not in left_out:
                 try:
-                    read.append(projected(read_entry(position, raw)))
+                    parsed.append(projected(read_entry(position, raw)))
                 except Exception as error:
                     raise UnprojectableError(position, error) from error
-        yield from read
+        yield from parsed
 
 
 def projected(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
     """
-    *entry* with its typed event, which is read here unless it was *opened* before.
+    Return *entry* with its typed event, parsing the event unless *opened* already contains it.
 
-    It was judged, and is believed: the door checked signature and texts, and auditors check them again.
+    The event is not verified again: the door checked its signature and text, and auditors recheck them.
     """
-    position, _, by, raw, jws, refused, said = entry
-    rx = raw[_RX].decode()
-    if said is not None:
-        return _said(entry, said, rx)
-    told: _Told | Envelope
+    position, _, by, raw, jws, refused, summary = entry
+    rx = raw[_ARRIVAL_TIME_SLICE].decode()
+    if summary is not None:
+        return _from_summary(entry, summary, rx)
+    fields: _EventFields | Envelope
     if opened is None:
         kid, event_hash, payload = believe_jws(jws or b"")
-        told, time = _read(payload)
-        data = upcast(told.data)
+        fields, time = _parse_payload(payload)
+        data = upcast(fields.data)
     else:
-        event, told = opened
+        event, fields = opened
         kid, event_hash, time, data = event.kid, event.hash, format_instant(event.time), event.data
-    # By place, which takes half as long; tests hold every member to its name.
+    # Positional arguments take half as long as keywords. Tests check that each value lands in the right
+    # field.
     return ProjectedEntry(
         position,
         rx,
@@ -151,11 +156,11 @@ def projected(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
         "recorded" if refused is None else "refused",
         event_hash,
         kid,
-        told.seq,
-        told.id,
-        told.source,
-        told.type,
-        told.subject,
+        fields.seq,
+        fields.id,
+        fields.source,
+        fields.type,
+        fields.subject,
         time,
         data,
         None if refused is None else refused["code"],
@@ -163,20 +168,20 @@ def projected(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
     )
 
 
-def _said(entry: Entry, said: Mapping[str, Any], rx: str) -> ProjectedEntry:
+def _from_summary(entry: Entry, summary: Mapping[str, Any], rx: str) -> ProjectedEntry:
     refused = entry.refused or {}
     return ProjectedEntry(
         position=entry.position,
         rx=rx,
         by=entry.by,
         outcome="said",
-        hash=said["hash"],
-        kid=said["kid"],
-        seq=said["seq"],
-        id=said["id"],
+        hash=summary["hash"],
+        kid=summary["kid"],
+        seq=summary["seq"],
+        id=summary["id"],
         source="",
-        type=said["type"],
-        subject=said["subject"],
+        type=summary["type"],
+        subject=summary["subject"],
         time="",
         data=None,
         code=refused["code"],
@@ -184,36 +189,36 @@ def _said(entry: Entry, said: Mapping[str, Any], rx: str) -> ProjectedEntry:
     )
 
 
-class _Told(BaseModel):
-    """What read models take from an event; the rest of its envelope nobody looks at here."""
+class _EventFields(BaseModel):
+    """The event fields that projections use. The rest of the envelope is ignored."""
 
     model_config = ConfigDict(extra="ignore", strict=True)
     id: str
     source: str
     type: str
     subject: str
-    time: Annotated[str, StringConstraints(pattern=_INSTANT)]
+    time: Annotated[str, StringConstraints(pattern=_TIMESTAMP_PATTERN)]
     seq: int
     data: Any
 
 
 @cache
-def _told(name: str) -> SchemaValidator:
-    """The reader of a known event type, made when its first event comes."""
+def _event_validator(name: str) -> SchemaValidator:
+    """Return the validator for a known event type, building it on first use."""
     data = CONTRACTS[name].data
-    members: dict[str, Any] = {"type": (Literal[name], ...), "data": (data, ...)}
-    told = create_model(f"{data.__name__}Told", __base__=_Told, **members)
-    return cast("SchemaValidator", told.__pydantic_validator__)
+    fields: dict[str, Any] = {"type": (Literal[name], ...), "data": (data, ...)}
+    model = create_model(f"{data.__name__}Fields", __base__=_EventFields, **fields)
+    return cast("SchemaValidator", model.__pydantic_validator__)
 
 
-def _read(payload: bytes) -> tuple[_Told | Envelope, str]:
-    """The event of a payload, and its time as the log writes times."""
+def _parse_payload(payload: bytes) -> tuple[_EventFields | Envelope, str]:
+    """Parse *payload*, and return the event and its time in the log's timestamp format."""
     if (name := type_of(payload)) in CONTRACTS:
         try:
-            told: _Told = _told(name).validate_json(payload)
+            fields: _EventFields = _event_validator(name).validate_json(payload)
         except ValidationError:
             pass
         else:
-            return told, told.time
+            return fields, fields.time
     envelope = believe_envelope(payload)
     return envelope, format_instant(envelope.time)

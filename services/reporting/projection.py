@@ -1,4 +1,4 @@
-"""The writing side of a read model: its tables, its version, and how each event changes them."""
+"""The write side of a read model: its tables, its version, and the event handlers that update the tables."""
 
 from __future__ import annotations
 
@@ -26,9 +26,10 @@ Step = Callable[["ProjectedEntry", Any, "Rows"], None]
 
 class Projection:
     """
-    One read model: its name in both languages, and a function for each event type that changes its tables.
+    A read model's definition: its Vietnamese and English names, its tables, and a handler for each event type.
 
-    Raise *version* when the meaning of the rows changes. The read model is then rebuilt beside the old one.
+    Increment *version* when the meaning of the rows changes. The read model is then rebuilt alongside the old
+    one.
     """
 
     def __init__(self, name: str, vi: str, en: str, version: int, *tables: Table) -> None:
@@ -46,9 +47,9 @@ class Projection:
         self, *kinds: type[D], fills: bool = True
     ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
         """
-        Registers the decorated function for recorded events of these types.
+        Register the decorated function as the handler for recorded events of these types.
 
-        With ``fills=False`` such an event may leave the model as empty as it was.
+        Pass ``fills=False`` if handling such an event may leave the read model empty.
         """
 
         def register(step: Callable[[ProjectedEntry, D, Rows], None]) -> None:
@@ -63,41 +64,47 @@ class Projection:
         return register
 
     def on_all(self, step: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
-        """Registers the decorated function for every entry, refused ones included."""
+        """Register the decorated function as a handler for every log entry, including refused ones."""
         self.steps_of_all.append(step)
 
     def on_refused(self, step: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
-        """Registers the decorated function for every refused entry."""
+        """Register the decorated function as a handler for every refused log entry."""
         self.steps_of_refused.append(step)
 
 
 class Plan:
-    """Several projections combined: for each event type the functions of all of them, in order."""
+    """A dispatch table that maps each event type to the handlers of several projections, in order."""
 
     def __init__(self, projections: Iterable[Projection]) -> None:
         self.projections = tuple(projections)
         self.tables = tuple(table for p in self.projections for table in p.tables)
-        self._of_all = tuple(step for p in self.projections for step in p.steps_of_all)
-        self._of_refused = self._of_all + tuple(
+        self._steps_for_all = tuple(step for p in self.projections for step in p.steps_of_all)
+        self._steps_for_refused = self._steps_for_all + tuple(
             step for p in self.projections for step in p.steps_of_refused
         )
         kinds = {kind for p in self.projections for kind in p.steps}
         self._steps: Mapping[type, tuple[Step, ...]] = {
-            kind: self._of_all + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
+            kind: self._steps_for_all
+            + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
             for kind in kinds
         }
 
     def project(self, entry: ProjectedEntry, rows: Rows) -> None:
-        """Updates all read models with *entry*."""
+        """Update all read models with *entry*."""
         data, is_recorded = entry.data, entry.outcome == "recorded"
-        for step in self._steps.get(type(data), self._of_all) if is_recorded else self._of_refused:
+        for step in (
+            self._steps.get(type(data), self._steps_for_all)
+            if is_recorded
+            else self._steps_for_refused
+        ):
             step(entry, data, rows)
 
     def project_batch(self, entries: Iterable[ProjectedEntry], rows: Rows) -> None:
         """
-        Projects *entries* in order.
+        Apply *entries* to the read models in order.
 
-        After ``UnprojectableError`` the rows hold half an entry: forget them, and begin the batch again without it.
+        After ``UnprojectableError``, *rows* contains a partly applied entry. The caller must discard the
+        changes and restart the batch without that entry.
         """
         for entry in entries:
             try:
@@ -109,12 +116,12 @@ class Plan:
 
     @property
     def columns(self) -> dict[str, list[str]]:
-        """The columns of every table."""
+        """The column names of each table, by table name."""
         return {table.name: [column.name for column in table.columns] for table in self.tables}
 
     @property
     def version(self) -> str:
-        """Versions and columns of all projections as one text; when it changes, the read models are rebuilt."""
-        said = "\n".join(f"{p.name} {p.version}" for p in self.projections)
-        shape = "\n".join(f"{name} {','.join(of)}" for name, of in self.columns.items())
-        return hashlib.sha256(f"{said}\n{shape}".encode()).hexdigest()[:16]
+        """A hash of all projection versions and column names. The read models are rebuilt when the hash changes."""
+        versions = "\n".join(f"{p.name} {p.version}" for p in self.projections)
+        shape = "\n".join(f"{name} {','.join(columns)}" for name, columns in self.columns.items())
+        return hashlib.sha256(f"{versions}\n{shape}".encode()).hexdigest()[:16]

@@ -1,4 +1,4 @@
-"""Looking at the read models: one moment, one generation, through one door for all queries."""
+"""Consistent snapshots of the live read models, through which all queries read."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class NothingYetError(RetryError):
-    """No read model of this release was built yet."""
+    """An error raised when no read model has been built yet."""
 
     def __init__(self) -> None:
         super().__init__("no read model was built yet")
@@ -27,10 +27,11 @@ class NothingYetError(RetryError):
 
 class Reading:
     """
-    The live read models at one moment.
+    A consistent snapshot of the live read models.
 
-    All queries take one; what they answer together belongs together. ``position`` is how far the
-    log is followed, ``is_earlier`` whether a reader asked for that position rather than for now.
+    Every query takes a snapshot, so the results of several queries agree with each other. ``position`` is the
+    last projected log position. ``is_earlier`` is true if the client requested that position instead of the
+    latest.
     """
 
     def __init__(self, connection: Connection, generation: Generation) -> None:
@@ -40,77 +41,86 @@ class Reading:
         self.position = generation.position
         self.is_earlier = False
         self._columns = generation.columns
-        self._known: dict[tuple[object, ...], list[Row]] = {}
+        self._cache: dict[tuple[object, ...], list[Row]] = {}
 
     def table(self, table: Table) -> Table:
-        """The table as it is called in this generation, for statements of one's own."""
+        """Return this generation's copy of *table*, for use in custom SQL statements."""
         return table_of(self.generation, table)
 
     def one(self, table: Table, **equals: object) -> Row | None:
-        """The one row with these values, ``None`` when there is none."""
+        """Return the first row with the given column values, or ``None`` if there is none."""
         return next(iter(self.rows(table, **equals)), None)
 
     def rows(self, table: Table, **equals: object) -> list[Row]:
         """
-        All rows with these values, in order of the table's key.
+        Return all rows with the given column values, sorted by primary key.
 
-        A page asks for the same names, terms and rules many times: the answer of this moment is kept.
+        Results are cached for the life of the snapshot, because a page looks up the same names, terms and
+        rules many times.
         """
-        if not self._has(table):
+        if not self._has_table(table):
             return []
-        asked = (table.name, *equals.items())
-        if asked not in self._known:
-            found = self.connection.execute(self._select(table, equals)).mappings()
+        cache_key = (table.name, *equals.items())
+        if cache_key not in self._cache:
+            result = self.connection.execute(self._select(table, equals)).mappings()
             key = [column.name for column in table.primary_key]
-            rows: list[Row] = [self._whole(table, dict(row)) for row in found]
-            self._known[asked] = sorted(rows, key=lambda row: [row[name] for name in key])
-        return [*self._known[asked]]
+            rows: list[Row] = [self._fill_missing_columns(table, dict(row)) for row in result]
+            self._cache[cache_key] = sorted(rows, key=lambda row: [row[name] for name in key])
+        return [*self._cache[cache_key]]
 
     def newest(
         self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
     ) -> list[Row]:
-        """The last *most* rows by a column, newest first, of those before a value of it."""
-        if not self._has(table):
+        """Return up to *most* rows in descending order of column *by*, optionally only those below *before*."""
+        if not self._has_table(table):
             return []
         column = self.table(table).c[by]
         statement = self._select(table, equals).order_by(column.desc()).limit(most)
         if before is not None:
             statement = statement.where(column < before)
-        found = self.connection.execute(statement).mappings()
-        return [self._whole(table, dict(row)) for row in found]
+        result = self.connection.execute(statement).mappings()
+        return [self._fill_missing_columns(table, dict(row)) for row in result]
 
     def count(self, table: Table, **equals: object) -> int:
-        """How many rows have these values."""
-        if not self._has(table):
+        """Return the number of rows with the given column values."""
+        if not self._has_table(table):
             return 0
-        here = self.table(table)
-        statement = select(func.count()).select_from(here).where(*_equal(here, equals))
+        generation_table = self.table(table)
+        statement = (
+            select(func.count())
+            .select_from(generation_table)
+            .where(*_equality_conditions(generation_table, equals))
+        )
         return self.connection.execute(statement).scalar_one()
 
-    def _has(self, table: Table) -> bool:
-        """Whether this generation has the table: one that is being replaced lacks those of a newer release."""
+    def _has_table(self, table: Table) -> bool:
+        """Return whether this generation has *table*. A generation from an older release lacks newer tables."""
         return table.name in self._columns
 
     def _select(self, table: Table, equals: dict[str, object]) -> Select[Any]:
-        here = self.table(table)
-        # A generation that is being replaced may lack a column that a newer version has.
-        there = self._columns[table.name]
-        columns = [here.c[name] for name in there if name in here.c]
-        return select(*columns).where(*_equal(here, equals))
+        generation_table = self.table(table)
+        # A generation from an older release may lack newer columns.
+        stored_columns = self._columns[table.name]
+        columns = [
+            generation_table.c[name] for name in stored_columns if name in generation_table.c
+        ]
+        return select(*columns).where(*_equality_conditions(generation_table, equals))
 
-    def _whole(self, table: Table, row: dict[str, Any]) -> Row:
+    def _fill_missing_columns(self, table: Table, row: dict[str, Any]) -> Row:
         if len(row) == len(table.columns):
             return row
         return {**{column.name: None for column in table.columns}, **row}
 
 
-def _equal(here: Table, equals: dict[str, object]) -> list[ColumnElement[bool]]:
-    return [here.c[name] == value for name, value in equals.items()]
+def _equality_conditions(
+    generation_table: Table, equals: dict[str, object]
+) -> list[ColumnElement[bool]]:
+    return [generation_table.c[name] == value for name, value in equals.items()]
 
 
 @contextmanager
 def reading(engine: Engine) -> Iterator[Reading]:
-    """The live read models in one reading transaction; ``NothingYetError`` before the first start."""
+    """Yield a snapshot of the live read models. Raise ``NothingYetError`` if the projector has never started."""
     with looking(engine) as connection:
         generation = live_generation(connection)
         if generation is None:

@@ -1,8 +1,8 @@
 """
-Rebuilding all read models beside the live ones, and switching in one transaction.
+Rebuilding of all read models alongside the live ones, followed by an atomic switch.
 
-The old generation is kept for going back; older ones are dropped. Nobody ever sees an empty or
-half-built table, since readers ask once per request which generation is live.
+The previous generation is kept for rollback, and older ones are dropped. Readers never see an empty or
+half-built table, because they look up the live generation once per request.
 """
 
 from __future__ import annotations
@@ -41,14 +41,14 @@ if TYPE_CHECKING:
     from services.reporting.projection import Projection
 
 Pages = Callable[[int, int], Sequence[tuple[int, bytes]]]
-"""``pages(after, most)``: at most so many entries after a position, with their positions."""
+"""A function ``pages(after, most)`` that returns up to *most* (position, entry) pairs after position *after*."""
 
 MOST = 1000
-"""Entries in one transaction."""
+"""The maximum number of entries per transaction."""
 
 
 class NothingKeptError(StopError):
-    """There is no earlier generation to go back to."""
+    """An error raised when there is no previous generation to roll back to."""
 
     def __init__(self) -> None:
         super().__init__("no earlier generation is kept")
@@ -56,7 +56,7 @@ class NothingKeptError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Rebuilt:
-    """What a rebuild made: the generation, its position, and how quickly."""
+    """The result of a rebuild: the generation number, the log position reached, and the duration."""
 
     generation: int
     position: int
@@ -64,12 +64,12 @@ class Rebuilt:
 
     @property
     def per_second(self) -> int:
-        """Entries projected per second."""
+        """The number of entries projected per second."""
         return round(self.position / self.seconds) if self.seconds else 0
 
 
 def switch(connection: Connection, new: Generation) -> None:
-    """Make *new* live in this transaction; the live one is kept, those kept before are dropped."""
+    """Make generation *new* live in this transaction, keep the previous one for rollback, and drop older ones."""
     lock_changes(connection)
     for old in all_generations(connection):
         if old.state == "kept":
@@ -81,10 +81,10 @@ def switch(connection: Connection, new: Generation) -> None:
 
 def rebuild(engine: Engine, pages: Pages, projections: Iterable[Projection] = ALL) -> Rebuilt:
     """
-    Build a new generation from position 1 and switch to it when it is not behind the live one.
+    Build a new generation from position 1, and make it live once it has caught up with the live one.
 
-    Strict: an entry that cannot be projected ends the rebuild, and the live generation stays, unless
-    it is parked there too.
+    An entry that cannot be projected aborts the rebuild and leaves the live generation in place, unless the
+    live generation has parked that entry too.
     """
     prepare(engine)
     plan = Plan(projections)
@@ -106,21 +106,22 @@ def build_beside(
     engine: Engine, pages: Pages, projections: Iterable[Projection] = ALL
 ) -> Rebuilt | None:
     """
-    Build a generation of this release beside the live one, without switching; ``None`` when the live one is of it.
+    Build a generation for this release alongside the live one, without switching to it.
 
-    One that was begun before is gone on with. The release's own projector takes it up and switches, as
-    :func:`switch_when_level` does.
+    Return ``None`` if the live generation already matches this release. A partly built generation is resumed.
+    This release's projector later continues the generation and makes it live, as :func:`switch_when_level`
+    does.
     """
     prepare(engine)
     plan = Plan(projections)
     began = time.perf_counter()
     with writing(engine) as connection:
         lock_changes(connection)
-        new = _begun(connection, plan)
+        new = _resume_or_create_generation(connection, plan)
     if new is None:
         return None
     try:
-        position = _fill(engine, pages, plan, new, new.position)
+        position = _project_pages(engine, pages, plan, new, new.position)
     except Exception:
         with writing(engine) as connection:
             lock_changes(connection)
@@ -130,28 +131,28 @@ def build_beside(
 
 
 def switch_when_level(engine: Engine, built: Rebuilt) -> bool:
-    """Make a generation that was built beside live, unless it is behind the live one; whether it was."""
+    """Make the generation *built* live unless it lags behind the live one, and return whether it went live."""
     with writing(engine) as connection:
-        found = next(g for g in all_generations(connection) if g.number == built.generation)
-    return _go_live(engine, found, built.position)
+        generation = next(g for g in all_generations(connection) if g.number == built.generation)
+    return _go_live_if_caught_up(engine, generation, built.position)
 
 
-def _begun(connection: Connection, plan: Plan) -> Generation | None:
-    """The generation to build, begun now or before; others that were begun are dropped."""
+def _resume_or_create_generation(connection: Connection, plan: Plan) -> Generation | None:
+    """Return the generation to build, resuming or creating it, and drop unfinished generations of other versions."""
     live = live_generation(connection)
     if live is None or live.version == plan.version:
         return None
-    mine: Generation | None = None
-    for one in all_generations(connection):
-        if one.state == "building" and one.version == plan.version:
-            mine = one
-        elif one.state == "building":
-            drop_generation(connection, one)
-    return mine or create_generation(connection, "building", plan.version)
+    resumable: Generation | None = None
+    for generation in all_generations(connection):
+        if generation.state == "building" and generation.version == plan.version:
+            resumable = generation
+        elif generation.state == "building":
+            drop_generation(connection, generation)
+    return resumable or create_generation(connection, "building", plan.version)
 
 
 def go_back(engine: Engine) -> int:
-    """Make the kept generation live again, and the live one the kept; the generation's number."""
+    """Swap the live generation with the previous one, and return the number of the generation that is now live."""
     with writing(engine) as connection:
         lock_changes(connection)
         states = {g.state: g for g in all_generations(connection)}
@@ -164,29 +165,29 @@ def go_back(engine: Engine) -> int:
 
 
 def _catch_up(engine: Engine, pages: Pages, plan: Plan, new: Generation) -> int:
-    """Fill and go live; the live generation may move on meanwhile."""
+    """Fill generation *new* and make it live, repeating while the live generation advances in the meantime."""
     position = 0
     while True:
-        reached = _fill(engine, pages, plan, new, position)
-        if _go_live(engine, new, reached):
+        reached = _project_pages(engine, pages, plan, new, position)
+        if _go_live_if_caught_up(engine, new, reached):
             return reached
         if reached == position:
             raise LogCorruptError(position + 1, "an entry that the live read models have")
         position = reached
 
 
-def _fill(engine: Engine, pages: Pages, plan: Plan, new: Generation, position: int) -> int:
+def _project_pages(engine: Engine, pages: Pages, plan: Plan, new: Generation, position: int) -> int:
     rows = Rows(new.number, plan.tables)
     with looking(engine) as connection:
         live = live_generation(connection)
-        known_bad = _parked_in(connection, live) if live else {}
+        known_bad = _read_parked_entries(connection, live) if live else {}
     while page := pages(position, MOST):
         if page[0][0] != position + 1:
             raise LogCorruptError(position + 1, "the next entry", f"position {page[0][0]}")
         left_out: dict[int, str] = {}
         while True:
             try:
-                _write(engine, plan, rows, new, position, page, left_out)
+                _write_page(engine, plan, rows, new, position, page, left_out)
                 break
             except UnprojectableError as error:
                 if error.position not in known_bad:
@@ -197,7 +198,7 @@ def _fill(engine: Engine, pages: Pages, plan: Plan, new: Generation, position: i
     return position
 
 
-def _write(
+def _write_page(
     engine: Engine,
     plan: Plan,
     rows: Rows,
@@ -214,7 +215,7 @@ def _write(
         rows.flush()
 
 
-def _go_live(engine: Engine, new: Generation, position: int) -> bool:
+def _go_live_if_caught_up(engine: Engine, new: Generation, position: int) -> bool:
     with writing(engine) as connection:
         lock_changes(connection)
         live = live_generation(connection)
@@ -224,9 +225,9 @@ def _go_live(engine: Engine, new: Generation, position: int) -> bool:
         return True
 
 
-def _parked_in(connection: Connection, live: Generation) -> dict[int, str]:
-    found = connection.execute(select(table_of(live.number, parked)))
-    return {row.position: row.reason for row in found}
+def _read_parked_entries(connection: Connection, live: Generation) -> dict[int, str]:
+    rows = connection.execute(select(table_of(live.number, parked)))
+    return {row.position: row.reason for row in rows}
 
 
 def _set_state(connection: Connection, number: int, state: str) -> None:

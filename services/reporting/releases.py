@@ -1,4 +1,4 @@
-"""The list of what each release publishes of the read models; ``python -m services.reporting.releases`` writes it down."""
+"""The list of read-model versions in each release. Run ``python -m services.reporting.releases`` to update it."""
 
 from __future__ import annotations
 
@@ -14,11 +14,15 @@ KEPT: Final = Path(prints.__file__).with_name(prints.RELEASES)
 
 
 def releases_text(release: str) -> str:
-    """The list as it is kept, with today's read models under *release* unless an earlier one publishes the same."""
-    listed = {name: of for name, of in prints.releases().items() if name != release}
-    today = versions()
-    if today not in listed.values():
-        listed[release] = today
+    """Return the list as JSON, with the current versions under *release* unless another release has the same ones."""
+    listed = {
+        name: release_versions
+        for name, release_versions in prints.releases().items()
+        if name != release
+    }
+    current = versions()
+    if current not in listed.values():
+        listed[release] = current
     return json.dumps(listed, indent=1) + "\n"
 
 

@@ -1,8 +1,8 @@
 """
-The unit of work of the projections: rows changed in memory, written once per batch.
+The projections' unit of work: rows are changed in memory and written once per batch.
 
-One writer owns a generation's rows (a second one is fenced by the position), so what was read or
-written stays in memory from batch to batch.
+Only one writer owns a generation's rows (the stored log position fences off a second one), so rows that were
+read or written can stay cached between batches.
 """
 
 from __future__ import annotations
@@ -24,17 +24,17 @@ if TYPE_CHECKING:
 Row = Mapping[str, Any]
 Key = tuple[Any, ...]
 
-_MOST_LOADED: Final = 5_000
-_MOST_KEPT: Final = 2 * _MOST_LOADED
+_MAX_PRELOADED_ROWS: Final = 5_000
+_MAX_CACHED_ROWS: Final = 2 * _MAX_PRELOADED_ROWS
 _MISSING: Final[Any] = object()
 
 
 class Rows:
     """
-    The rows of one generation, as the batch in hand has left them.
+    The rows of one generation of read models, including the current batch's unwritten changes.
 
-    Rows are never changed in place: ``put`` and ``change`` set new ones. A batch that fails is
-    forgotten as a whole and begun again.
+    Rows are never mutated: ``put`` and ``change`` replace them. A failed batch is discarded entirely and
+    restarted.
     """
 
     def __init__(
@@ -43,38 +43,38 @@ class Rows:
         tables: Iterable[Table],
         elsewhere: Mapping[str, Callable[[list[Row]], None]] = MappingProxyType({}),
     ) -> None:
-        """Rows of appended tables named in *elsewhere* are given to what stands there and not written."""
+        """Pass the rows of each append-only table named in *elsewhere* to its callback instead of the database."""
         self._stores = {
-            table.name: _Store(table, table_of(generation, table), elsewhere.get(table.name))
+            table.name: _TableCache(table, table_of(generation, table), elsewhere.get(table.name))
             for table in tables
         }
         self._connection: Connection | None = None
 
     def begin(self, connection: Connection) -> None:
-        """Work in this transaction from here on."""
+        """Use *connection* and its transaction for subsequent reads and writes."""
         self._connection = connection
 
     def get(self, table: Table, *key: object) -> Row | None:
-        """The row under a key, ``None`` when there is none."""
+        """Return the row with this primary key, or ``None`` if there is none."""
         store = self._stores[table.name]
-        row = store.kept.get(key, _MISSING)
+        row = store.cache.get(key, _MISSING)
         if row is _MISSING:
-            row = None if store.complete else store.load(self._here, key)
+            row = None if store.is_fully_loaded else store.load(self._batch_connection, key)
         found: Row | None = row
         return found
 
     def put(self, table: Table, **values: object) -> None:
-        """Set the whole row; columns that are not named are empty."""
+        """Insert or replace a whole row. Omitted columns are set to ``None``."""
         store = self._stores[table.name]
-        # Most name every column, and the names are as many as the columns.
+        # Most callers pass every column, in which case no defaults need to be merged in.
         row = values if len(values) == store.width else store.blank | values
         key = store.key_of(row)
         store.pending[key] = row
         if not store.appended:
-            store.kept[key] = row
+            store.cache[key] = row
 
     def change(self, table: Table, *key: object, **values: object) -> None:
-        """Set these columns of the row under a key, a new row when there is none."""
+        """Update the given columns of the row with this primary key, creating the row if needed."""
         store = self._stores[table.name]
         before = self.get(table, *key)
         if before is None:
@@ -82,36 +82,36 @@ class Rows:
         store.set(key, {**before, **values})
 
     def delete(self, table: Table, *key: object) -> None:
-        """Remove the row under a key, if there is one."""
+        """Delete the row with this primary key, if there is one."""
         if self.get(table, *key) is not None:
             self._stores[table.name].set(key, None)
 
     def where(self, table: Table, **equals: object) -> list[Row]:
-        """All rows in which these columns have these values, in order of their keys."""
+        """Return all rows that have the given column values, sorted by primary key."""
         store = self._stores[table.name]
-        if store.complete or store.load_all(self._here):
-            candidates: Iterable[Row | None] = store.kept.values()
+        if store.is_fully_loaded or store.load_all(self._batch_connection):
+            candidates: Iterable[Row | None] = store.cache.values()
         else:
-            stored = store.stored(self._here, equals)
-            candidates = {**stored, **store.kept}.values()
-        wanted = equals.items()
-        rows = [r for r in candidates if r is not None and all(r[n] == v for n, v in wanted)]
+            stored = store.select_rows(self._batch_connection, equals)
+            candidates = {**stored, **store.cache}.values()
+        filters = equals.items()
+        rows = [r for r in candidates if r is not None and all(r[n] == v for n, v in filters)]
         return sorted(rows, key=lambda row: [str(row[name]) for name in store.key])
 
     def flush(self) -> None:
-        """Write all that was changed, one statement per table."""
+        """Write all pending changes to the database, with one statement per table."""
         for store in self._stores.values():
-            store.flush(self._here)
+            store.flush(self._batch_connection)
         for store in self._stores.values():
-            store.bound()
+            store.limit_cache()
 
     def forget(self) -> None:
-        """Forget everything in memory, as after a transaction that did not commit."""
+        """Discard all cached rows and pending changes, for example after a rollback."""
         for store in self._stores.values():
             store.forget()
 
     @property
-    def _here(self) -> Connection:
+    def _batch_connection(self) -> Connection:
         if self._connection is None:
             msg = "rows are read and written inside a batch only"
             raise RuntimeError(msg)
@@ -123,55 +123,57 @@ def _key_getter(names: list[str]) -> Callable[[Row], Key]:
     return get if len(names) > 1 else lambda row: (get(row),)
 
 
-class _Store:
-    """The rows of one table: ``kept`` is what is known of it, ``pending`` what is to be written."""
+class _TableCache:
+    """The row cache and the pending writes of one table."""
 
     def __init__(
-        self, plain: Table, table: Table, elsewhere: Callable[[list[Row]], None] | None
+        self, base_table: Table, table: Table, elsewhere: Callable[[list[Row]], None] | None
     ) -> None:
         self.table = table
         self.elsewhere = elsewhere
-        self.names = [column.name for column in plain.columns]
-        self.key = [column.name for column in plain.primary_key]
+        self.names = [column.name for column in base_table.columns]
+        self.key = [column.name for column in base_table.primary_key]
         self.width = len(self.names)
         self.blank: dict[str, Any] = dict.fromkeys(self.names)
         self.key_of = _key_getter(self.key)
-        self.appended = bool(plain.info.get(APPENDED))
-        self.kept: dict[Key, Row | None] = {}
+        self.appended = bool(base_table.info.get(APPENDED))
+        self.cache: dict[Key, Row | None] = {}
         self.pending: dict[Key, Row | None] = {}
-        self.complete = False
+        self.is_fully_loaded = False
         self.writer: Writer | None = None
         self._may_load = not self.appended
 
     def set(self, key: Key, row: Row | None) -> None:
         self.pending[key] = row
         if not self.appended:
-            self.kept[key] = row
+            self.cache[key] = row
 
     def load(self, connection: Connection, key: Key) -> Row | None:
         if self.load_all(connection):
-            return self.kept.get(key)
-        found = self.stored(connection, dict(zip(self.key, key, strict=True)))
-        row = found.get(key)
-        self.kept[key] = row
+            return self.cache.get(key)
+        matches = self.select_rows(connection, dict(zip(self.key, key, strict=True)))
+        row = matches.get(key)
+        self.cache[key] = row
         return row
 
     def load_all(self, connection: Connection) -> bool:
-        """Take the whole table into memory if it is small; most read models always are."""
+        """Load the whole table into the cache if it is small, as most are, and return whether it was loaded."""
         if not self._may_load:
             return False
         self._may_load = False
         count = connection.execute(select(func.count()).select_from(self.table)).scalar_one()
-        if count > _MOST_LOADED:
+        if count > _MAX_PRELOADED_ROWS:
             return False
-        self.kept = {**self.stored(connection, {}), **self.kept}
-        self.complete = True
+        self.cache = {**self.select_rows(connection, {}), **self.cache}
+        self.is_fully_loaded = True
         return True
 
-    def stored(self, connection: Connection, equals: Mapping[str, object]) -> dict[Key, Row | None]:
+    def select_rows(
+        self, connection: Connection, equals: Mapping[str, object]
+    ) -> dict[Key, Row | None]:
         columns = self.table.c
-        wanted = [columns[name] == value for name, value in equals.items()]
-        rows = connection.execute(select(self.table).where(*wanted)).mappings()
+        conditions = [columns[name] == value for name, value in equals.items()]
+        rows = connection.execute(select(self.table).where(*conditions)).mappings()
         return {tuple(row[name] for name in self.key): dict(row) for row in rows}
 
     def flush(self, connection: Connection) -> None:
@@ -191,14 +193,14 @@ class _Store:
             self.writer.write(connection, rows)
         self.pending.clear()
 
-    def bound(self) -> None:
-        """Keep memory in bounds; what is dropped is read again when it is wanted."""
-        if len(self.kept) > _MOST_KEPT:
-            self.kept.clear()
-            self.complete = False
+    def limit_cache(self) -> None:
+        """Clear the cache if it exceeds its size limit. Evicted rows are reloaded on demand."""
+        if len(self.cache) > _MAX_CACHED_ROWS:
+            self.cache.clear()
+            self.is_fully_loaded = False
 
     def forget(self) -> None:
-        self.kept.clear()
+        self.cache.clear()
         self.pending.clear()
-        self.complete = False
+        self.is_fully_loaded = False
         self._may_load = not self.appended

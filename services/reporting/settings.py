@@ -11,10 +11,14 @@ from thidua.service.settings import Settings
 
 
 class ReadingSettings(Settings):
-    """The settings of who only reads the archive, projector and pages: the common ones, and where it is."""
+    """The settings of processes that only read the archive (projector and portal): common settings plus its location."""
 
     archive_dir: Path = Path("thidua-archive")
-    """Folder of the archive; its part ``archive/`` may be published."""
+    """The archive directory. Its ``archive/`` subdirectory may be published."""
 
     voting_page: Annotated[str, Field(pattern=r"^(/|https?://[A-Za-z0-9.:\[\]-]+)?$")] = ""
-    """Where browsers reach the voting page (the ballots service): ``/`` at the pages' own address; empty: no page links to it."""
+    """
+    The base URL at which browsers reach the voting page (the ballots service).
+
+    Use ``/`` for the same origin as the portal. If empty, no page links to the voting page.
+    """

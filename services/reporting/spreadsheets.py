@@ -1,4 +1,4 @@
-"""Rows as CSV and XLSX for people with other tools: numbers stay numbers, and no text runs as a formula."""
+"""CSV and XLSX export that keeps numbers numeric and prevents text from running as a formula."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 Cell: TypeAlias = str | int | Decimal | date | None
-"""What stands in a cell; a moment is a ``datetime`` in Vietnam's time without a zone."""
+"""The value of a spreadsheet cell. A timestamp is a naive ``datetime`` in Vietnam's time zone."""
 
 XLSX: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV: Final = "text/csv; charset=utf-8"
 _BOM: Final = "\ufeff"
-_FORMULA: Final = ("=", "+", "-", "@", "\t", "\r")
-_NEGATIVE: Final = re.compile(r"-[0-9]+(?:\.[0-9]+)?")
-_MOST_CELL: Final = 32_767
-_WIDTH: Final = 18
+_FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r")
+_NEGATIVE_NUMBER: Final = re.compile(r"-[0-9]+(?:\.[0-9]+)?")
+_MAX_CELL_LENGTH: Final = 32_767
+_COLUMN_WIDTH: Final = 18
 
 
 class Sheet(NamedTuple):
-    """A sheet of a workbook: its name, its headings, its rows."""
+    """A worksheet's name, column headings and rows."""
 
     name: str
     head: Sequence[str]
@@ -36,7 +36,7 @@ class Sheet(NamedTuple):
 
 
 def csv_file(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
-    """A CSV file as a spreadsheet opens it: UTF-8 that says so, a dot in numbers, days as in ISO 8601."""
+    """Return a CSV file for spreadsheet programs: UTF-8 with a BOM, decimal points, and ISO 8601 dates."""
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
     writer.writerow([csv_cell(name) for name in head])
@@ -45,7 +45,7 @@ def csv_file(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
 
 
 def csv_cell(value: Cell) -> str:
-    """A value as CSV holds it; text that would run as a formula begins with an apostrophe."""
+    """Format *value* for CSV, prefixing an apostrophe to text that would run as a formula."""
     if value is None:
         return ""
     if isinstance(value, bool):
@@ -54,45 +54,47 @@ def csv_cell(value: Cell) -> str:
         return value.isoformat(sep=" ")
     if not isinstance(value, str):
         return str(value)
-    runs = value.startswith(_FORMULA) and not _NEGATIVE.fullmatch(value)
-    return f"'{value}" if runs else value
+    is_formula = value.startswith(_FORMULA_PREFIXES) and not _NEGATIVE_NUMBER.fullmatch(value)
+    return f"'{value}" if is_formula else value
 
 
 def workbook(title: str, sheets: Iterable[Sheet], created: datetime | None = None) -> bytes:
-    """An XLSX workbook, by default made now; the same sheets and the same moment give the same bytes."""
+    """Return an XLSX workbook. The same sheets and *created* time (default: now) produce the same bytes."""
     out = io.BytesIO()
     options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     book = xlsxwriter.Workbook(out, {**options, "remove_timezone": True})
-    when = {} if created is None else {"created": created.replace(tzinfo=None)}
-    book.set_properties({"title": title, **when})
+    created_property = {} if created is None else {"created": created.replace(tzinfo=None)}
+    book.set_properties({"title": title, **created_property})
     formats = {
         "head": book.add_format({"bold": True, "bg_color": "#F4F4F2"}),
         "moment": book.add_format({"num_format": "dd/mm/yyyy hh:mm:ss"}),
         "day": book.add_format({"num_format": "dd/mm/yyyy"}),
         "points": book.add_format({"num_format": "0.0##"}),
     }
-    for one in sheets:
-        sheet = book.add_worksheet(one.name)
+    for source in sheets:
+        sheet = book.add_worksheet(source.name)
         sheet.freeze_panes(1, 0)
-        sheet.set_column(0, max(len(one.head) - 1, 0), _WIDTH)
-        for at, name in enumerate(one.head):
-            sheet.write_string(0, at, name, formats["head"])
-        for line, row in enumerate(one.rows, 1):
-            for at, value in enumerate(row):
-                _write(sheet, line, at, value, formats)
+        sheet.set_column(0, max(len(source.head) - 1, 0), _COLUMN_WIDTH)
+        for column_index, name in enumerate(source.head):
+            sheet.write_string(0, column_index, name, formats["head"])
+        for row_index, row in enumerate(source.rows, 1):
+            for column_index, value in enumerate(row):
+                _write_cell(sheet, row_index, column_index, value, formats)
     book.close()
     return out.getvalue()
 
 
-def _write(sheet: Any, line: int, at: int, value: Cell, formats: dict[str, Any]) -> None:
+def _write_cell(
+    sheet: Any, row_index: int, column_index: int, value: Cell, formats: dict[str, Any]
+) -> None:
     if isinstance(value, bool):
-        sheet.write_boolean(line, at, value)
+        sheet.write_boolean(row_index, column_index, value)
     elif isinstance(value, int):
-        sheet.write_number(line, at, value)
+        sheet.write_number(row_index, column_index, value)
     elif isinstance(value, Decimal):
-        sheet.write_number(line, at, float(value), formats["points"])
+        sheet.write_number(row_index, column_index, float(value), formats["points"])
     elif isinstance(value, date):
-        form = formats["moment" if isinstance(value, datetime) else "day"]
-        sheet.write_datetime(line, at, value, form)
+        cell_format = formats["moment" if isinstance(value, datetime) else "day"]
+        sheet.write_datetime(row_index, column_index, value, cell_format)
     elif value is not None:
-        sheet.write_string(line, at, value[:_MOST_CELL])
+        sheet.write_string(row_index, column_index, value[:_MAX_CELL_LENGTH])

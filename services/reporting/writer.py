@@ -1,4 +1,4 @@
-"""How a batch's rows reach a table: each database's quickest way, in the transaction that moves the position."""
+"""Bulk writes of a batch's rows, using each database's fastest method, in the transaction that advances the position."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ if TYPE_CHECKING:
 
 class Writer:
     """
-    The statements of one table, made once.
+    The bulk write and delete statements of one table, built once.
 
-    Rows of an appended table are new ones, and PostgreSQL takes them by COPY; all others replace what stands
-    under their key.
+    Rows of an append-only table are always new, so PostgreSQL loads them with COPY. All other rows are
+    upserted by primary key.
     """
 
     def __init__(self, table: Table, dialect: Dialect) -> None:
         columns = list(table.columns)
-        self._values_of = itemgetter(*(column.name for column in columns))
-        self._documents = [
+        self._get_values = itemgetter(*(column.name for column in columns))
+        self._json_column_indexes = [
             n for n, column in enumerate(columns) if isinstance(column.type, Document)
         ]
         self._appended = bool(table.info.get(APPENDED))
@@ -33,60 +33,63 @@ class Writer:
         quote = dialect.identifier_preparer.quote
         names = [quote(column.name) for column in columns]
         key = [quote(column.name) for column in table.primary_key]
-        mark = "%s" if self._on_postgres else "?"
+        placeholder = "%s" if self._on_postgres else "?"
         into = f"{quote(table.name)} ({', '.join(names)})"
         if self._on_postgres:
-            # The type json keeps a document's text as it is; jsonb would write it anew.
-            typed = (
-                f"{quote(one.name)} {'json' if n in self._documents else one.type.compile(dialect)}"
-                for n, one in enumerate(columns)
+            # The json type preserves a document's text, whereas jsonb would reformat it.
+            typed_columns = (
+                f"{quote(column.name)} {'json' if n in self._json_column_indexes else column.type.compile(dialect)}"
+                for n, column in enumerate(columns)
             )
-            given = f"SELECT * FROM json_to_recordset(%s::json) AS given ({', '.join(typed)})"  # noqa: S608 - our own names
+            row_source = (
+                f"SELECT * FROM json_to_recordset(%s::json) AS given ({', '.join(typed_columns)})"  # noqa: S608 - identifiers come from the table definitions
+            )
         else:
-            given = f"VALUES ({', '.join(mark for _ in columns)})"
-        others = [name for name in names if name not in key]
-        sets = ", ".join(f"{name} = excluded.{name}" for name in others)
-        instead = f"UPDATE SET {sets}" if others else "NOTHING"
-        conflict = "" if self._appended else f" ON CONFLICT ({', '.join(key)}) DO {instead}"
-        self._copy = f"COPY {into} FROM STDIN"
-        self._write = f"INSERT INTO {into} {given}{conflict}"
-        matches = " AND ".join(f"{name} = {mark}" for name in key)
-        self._delete = f"DELETE FROM {quote(table.name)} WHERE {matches}"  # noqa: S608 - our own names
+            row_source = f"VALUES ({', '.join(placeholder for _ in columns)})"
+        value_columns = [name for name in names if name not in key]
+        assignments = ", ".join(f"{name} = excluded.{name}" for name in value_columns)
+        conflict_action = f"UPDATE SET {assignments}" if value_columns else "NOTHING"
+        conflict = "" if self._appended else f" ON CONFLICT ({', '.join(key)}) DO {conflict_action}"
+        self._copy_sql = f"COPY {into} FROM STDIN"
+        self._insert_sql = f"INSERT INTO {into} {row_source}{conflict}"
+        matches = " AND ".join(f"{name} = {placeholder}" for name in key)
+        self._delete_sql = f"DELETE FROM {quote(table.name)} WHERE {matches}"  # noqa: S608 - identifiers come from the table definitions
 
     def write(self, connection: Connection, rows: Sequence[Mapping[str, Any]]) -> None:
-        """Write whole rows."""
+        """Insert or replace complete rows."""
         if not self._on_postgres:
-            connection.exec_driver_sql(self._write, list(self._values(rows)))
+            connection.exec_driver_sql(self._insert_sql, list(self._to_parameters(rows)))
         elif self._appended:
-            self._append(connection, rows)
+            self._copy_rows(connection, rows)
         else:
-            # One JSON text costs a third of what the driver takes for an array of each column.
-            connection.exec_driver_sql(self._write, (as_json(rows),))
+            # Sending one JSON string takes a third of the time that the driver needs for one array per
+            # column.
+            connection.exec_driver_sql(self._insert_sql, (as_json(rows),))
 
     def delete(self, connection: Connection, keys: list[tuple[Any, ...]]) -> None:
-        """Remove the rows under *keys*."""
-        connection.exec_driver_sql(self._delete, keys)
+        """Delete the rows with these primary keys."""
+        connection.exec_driver_sql(self._delete_sql, keys)
 
-    def _append(self, connection: Connection, rows: Sequence[Mapping[str, Any]]) -> None:
-        import psycopg  # noqa: PLC0415 - SQLite needs none of it
+    def _copy_rows(self, connection: Connection, rows: Sequence[Mapping[str, Any]]) -> None:
+        import psycopg  # noqa: PLC0415 - not needed with SQLite
 
         driver: Any = connection.connection.driver_connection
         try:
-            with driver.cursor() as cursor, cursor.copy(self._copy) as copy:
-                for values in self._values(rows):
+            with driver.cursor() as cursor, cursor.copy(self._copy_sql) as copy:
+                for values in self._to_parameters(rows):
                     copy.write_row(values)
         except psycopg.Error as error:
-            # The library has no COPY of its own.
-            raise raised_by_driver(connection, self._copy, error) from error
+            # COPY bypasses SQLAlchemy, so the driver's error must be wrapped here.
+            raise raised_by_driver(connection, self._copy_sql, error) from error
 
-    def _values(self, rows: Sequence[Mapping[str, Any]]) -> Iterator[tuple[Any, ...]]:
-        """The rows as the database takes them, documents as JSON text."""
-        if not self._documents:
-            yield from map(self._values_of, rows)
+    def _to_parameters(self, rows: Sequence[Mapping[str, Any]]) -> Iterator[tuple[Any, ...]]:
+        """Yield each row as a tuple of database parameters, with documents serialised as JSON."""
+        if not self._json_column_indexes:
+            yield from map(self._get_values, rows)
             return
         for row in rows:
-            values = list(self._values_of(row))
-            for place in self._documents:
-                if (value := values[place]) is not None:
-                    values[place] = as_json(value)
+            values = list(self._get_values(row))
+            for index in self._json_column_indexes:
+                if (value := values[index]) is not None:
+                    values[index] = as_json(value)
             yield tuple(values)

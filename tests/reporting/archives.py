@@ -1,4 +1,4 @@
-"""Archives for tests: made-up entries are believed to be signed by whom they say."""
+"""Test archives that accept entries without verifying their signatures."""
 
 from __future__ import annotations
 
@@ -19,21 +19,21 @@ ORIGIN = "sandbox/test/p0"
 
 
 class Believing(Authenticity):
-    """Believes every entry: the tests' entries carry signatures that are made up."""
+    """An authenticity checker that accepts every entry, because test entries have dummy signatures."""
 
     def take(self, entry: Entry, *, signatures: bool = True) -> None:
-        """Take the entry as it is."""
+        """Accept the entry without checks."""
         self.position = entry.position
 
 
 @cache
 def signer() -> NoteSigner:
-    """The key under the checkpoints of this test run."""
+    """Return the checkpoint signer of this test run."""
     return NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
 
 
 def archive_in(folder: Path) -> Archive:
-    """An archive that is its folder's writer."""
+    """Return a started archive that is the writer of *folder*."""
     archive = Archive(folder, signer(), lambda: Believing(ORIGIN))
     archive.start()
     return archive

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)])
 def new_engine(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Callable[[], Engine]]:
-    """Engines on empty databases, as many as a test asks for."""
+    """Yield a factory that returns an engine for a new, empty database on each call."""
     engines: list[Engine] = []
 
     def on_sqlite() -> Engine:
@@ -38,19 +38,19 @@ def new_engine(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Calla
 
 @pytest.fixture
 def engine(new_engine: Callable[[], Engine]) -> Engine:
-    """An engine on an empty database."""
+    """Return an engine for an empty database."""
     return new_engine()
 
 
 @pytest.fixture(scope="session")
 def year() -> Entries:
-    """The year 2020 as entries."""
+    """Return the log entries of the sample year 2020."""
     return year_2020()
 
 
 @pytest.fixture(scope="session")
 def followed(year: Entries, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The file of a SQLite database that has followed the year 2020."""
+    """Return the path of a SQLite database with the read models of the sample year 2020."""
     path = tmp_path_factory.mktemp("followed") / "read.sqlite3"
     engine = open_engine(f"sqlite:///{path}")
     follow(engine, year)
@@ -60,7 +60,7 @@ def followed(year: Entries, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture
 def told(engine: Engine, year: Entries, followed: Path) -> Engine:
-    """A database that has followed the year 2020."""
+    """Return an engine for a database with the read models of the sample year 2020."""
     if engine.dialect.name == "sqlite":
         shutil.copyfile(followed, engine.url.database or "")
     else:
@@ -69,7 +69,7 @@ def told(engine: Engine, year: Entries, followed: Path) -> Engine:
 
 
 def follow(engine: Engine, year: Entries) -> None:
-    """Project the whole year."""
+    """Project all entries of *year* into the database."""
     projector = Projector(engine)
     projector.start()
     projector.apply(year.raw)

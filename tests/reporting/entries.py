@@ -1,4 +1,4 @@
-"""Entries for tests of the read models: real bytes of the log, made from contracts."""
+"""A builder of log entries for read-model tests, in the log's real byte format."""
 
 from __future__ import annotations
 
@@ -26,17 +26,17 @@ MINISTRY = "/authorities/BVHTTDL"
 
 
 def unit(code: str) -> str:
-    """The source of a unit."""
+    """Return the event ``source`` of the unit *code*."""
     return f"/units/{code}"
 
 
 @dataclass
 class Entries:
     """
-    A log in the making; signatures are made up, since read models do not look at them.
+    A log builder for tests. Signatures are dummies, because read models do not verify them.
 
-    ``says`` records an event, ``refuse`` and ``misspell`` are refused; each returns the event's hash.
-    ``judge`` is the judge version that decides.
+    ``says`` adds a recorded event, and ``refuse`` and ``misspell`` add refused ones. Each returns the event's
+    hash. ``judge`` is the judge version written into the entries.
     """
 
     at: str = "2020-03-12 08:00"
@@ -44,60 +44,66 @@ class Entries:
     raw: list[tuple[int, bytes]] = field(default_factory=list)
     judge: int = 1
     _chains: dict[tuple[str, str], tuple[int, str]] = field(default_factory=dict)
-    _told: int = 0
+    _event_count: int = 0
 
     def says(
         self, source: str, data: EventData, subject: str | None = None, at: str | None = None
     ) -> str:
-        """Record *data* of *source*, by default in the cycle of 2020 or in the registry."""
-        jws, kid = self._sign(source, data.TYPE, self._plain(data), self._under(data, subject), at)
-        self._add(write_recorded(self._ms, self._by(data.TYPE), jws.encode()))
-        return self._link(kid, data.TYPE, jws)
+        """Add a recorded event from *source*. *subject* defaults to the 2020 cycle or the registry."""
+        jws, kid = self._sign(
+            source, data.TYPE, self._serialise(data), self._subject_for(data, subject), at
+        )
+        self._add(write_recorded(self._now_ms, self._judge_label(data.TYPE), jws.encode()))
+        return self._advance_chain(kid, data.TYPE, jws)
 
     def refuse(self, source: str, data: EventData, code: str, facts: dict[str, object]) -> str:
-        """Refuse *data* for state or rule."""
-        jws, kid = self._sign(source, data.TYPE, self._plain(data), self._under(data, None), None)
-        self._add(write_refused(self._ms, self._by(data.TYPE), code, facts, jws.encode()))
-        return self._link(kid, data.TYPE, jws)
+        """Add an event that was refused because of the current state or a rule."""
+        jws, kid = self._sign(
+            source, data.TYPE, self._serialise(data), self._subject_for(data, None), None
+        )
+        self._add(
+            write_refused(self._now_ms, self._judge_label(data.TYPE), code, facts, jws.encode())
+        )
+        return self._advance_chain(kid, data.TYPE, jws)
 
     def misspell(self, source: str, kind: str, code: str, facts: dict[str, object]) -> str:
-        """Refuse an event for its form: only what was said about it stands in the log."""
+        """Add an event that failed schema validation, of which the log stores only a summary."""
         jws, kid = self._sign(source, kind, {"nothing": "of this"}, CYCLE, None)
         seq, prev = self._chains.get((kid, kind.split(".")[1]), (0, EMPTY_HASH))
-        said = {
+        summary = {
             "hash": event_hash(jws.rpartition(".")[0].encode()),
             "kid": kid,
             "seq": seq + 1,
             "prev": prev,
-            "id": f"e-{self._told}",
+            "id": f"e-{self._event_count}",
             "type": kind,
             "subject": CYCLE,
         }
-        self._add(write_said(self._ms, self._by(kind), code, facts, said))
-        return self._link(kid, kind, jws)
+        self._add(write_said(self._now_ms, self._judge_label(kind), code, facts, summary))
+        return self._advance_chain(kid, kind, jws)
 
     def broken(self) -> None:
-        """An entry whose event nobody can read."""
-        self._add(write_recorded(self._ms, "units/1", b"e30.e30.AA"))
+        """Add an entry whose event cannot be parsed."""
+        self._add(write_recorded(self._now_ms, "units/1", b"e30.e30.AA"))
 
     @property
-    def _ms(self) -> int:
+    def _now_ms(self) -> int:
         return to_ms(local(self.at))
 
-    def _plain(self, data: EventData) -> dict[str, Any]:
+    def _serialise(self, data: EventData) -> dict[str, Any]:
         return data.model_dump(mode="json", exclude_none=True)
 
-    def _under(self, data: EventData, subject: str | None) -> str:
+    def _subject_for(self, data: EventData, subject: str | None) -> str:
         return subject or (CYCLE if data.SCOPE == "cycle" else AUTHORITY)
 
-    def _by(self, kind: str) -> str:
+    def _judge_label(self, kind: str) -> str:
         return f"{service_of(kind)}/{self.judge}"
 
     def _sign(
         self, source: str, kind: str, data: dict[str, Any], subject: str, at: str | None
     ) -> tuple[str, str]:
         self.at = at or self.at
-        self._told += 1
+        self._event_count += 1
         kid = (
             f"services/{source[10:]}"
             if source.startswith("/services/")
@@ -106,7 +112,7 @@ class Entries:
         seq, prev = self._chains.get((kid, kind.split(".")[1]), (0, EMPTY_HASH))
         payload = {
             "specversion": "1.0",
-            "id": f"e-{self._told}",
+            "id": f"e-{self._event_count}",
             "source": source,
             "type": kind,
             "subject": subject,
@@ -127,8 +133,8 @@ class Entries:
     def _add(self, raw: bytes) -> None:
         self.raw.append((len(self.raw) + 1, raw))
 
-    def _link(self, kid: str, kind: str, jws: str) -> str:
-        found = event_hash(jws.rpartition(".")[0].encode())
+    def _advance_chain(self, kid: str, kind: str, jws: str) -> str:
+        digest = event_hash(jws.rpartition(".")[0].encode())
         chain = (kid, kind.split(".")[1])
-        self._chains[chain] = (self._chains.get(chain, (0, ""))[0] + 1, found)
-        return found
+        self._chains[chain] = (self._chains.get(chain, (0, ""))[0] + 1, digest)
+        return digest

@@ -1,4 +1,4 @@
-"""The year 2020 with a secret ballot that was counted, as it stands in the log."""
+"""A log of the year 2020 that contains a counted secret ballot."""
 
 from __future__ import annotations
 
@@ -17,7 +17,11 @@ if TYPE_CHECKING:
 
 @cache
 def counted() -> Held:
-    """All seven voted, one of them twice; a second ballot keeps the keys, and a third was voided as a draft."""
+    """
+    Return a counted secret ballot in which all seven units voted, one of them twice.
+
+    A second ballot reuses its keys, and a third was voided as a draft.
+    """
     held = is_open().all_vote(dict.fromkeys(UNITS, ("LCA", "LSN")))
     held.all_vote({"CBG": ("LCA",)}).closed().counted()
     second = draft("chair", "LCA", ballot="phieu-2", uuid="EwLZiBDiuUsXo5", keys_of=NAME)
@@ -30,7 +34,7 @@ def counted() -> Held:
 
 
 def entries(held: Held) -> Entries:
-    """The story of a ballot as entries of a log."""
+    """Return the events of a ballot scenario as log entries."""
     log = Entries()
     for event in held.story.events:
         local = (event.rx + timedelta(hours=7)).strftime("%Y-%m-%d %H:%M")

@@ -167,8 +167,8 @@ def test_rows_read_one_by_one_give_the_same_as_rows_held_in_memory(
 ) -> None:
     held, read_again = new_engine(), new_engine()
     followed(held, year.raw)
-    monkeypatch.setattr("services.reporting.rows._MOST_LOADED", 0)
-    monkeypatch.setattr("services.reporting.rows._MOST_KEPT", 0)
+    monkeypatch.setattr("services.reporting.rows._MAX_PRELOADED_ROWS", 0)
+    monkeypatch.setattr("services.reporting.rows._MAX_CACHED_ROWS", 0)
     projector = Projector(read_again)
     projector.start()
     for start in range(0, len(year.raw), 7):

@@ -1,4 +1,4 @@
-"""The year 2020 of the seven border provinces, as it would stand in a log, for tests of read models."""
+"""A sample log for read-model tests: the year 2020 of the seven border provinces."""
 
 from __future__ import annotations
 
@@ -44,13 +44,13 @@ MOVEMENT = "Thi đua hoàn thành nhiệm vụ năm 2020"
 
 
 def deadline(day: str, *, sent: bool = False) -> Deadline:
-    """A limit strictly before *day*."""
+    """Return a deadline that falls strictly before *day*."""
     counts = "sent" if sent else "received"
     return Deadline(date=date.fromisoformat(day), kind="before", counts=counts)
 
 
 def regulation() -> u.RegulationIssued:
-    """The ministry's rules for 2020."""
+    """Return the ministry's regulation for 2020."""
     flag = Title(
         code=FLAG,
         name_vi="Cờ thi đua của Bộ",
@@ -95,7 +95,7 @@ def regulation() -> u.RegulationIssued:
 
 
 def rulebook() -> u.RulebookAdopted:
-    """The cluster's rulebook of 2020."""
+    """Return the cluster's rulebook for 2020."""
     half = Share(num=1, den=2, op="more-than")
     return u.RulebookAdopted(
         version=1,
@@ -125,7 +125,7 @@ def rulebook() -> u.RulebookAdopted:
 
 
 def founding(log: Entries) -> None:
-    """The registry: authority, units, cluster, members, rules."""
+    """Add the registry events: authority, units, cluster, memberships and rules."""
     log.at = "2020-01-02 08:00"
     log.says(
         MINISTRY,
@@ -181,7 +181,7 @@ def founding(log: Entries) -> None:
 
 
 def spring(log: Entries) -> None:
-    """Cycle opened, officers carried over, registration, rulebook, pledge."""
+    """Add the spring events: cycle opening, carried-over officers, registrations, rulebook and pledge."""
     log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     elected = {"elected_on": date(2019, 11, 20), "basis": "Biên bản 2019"}
     log.says(MINISTRY, b.OfficerCarriedOver(office="chair", unit="LCH", **elected))
@@ -218,15 +218,15 @@ def spring(log: Entries) -> None:
 
 
 def autumn(log: Entries) -> None:
-    """Reports, self-scores, cross-check, a protest, the ranking."""
+    """Add the autumn events: reports, self-scores, cross-check, a protest and the ranking."""
     late = {"DBN": "2020-10-31 09:00", "SLA": "2020-11-01 09:00"}
     for code in UNITS:
         log.at = "2020-10-30 09:00"
         if code not in late:
-            _report(log, code)
+            _add_report(log, code)
     for code, at in sorted(late.items(), key=lambda item: item[1]):
         log.at = at
-        _report(log, code)
+        _add_report(log, code)
     log.says(
         unit("LCA"),
         p.TargetResultReported(
@@ -245,8 +245,8 @@ def autumn(log: Entries) -> None:
     for code, _, _, bonus, minus, _ in RANKED:
         for kind, points in (("bonus", bonus), ("minus", minus)):
             if Decimal(points):
-                given = {"adjustment": kind, "kind": kind, "points": Decimal(points)}
-                log.says(CHAIR, u.PointsAdjusted(unit=code, reason=f"Lý do {kind}", **given))
+                fields = {"adjustment": kind, "kind": kind, "points": Decimal(points)}
+                log.says(CHAIR, u.PointsAdjusted(unit=code, reason=f"Lý do {kind}", **fields))
     log.says(
         unit("CBG"),
         u.ScoreProtested(
@@ -266,7 +266,7 @@ def autumn(log: Entries) -> None:
     log.says("/services/units", ranking(1))
 
 
-def _report(log: Entries, code: str) -> None:
+def _add_report(log: Entries, code: str) -> None:
     log.says(unit(code), u.ReportSubmitted(unit=code, kind="yearly"))
     marks = (
         u.Mark(criterion="I.1", points=Decimal(58), note="Đủ"),
@@ -276,7 +276,7 @@ def _report(log: Entries, code: str) -> None:
 
 
 def ranking(version: int) -> u.RankingConsolidated:
-    """The ranking of 2020."""
+    """Return the 2020 ranking event with the given version number."""
     rows = tuple(
         u.Standing(
             unit=code,
@@ -295,7 +295,7 @@ def ranking(version: int) -> u.RankingConsolidated:
 
 
 def conference(log: Entries) -> None:
-    """The conference of 21 November: ballots, elections, minutes, and the next year's pledge."""
+    """Add the conference of 21 November: ballots, elections, minutes and the next year's pledge."""
     log.at = "2020-11-21 08:00"
     eligible = tuple(
         b.Eligibility(
@@ -317,15 +317,15 @@ def conference(log: Entries) -> None:
     log.says(CHAIR, b.CountingBoardElected(conference="hoi-nghi", members=(member,)))
     log.says(CHAIR, b.ScoresAccepted(conference="hoi-nghi", ranking=1))
     flags = {"LCA": 7, "LCH": 7, "LSN": 6, "SLA": 1}
-    _ballot(log, "phieu-1", FLAG, "paper", flags, ("LCA", "LCH", "LSN"), 5, 3)
-    _propose(log, FLAG, "phieu-1", (("LCA", 7), ("LCH", 7), ("LSN", 6)))
+    _add_ballot(log, "phieu-1", FLAG, "paper", flags, ("LCA", "LCH", "LSN"), 5, 3)
+    _add_proposals(log, FLAG, "phieu-1", (("LCA", 7), ("LCH", 7), ("LSN", 6)))
     praised = {"SLA": 7, "HGI": 7, "DBN": 7, "CBG": 6}
-    _ballot(log, "phieu-2", PRAISE, "paper", praised, tuple(praised), 4, 4)
-    _propose(log, PRAISE, "phieu-2", tuple(praised.items()))
-    _ballot(log, "phieu-3", "chair", "roll-call", {"LCA": 7}, ("LCA",), 4, 1)
+    _add_ballot(log, "phieu-2", PRAISE, "paper", praised, tuple(praised), 4, 4)
+    _add_proposals(log, PRAISE, "phieu-2", tuple(praised.items()))
+    _add_ballot(log, "phieu-3", "chair", "roll-call", {"LCA": 7}, ("LCA",), 4, 1)
     elected = {"for_year": 2021, "votes": 7}
     log.says("/services/ballots", b.ChairElected(unit="LCA", ballot="phieu-3", **elected))
-    _ballot(log, "phieu-4", "deputy", "roll-call", {"HGI": 7}, ("HGI",), 4, 1)
+    _add_ballot(log, "phieu-4", "deputy", "roll-call", {"HGI": 7}, ("HGI",), 4, 1)
     log.says("/services/ballots", b.DeputyElected(unit="HGI", ballot="phieu-4", **elected))
     log.says(CHAIR, b.RankingApproved(conference="hoi-nghi", ranking=1))
     log.says(CHAIR, b.MinutesIssued(conference="hoi-nghi", document=SHA))
@@ -341,7 +341,7 @@ def conference(log: Entries) -> None:
     log.says("/services/pledges", p.PledgeConcluded(version=1, signed=UNITS), NEXT)
 
 
-def _ballot(
+def _add_ballot(
     log: Entries,
     name: str,
     about: str,
@@ -396,7 +396,9 @@ def _ballot(
     )
 
 
-def _propose(log: Entries, title: str, ballot: str, order: tuple[tuple[str, int], ...]) -> None:
+def _add_proposals(
+    log: Entries, title: str, ballot: str, order: tuple[tuple[str, int], ...]
+) -> None:
     for place, (code, votes) in enumerate(order, start=1):
         log.says(
             "/services/ballots",
@@ -412,7 +414,7 @@ def _propose(log: Entries, title: str, ballot: str, order: tuple[tuple[str, int]
 
 
 def winter(log: Entries) -> None:
-    """Dossiers, the council, the awards, recognition."""
+    """Add the winter events: dossiers, council votes, awards and the recognition of officers."""
     log.says(CHAIR, b.ClusterReportSubmitted(ranking=1, document=SHA), at="2020-11-26 09:00")
     paper = b.Document(kind="to-trinh", name="Tờ trình", sha256=SHA)
     for code in UNITS:
@@ -429,9 +431,9 @@ def winter(log: Entries) -> None:
     log.at = "2021-01-21 09:00"
     for code in UNITS:
         log.says(MINISTRY, b.DossierAppraised(unit=code, result="qualified"))
-    held = {"held_on": date(2021, 1, 28), "present": 20}
+    meeting = {"held_on": date(2021, 1, 28), "present": 20}
     for title in (FLAG, PRAISE):
-        voted = b.CouncilVoted(title=title, votes=dict.fromkeys(UNITS, 13), **held)
+        voted = b.CouncilVoted(title=title, votes=dict.fromkeys(UNITS, 13), **meeting)
         log.says(MINISTRY, voted, at="2021-01-28 09:00")
     log.at = "2021-02-05 09:00"
     for code in UNITS:
@@ -439,8 +441,8 @@ def winter(log: Entries) -> None:
         award, reward = (FLAG, 11_920_000) if flagged else (PRAISE, 2_980_000)
         decided = {"decision": "QĐ 400", "decided_on": date(2021, 2, 5), "reward": reward}
         log.says(MINISTRY, b.AwardDecided(unit=code, award=award, **decided))
-    told = b.ResultNotified(units=UNITS, notified_on=date(2021, 2, 26))
-    log.says(MINISTRY, told, at="2021-02-26 09:00")
+    notice = b.ResultNotified(units=UNITS, notified_on=date(2021, 2, 26))
+    log.says(MINISTRY, notice, at="2021-02-26 09:00")
     for office, code in (("chair", "LCA"), ("deputy", "HGI")):
         decided = {"decision": "QĐ 1000", "decided_on": date(2021, 3, 26)}
         recognised = b.OfficerRecognised(office=office, unit=code, **decided)
@@ -448,7 +450,7 @@ def winter(log: Entries) -> None:
 
 
 def year_2020() -> Entries:
-    """The whole year, and three refused events in it."""
+    """Return the log of the whole year, including its refused events."""
     log = Entries()
     founding(log)
     spring(log)
@@ -467,6 +469,6 @@ def year_2020() -> Entries:
 
 
 def event_at(position: int) -> str:
-    """The hash of the event at a position of the year."""
+    """Return the hash of the event at *position* in the sample year."""
     entry = read_entry(position, year_2020().raw[position - 1][1])
     return parse_jws(entry.jws or b"").hash

@@ -1,4 +1,4 @@
-"""The read models: one module per model with its tables, what events change in them, and its queries."""
+"""The read models. Each module defines one model's tables, event handlers and queries."""
 
 from __future__ import annotations
 
@@ -73,4 +73,4 @@ ALL: tuple[Projection, ...] = (
     UNIT_KINDS,
     PARKED,
 )
-"""All read models, in the order in which each entry is projected."""
+"""All projections, in the order in which they are applied to each log entry."""

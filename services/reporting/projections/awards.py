@@ -1,4 +1,4 @@
-"""From proposals to awards: what the cluster proposed, what the authority decided, and the money."""
+"""The awards read model: the cluster's proposals, the authority's decisions, and the reward money."""
 
 from __future__ import annotations
 
@@ -49,7 +49,12 @@ awards = read_model(
     "The authority's decisions",
     code("cycle", key=True),
     code("unit", key=True),
-    code("award", "danh hiệu, hình thức được quyết định", "title that was decided", key=True),
+    code(
+        "award",
+        "danh hiệu, hình thức được quyết định",
+        "title or commendation decided on",
+        key=True,
+    ),
     code("state"),
     number("reward", "tiền thưởng, đồng", "reward in đồng"),
     text("decision", "số quyết định", "decision"),
@@ -58,8 +63,10 @@ awards = read_model(
     text("replaced_by"),
     text("replaces", "thay cho hình thức", "title that it replaces"),
     text("ended_by", "quyết định thu hồi hoặc thay thế", "decision that revoked or replaced it"),
-    day("ended_on", "ngày thu hồi hoặc thay thế", "day it was revoked or replaced"),
-    position("ended_at", "mục thu hồi hoặc thay thế", "entry that revoked or replaced it"),
+    day("ended_on", "ngày thu hồi hoặc thay thế", "date of the revocation or replacement"),
+    position(
+        "ended_at", "mục thu hồi hoặc thay thế", "log position of the revocation or replacement"
+    ),
     moment("rx"),
     event_hash(),
     position(),
@@ -82,12 +89,12 @@ council_votes = read_model(
     code("cycle", key=True),
     code("title", key=True),
     day("held_on"),
-    number("present", "số người có mặt", "how many were present"),
+    number("present", "số người có mặt", "number of people present"),
     document("votes", "số phiếu của từng đơn vị", "votes by unit"),
     document(
         "chair_agrees",
         "đơn vị mà Chủ tịch Hội đồng tán thành",
-        "units the council's chair agrees to",
+        "units that the council's chair supports",
     ),
     moment("rx"),
     position(),
@@ -98,7 +105,7 @@ notices = read_model(
     "Notices of results",
     code("cycle", key=True),
     code("unit", key=True),
-    day("notified_on", "ngày thông báo", "day of the notice"),
+    day("notified_on", "ngày thông báo", "date of the notice"),
     moment("rx"),
     position(),
 )
@@ -109,7 +116,7 @@ AWARDS = Projection(
 
 
 @AWARDS.on(b.ProposalRecorded)
-def _proposed(entry: ProjectedEntry, data: b.ProposalRecorded, rows: Rows) -> None:
+def _on_proposal_recorded(entry: ProjectedEntry, data: b.ProposalRecorded, rows: Rows) -> None:
     rows.put(
         proposals,
         cycle=entry.subject,
@@ -126,7 +133,7 @@ def _proposed(entry: ProjectedEntry, data: b.ProposalRecorded, rows: Rows) -> No
 
 
 @AWARDS.on(b.StateTitleProposed)
-def _state_title(entry: ProjectedEntry, data: b.StateTitleProposed, rows: Rows) -> None:
+def _on_state_title_proposed(entry: ProjectedEntry, data: b.StateTitleProposed, rows: Rows) -> None:
     rows.put(
         state_titles,
         cycle=entry.subject,
@@ -139,7 +146,7 @@ def _state_title(entry: ProjectedEntry, data: b.StateTitleProposed, rows: Rows) 
 
 
 @AWARDS.on(b.CouncilVoted)
-def _voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -> None:
+def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -> None:
     rows.put(
         council_votes,
         cycle=entry.subject,
@@ -154,35 +161,35 @@ def _voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -> None:
 
 
 @AWARDS.on(b.AwardDecided)
-def _decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -> None:
+def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -> None:
     decided_on = as_text(data.decided_on)
-    more = {"reward": data.reward, "decision": data.decision, "decided_on": decided_on}
-    _award(entry, rows, data.unit, data.award, "decided", **more)
+    columns = {"reward": data.reward, "decision": data.decision, "decided_on": decided_on}
+    _set_award_state(entry, rows, data.unit, data.award, "decided", **columns)
 
 
 @AWARDS.on(b.AwardRefused)
-def _refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -> None:
+def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -> None:
     refused_on = local_day(parse_instant(entry.rx)).isoformat()
-    more = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
-    _award(entry, rows, data.unit, data.title, "refused", **more)
+    columns = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
+    _set_award_state(entry, rows, data.unit, data.title, "refused", **columns)
 
 
 @AWARDS.on(b.AwardRevoked)
-def _revoked(entry: ProjectedEntry, data: b.AwardRevoked, rows: Rows) -> None:
-    _ended(entry, data, rows, state="revoked")
+def _on_award_revoked(entry: ProjectedEntry, data: b.AwardRevoked, rows: Rows) -> None:
+    _end_award(entry, data, rows, state="revoked")
 
 
 @AWARDS.on(b.AwardDowngraded)
-def _downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: Rows) -> None:
-    _ended(entry, data, rows, state="downgraded", replaced_by=data.to)
+def _on_award_downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: Rows) -> None:
+    _end_award(entry, data, rows, state="downgraded", replaced_by=data.to)
     decided_on = as_text(data.decided_on)
-    more = {"decision": data.decision, "decided_on": decided_on, "reason": data.reason}
+    columns = {"decision": data.decision, "decided_on": decided_on, "reason": data.reason}
     new = {"reward": data.reward, "replaces": data.award}
-    _award(entry, rows, data.unit, data.to, "decided", **more, **new)
+    _set_award_state(entry, rows, data.unit, data.to, "decided", **columns, **new)
 
 
 @AWARDS.on(b.ResultNotified)
-def _notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Rows) -> None:
+def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Rows) -> None:
     for unit in data.units:
         rows.put(
             notices,
@@ -194,8 +201,8 @@ def _notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Rows) -> None
         )
 
 
-def _award(
-    entry: ProjectedEntry, rows: Rows, unit: str, award: str, state: str, **more: object
+def _set_award_state(
+    entry: ProjectedEntry, rows: Rows, unit: str, award: str, state: str, **columns: object
 ) -> None:
     rows.change(
         awards,
@@ -206,17 +213,17 @@ def _award(
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
-        **more,
+        **columns,
     )
 
 
-def _ended(
+def _end_award(
     entry: ProjectedEntry,
     data: b.AwardRevoked | b.AwardDowngraded,
     rows: Rows,
-    **more: object,
+    **columns: object,
 ) -> None:
-    """An award that stands no more keeps the decision that conferred it, its day and its place in the log."""
+    """Record the revocation or downgrade of an award, keeping the original decision, date and log position."""
     rows.change(
         awards,
         entry.subject,
@@ -226,19 +233,22 @@ def _ended(
         ended_by=data.decision,
         ended_on=as_text(data.decided_on),
         ended_at=entry.position,
-        **more,
+        **columns,
     )
 
 
 @dataclass(frozen=True, slots=True)
 class Award:
     """
-    A unit and a title, from proposal to decision.
+    The status of one title for one unit, from proposal to decision.
 
-    ``state`` is ``proposed``, ``decided``, ``refused``, ``revoked`` or ``downgraded``; ``reward`` in đồng is
-    what was granted and ``paid`` whether it still stands. ``order`` and ``votes`` are empty when the
-    authority decided without a proposal; ``votes`` and ``ballot`` also where the conference agreed without a ballot.
-    ``decision``, ``decided_on`` and ``decision_position`` are those of the award itself, the ``ended_…`` those of its revocation or downgrading. A refusal has the day on which it was recorded.
+    ``state`` is ``proposed``, ``decided``, ``refused``, ``revoked`` or ``downgraded``. ``reward`` is the
+    amount granted, in đồng, and ``paid`` is whether the award is still in force. ``order`` and ``votes`` are
+    ``None`` if the authority decided without a proposal. ``votes`` and ``ballot`` are ``None`` if the
+    conference agreed without a ballot.
+
+    ``decision``, ``decided_on`` and ``decision_position`` describe the award itself, and the ``ended_*``
+    fields its revocation or downgrade. For a refusal, ``decided_on`` is the date on which it was recorded.
     """
 
     unit: str
@@ -266,7 +276,7 @@ class Award:
 
 @dataclass(frozen=True, slots=True)
 class Awards:
-    """All proposals and awards of a cycle, with the reward money that stands."""
+    """All proposals and awards of a cycle, with the total reward money of the awards still in force."""
 
     cycle: str
     rows: list[Award]
@@ -276,24 +286,24 @@ class Awards:
 
 
 def awards_of(read: Reading, cycle: str) -> Awards:
-    """Proposals and awards of a cycle, by title, in the order of proposal."""
+    """Return the proposals and awards of a cycle, in the order in which they were proposed."""
     proposed = {(row["unit"], row["title"]): row for row in read.rows(proposals, cycle=cycle)}
     decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}
-    told = {row["unit"]: row["notified_on"] for row in read.rows(notices, cycle=cycle)}
+    notice_dates = {row["unit"]: row["notified_on"] for row in read.rows(notices, cycle=cycle)}
     balloted = {row["ballot"] for row in read.rows(ballots, cycle=cycle)}
-    found = []
+    results = []
     for unit, title in {*proposed, *decided}:
         proposal, award = proposed.get((unit, title)), decided.get((unit, title))
-        voted = proposal if proposal and proposal["ballot"] in balloted else None
+        voted_proposal = proposal if proposal and proposal["ballot"] in balloted else None
         state = award["state"] if award else "proposed"
-        found.append(
+        results.append(
             Award(
                 unit=unit,
                 award=title,
                 state=state,
                 order=proposal["order"] if proposal else None,
-                votes=voted["votes"] if voted else None,
-                ballot=voted["ballot"] if voted else None,
+                votes=voted_proposal["votes"] if voted_proposal else None,
+                ballot=voted_proposal["ballot"] if voted_proposal else None,
                 against_ranking=proposal["against_ranking"] if proposal else None,
                 proposed=proposal["rx"] if proposal else None,
                 reward=award["reward"] if award else None,
@@ -303,7 +313,7 @@ def awards_of(read: Reading, cycle: str) -> Awards:
                 reason=award["reason"] if award else None,
                 replaced_by=award["replaced_by"] if award else None,
                 replaces=award["replaces"] if award else None,
-                notified_on=told.get(unit),
+                notified_on=notice_dates.get(unit),
                 proposal_position=proposal["position"] if proposal else None,
                 decision_position=award["position"] if award else None,
                 ended_by=award["ended_by"] if award else None,
@@ -313,13 +323,13 @@ def awards_of(read: Reading, cycle: str) -> Awards:
         )
     return Awards(
         cycle=cycle,
-        rows=sorted(found, key=_in_order),
-        reward_total=sum(one.reward or 0 for one in found if one.paid),
+        rows=sorted(results, key=_award_sort_key),
+        reward_total=sum(result.reward or 0 for result in results if result.paid),
         council=[dict(row) for row in read.rows(council_votes, cycle=cycle)],
         state_titles=[dict(row) for row in read.rows(state_titles, cycle=cycle)],
     )
 
 
-def _in_order(award: Award) -> tuple[bool, int, str, str]:
+def _award_sort_key(award: Award) -> tuple[bool, int, str, str]:
     place = award.proposal_position or award.decision_position or 0
     return (award.order is None, place, award.award, award.unit)

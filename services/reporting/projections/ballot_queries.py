@@ -1,4 +1,4 @@
-"""Questions to the ballots: one ballot with its votes and counts, all of a cycle, the nominations."""
+"""Queries on the ballots read model: ballots, their votes and counts, and nominations."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ if TYPE_CHECKING:
 
 
 def ballot_names(read: Reading, cycle: str, *, english: bool = False) -> dict[str, str]:
-    """What the ballots of a year are called, by code: after the title or office that they are about."""
+    """Return the display name of each ballot in a cycle, by ballot code, based on the title or office voted on."""
     titles, language = title_names(read, cycle, english=english), "en" if english else "vi"
     terms = terms_of(read, cycle)
-    called: dict[str, str] = {}
+    names: dict[str, str] = {}
     opened = {row["ballot"]: row for row in read.rows(ballots, cycle=cycle)}
-    # A secret ballot that was only prepared takes no number from one that was held.
+    # Secret ballots that were prepared but never opened are numbered last, after those that were held.
     drafts = [row for row in read.rows(elections, cycle=cycle) if row["ballot"] not in opened]
     by_position = itemgetter("position")
     for row in (*sorted(opened.values(), key=by_position), *sorted(drafts, key=by_position)):
@@ -44,21 +44,22 @@ def ballot_names(read: Reading, cycle: str, *, english: bool = False) -> dict[st
         if row.get("for_year"):
             year = terms.span(row["for_year"]) if english else f"năm {terms.year(row['for_year'])}"
             name = f"{name} {year}"
-        again = sum(one == name or one.startswith(f"{name}, ") for one in called.values())
-        part = "ballot" if english else "lần"
-        called[row["ballot"]] = f"{name}, {part} {again + 1}" if again else name
-    return called
+        repeats = sum(other == name or other.startswith(f"{name}, ") for other in names.values())
+        round_label = "ballot" if english else "lần"
+        names[row["ballot"]] = f"{name}, {round_label} {repeats + 1}" if repeats else name
+    return names
 
 
 @dataclass(frozen=True, slots=True)
 class Ballot:
     """
-    A ballot as it stands.
+    The current state of a ballot.
 
-    ``state`` is ``open``, ``closed``, ``tallied``, ``decided`` or ``void``. ``votes`` are the yes votes
-    per nominee, ``needed`` the threshold in votes on ``base``; ``seal_set`` and ``seal_broken`` are when the paper
-    box was sealed and opened. Empty until they are known. ``passed`` are those whom the votes and the ranking chose;
-    ``tie`` is what both left open, with whom others chose.
+    ``state`` is ``open``, ``closed``, ``tallied``, ``decided`` or ``void``. ``votes`` is the number of yes
+    votes per nominee, and ``needed`` is the threshold in votes, computed from ``base``. ``seal_set`` and
+    ``seal_broken`` are the times at which the paper ballot box was sealed and opened. Fields are empty until
+    known. ``passed`` lists the nominees chosen by the votes and the ranking. ``tie`` describes a tie that
+    neither resolved, and any nominees chosen to resolve it.
     """
 
     ballot: str
@@ -110,7 +111,7 @@ class Ballot:
     def outcome_of(
         self, nominee: str
     ) -> Literal["passed", "tied", "again", "reached", "not-passed"] | None:
-        """What the ballot came to for *nominee*; empty while nothing is decided."""
+        """Return the ballot's result for *nominee*, or ``None`` if the ballot is not decided yet."""
         if self.state != "decided":
             return None
         if nominee in self.passed or (self.tie is not None and nominee in self.tie.chosen):
@@ -125,10 +126,11 @@ class Ballot:
 @dataclass(frozen=True, slots=True)
 class BallotInFull:
     """
-    A ballot with who has answered, the roll-call votes once it is closed, and the counts.
+    A ballot with the units that have voted, the counts, and (once it is closed) the roll-call votes.
 
-    Of a secret one its fingerprint, the trackers in its box, and how many of them were checked.
-    ``hands`` are the votes that count as the secretary recorded them, by unit; they are shown at once, for each to check.
+    A secret ballot also has its election fingerprint, the trackers of the votes cast, and the number of
+    trackers checked. ``hands`` contains the show-of-hands votes that count, by unit, as the secretary
+    recorded them. They are shown immediately so that each unit can check its own.
     """
 
     ballot: Ballot
@@ -141,34 +143,34 @@ class BallotInFull:
     hands: dict[str, dict[str, str]]
 
 
-_LISTS = frozenset({"nominees", "roll", "reached", "passed"})
-_MAPPINGS = frozenset({"invalid", "marks", "votes"})
+_LIST_FIELDS = frozenset({"nominees", "roll", "reached", "passed"})
+_MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
 
 
 def ballots_of(read: Reading, cycle: str) -> list[Ballot]:
-    """The ballots of a cycle in the order of their opening."""
+    """Return the ballots of a cycle in the order in which they were opened."""
     open_ties = ties_of(read, cycle)
     rows = read.rows(ballots, cycle=cycle)
-    found = [_ballot(row, open_ties.get(row["ballot"])) for row in rows]
-    return sorted(found, key=lambda ballot: ballot.position)
+    results = [_build_ballot(row, open_ties.get(row["ballot"])) for row in rows]
+    return sorted(results, key=lambda ballot: ballot.position)
 
 
 def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | None:
-    """One ballot with votes and counts; while it is open nobody sees the votes that others have signed."""
+    """Return a ballot with its votes and counts. Signed votes are hidden while the ballot is open."""
     row = read.one(ballots, cycle=cycle, ballot=ballot)
     if row is None:
         return None
-    given = read.rows(votes, cycle=cycle, ballot=ballot)
+    vote_rows = read.rows(votes, cycle=cycle, ballot=ballot)
     secret = secret_election(read, cycle, ballot)
     box = trackers_of(read, cycle, ballot) or []
-    shown = [] if row["state"] == "open" else [dict(vote) for vote in given]
-    signed = {vote["unit"] for vote in given if vote["kind"] in {"cast", "corrected"}}
-    hands = (vote for vote in given if vote["kind"] == "hands" and vote["unit"] not in signed)
+    visible_votes = [] if row["state"] == "open" else [dict(vote) for vote in vote_rows]
+    signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
+    hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
     return BallotInFull(
-        _ballot(row, ties_of(read, cycle).get(ballot)),
-        sorted({vote["unit"] for vote in given} | {vote.unit for vote in box}),
-        shown,
-        [dict(one) for one in read.rows(counts, cycle=cycle, ballot=ballot)],
+        _build_ballot(row, ties_of(read, cycle).get(ballot)),
+        sorted({vote["unit"] for vote in vote_rows} | {vote.unit for vote in box}),
+        visible_votes,
+        [dict(count) for count in read.rows(counts, cycle=cycle, ballot=ballot)],
         None if secret is None else secret.fingerprint,
         box,
         checked_trackers(read, cycle, ballot),
@@ -177,19 +179,19 @@ def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | Non
 
 
 def nominations_of(read: Reading, cycle: str) -> list[dict[str, Any]]:
-    """Who was named for what, by whom."""
+    """Return a cycle's nominations: the nominee, the title or office, and the nominator."""
     return [dict(row) for row in read.rows(nominations, cycle=cycle)]
 
 
-def _ballot(row: Row, tie: Tie | None) -> Ballot:
-    given: dict[str, Any] = {"tie": tie}
+def _build_ballot(row: Row, tie: Tie | None) -> Ballot:
+    fields: dict[str, Any] = {"tie": tie}
     for name in Ballot.__slots__:
-        if name in given:
+        if name in fields:
             continue
         value = row[name]
-        if value is None and name in _LISTS:
+        if value is None and name in _LIST_FIELDS:
             value = []
-        elif value is None and name in _MAPPINGS:
+        elif value is None and name in _MAPPING_FIELDS:
             value = {}
-        given[name] = value
-    return Ballot(**given)
+        fields[name] = value
+    return Ballot(**fields)

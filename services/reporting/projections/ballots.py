@@ -1,4 +1,4 @@
-"""Ballots: what was put to the vote, what came back, and what it decided against the threshold."""
+"""The ballots read model: nominations, ballots, the votes and counts, and each ballot's outcome."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ ballots = read_model(
     moment("closes"),
     moment("opened"),
     moment("closed"),
-    code("closed_by", "vì sao đóng", "why it closed"),
+    code("closed_by", "vì sao đóng", "reason for closing"),
     text("void_reason"),
     code("box", "tình trạng hòm phiếu", "state of the box"),
     moment("seal_set", "lúc niêm hòm phiếu giấy", "when the paper box was sealed"),
@@ -56,9 +56,9 @@ ballots = read_model(
     document("marks", "các ý kiến về từng đơn vị", "answers counted for each nominee"),
     number("rulebook"),
     number("members", "số thành viên của cụm", "number of members"),
-    number("participants", "số tham gia", "how many took part"),
+    number("participants", "số tham gia", "number of participants"),
     number("quorum", "túc số", "quorum"),
-    code("base_of", "cơ số là gì", "what the base is"),
+    code("base_of", "cơ số là gì", "group that the threshold is based on"),
     number("base", "cơ số của tỷ lệ cần đạt", "base of the threshold"),
     text("share", "ngưỡng", "threshold"),
     number("needed", "số phiếu cần", "votes needed"),
@@ -66,10 +66,10 @@ ballots = read_model(
     document("votes", "số phiếu cho từng đơn vị", "votes for each nominee"),
     document("reached", "đơn vị đạt ngưỡng", "nominees that reached the threshold"),
     document("passed", "đơn vị được chọn", "nominees that passed"),
-    code("tie_by", "phân định khi bằng phiếu", "what broke the tie of votes"),
-    code("next", "bước tiếp theo", "what comes next"),
+    code("tie_by", "phân định khi bằng phiếu", "tie-break method"),
+    code("next", "bước tiếp theo", "next step"),
     document("revote", "bỏ phiếu lại", "the revote"),
-    moment("decided", "lúc có kết quả", "when decided"),
+    moment("decided", "lúc có kết quả", "time of the outcome"),
     event_hash(),
     position(),
     position("decided_at"),
@@ -94,7 +94,7 @@ votes = read_model(
 counts = read_model(
     "counts",
     "Các lần kiểm phiếu",
-    "Counts of the box",
+    "Ballot counts",
     code("cycle", key=True),
     code("ballot", key=True),
     number("count", "lần kiểm", "number of the count", key=True),
@@ -128,7 +128,9 @@ BALLOTS = Projection("ballots", "Bỏ phiếu", "Ballots", 1, ballots, votes, co
 
 
 @BALLOTS.on(b.NominationSubmitted)
-def _nominated(entry: ProjectedEntry, data: b.NominationSubmitted, rows: Rows) -> None:
+def _on_nomination_submitted(
+    entry: ProjectedEntry, data: b.NominationSubmitted, rows: Rows
+) -> None:
     rows.put(
         nominations,
         cycle=entry.subject,
@@ -143,7 +145,7 @@ def _nominated(entry: ProjectedEntry, data: b.NominationSubmitted, rows: Rows) -
 
 
 @BALLOTS.on(b.BallotOpened)
-def _opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
     before = rows.get(ballots, entry.subject, data.previous) if data.previous else None
     rows.put(
         ballots,
@@ -165,7 +167,7 @@ def _opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.RollFrozen)
-def _frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
+def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
     rows.change(
         ballots,
         entry.subject,
@@ -180,12 +182,12 @@ def _frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.BallotExtended)
-def _extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
+def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
     rows.change(ballots, entry.subject, data.ballot, closes=as_text(data.closes))
 
 
 @BALLOTS.on(b.BallotVoided)
-def _voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
+def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
     if rows.get(ballots, entry.subject, data.ballot) is None:
         return
     rows.change(
@@ -199,49 +201,51 @@ def _voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.VoteCast)
-def _cast(entry: ProjectedEntry, data: b.VoteCast, rows: Rows) -> None:
-    _vote(entry, rows, data, "cast", entry.unit or entry.source, data.marks)
+def _on_vote_cast(entry: ProjectedEntry, data: b.VoteCast, rows: Rows) -> None:
+    _put_vote(entry, rows, data, "cast", entry.unit or entry.source, data.marks)
 
 
 @BALLOTS.on(b.VoteCorrected)
-def _corrected(entry: ProjectedEntry, data: b.VoteCorrected, rows: Rows) -> None:
-    _vote(entry, rows, data, "corrected", entry.unit or entry.source, data.marks)
+def _on_vote_corrected(entry: ProjectedEntry, data: b.VoteCorrected, rows: Rows) -> None:
+    _put_vote(entry, rows, data, "corrected", entry.unit or entry.source, data.marks)
 
 
 @BALLOTS.on(b.HandsRecorded)
-def _hands(entry: ProjectedEntry, data: b.HandsRecorded, rows: Rows) -> None:
+def _on_hands_recorded(entry: ProjectedEntry, data: b.HandsRecorded, rows: Rows) -> None:
     ballot = rows.get(ballots, entry.subject, data.ballot) or {}
     for unit in ballot.get("roll") or ():
         if unit not in data.voters:
             rows.delete(votes, entry.subject, data.ballot, unit, "hands")
     unraised: b.Marks = dict.fromkeys(ballot.get("nominees") or (), "none")
     for unit, marks in data.votes().items():
-        _vote(entry, rows, data, "hands", unit, unraised | marks)
+        _put_vote(entry, rows, data, "hands", unit, unraised | marks)
 
 
 @BALLOTS.on(b.WrittenOpinionReceived)
-def _written(entry: ProjectedEntry, data: b.WrittenOpinionReceived, rows: Rows) -> None:
-    _vote(entry, rows, data, "written", data.member, data.marks)
+def _on_written_opinion_received(
+    entry: ProjectedEntry, data: b.WrittenOpinionReceived, rows: Rows
+) -> None:
+    _put_vote(entry, rows, data, "written", data.member, data.marks)
 
 
 @BALLOTS.on(b.SlipsIssued)
-def _issued(entry: ProjectedEntry, data: b.SlipsIssued, rows: Rows) -> None:
+def _on_slips_issued(entry: ProjectedEntry, data: b.SlipsIssued, rows: Rows) -> None:
     slips = {"prepared": data.prepared, "issued_to": list(data.issued_to), "unused": data.unused}
     rows.change(ballots, entry.subject, data.ballot, slips=slips, issued=len(data.issued_to))
 
 
 @BALLOTS.on(b.BoxSealed)
-def _sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: Rows) -> None:
+def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: Rows) -> None:
     rows.change(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.rx)
 
 
 @BALLOTS.on(b.BoxOpened)
-def _unsealed(entry: ProjectedEntry, data: b.BoxOpened, rows: Rows) -> None:
+def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: Rows) -> None:
     rows.change(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.rx)
 
 
 @BALLOTS.on(b.CountRecorded)
-def _counted(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows) -> None:
+def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows) -> None:
     rows.put(
         counts,
         cycle=entry.subject,
@@ -262,22 +266,22 @@ def _counted(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.CountSigned)
-def _signed(entry: ProjectedEntry, data: b.CountSigned, rows: Rows) -> None:
+def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: Rows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     signed = [*((row and row["signed_by"]) or []), data.member]
     rows.change(counts, entry.subject, data.ballot, data.count, signed_by=signed)
 
 
 @BALLOTS.on(b.CountDisputed)
-def _disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows) -> None:
+def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
-    said = {"member": data.member, "reason": data.reason}
-    disputed = [*((row and row["disputed_by"]) or []), said]
+    dispute = {"member": data.member, "reason": data.reason}
+    disputed = [*((row and row["disputed_by"]) or []), dispute]
     rows.change(counts, entry.subject, data.ballot, data.count, disputed_by=disputed)
 
 
 @BALLOTS.on(b.BallotClosed)
-def _closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -> None:
+def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -> None:
     rows.change(
         ballots,
         entry.subject,
@@ -289,7 +293,7 @@ def _closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.TallyPublished)
-def _tallied(entry: ProjectedEntry, data: b.TallyPublished, rows: Rows) -> None:
+def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Rows) -> None:
     rows.change(
         ballots,
         entry.subject,
@@ -305,7 +309,7 @@ def _tallied(entry: ProjectedEntry, data: b.TallyPublished, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.OutcomeDecided)
-def _decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Rows) -> None:
+def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Rows) -> None:
     rows.change(
         ballots,
         entry.subject,
@@ -332,7 +336,7 @@ def _decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Rows) -> None:
 
 
 @BALLOTS.on(b.RevoteOrdered)
-def _revote(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows) -> None:
+def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows) -> None:
     revote = {
         "among": list(data.among),
         "places": data.places,
@@ -342,7 +346,7 @@ def _revote(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows) -> None:
     rows.change(ballots, entry.subject, data.ballot, revote=revote)
 
 
-def _vote(
+def _put_vote(
     entry: ProjectedEntry,
     rows: Rows,
     data: b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived,

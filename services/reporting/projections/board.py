@@ -1,4 +1,4 @@
-"""The cycle board: per unit and step done, late or open, and what comes next until when."""
+"""The progress board of a cycle: the status of each unit's steps, and the upcoming deadlines."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ STEPS: Final = (
     "cross-check",
     "dossier",
 )
-"""The steps of a unit through a year, in order."""
+"""The steps that each unit completes during a year, in order."""
 
 _CLUSTER_STEPS: Final = (
     ("pledge-sent", "pledge_sent"),
@@ -41,17 +41,17 @@ _CLUSTER_STEPS: Final = (
 )
 
 
-_ENDED_BY: Final = {"pledge": "pledge_sent"}
-"""Steps without a limit of their own that have to be done before a step of the cluster."""
+_IMPLIED_DEADLINES: Final = {"pledge": "pledge_sent"}
+"""Unit steps that have no deadline of their own, mapped to the cluster deadline that they must precede."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cell:
     """
-    One step of one unit.
+    The status of one step for one unit on the progress board.
 
-    ``late`` is done after its deadline, ``missed`` is not done though the deadline is over, ``not-needed`` the dossier
-    of a unit that the cluster did not propose.
+    ``late`` means done after the deadline, and ``missed`` means not done although the deadline has passed.
+    ``not-needed`` applies to the dossier of a unit that the cluster did not propose for an award.
     """
 
     step: str
@@ -65,7 +65,7 @@ class Cell:
 
 @dataclass(frozen=True, slots=True)
 class BoardRow:
-    """One unit through the year."""
+    """One unit's row on the progress board, with a cell for each step."""
 
     unit: str
     suspended: bool
@@ -75,9 +75,9 @@ class BoardRow:
 @dataclass(frozen=True, slots=True)
 class Next:
     """
-    What is still to be done: the step, its last day if one is set, and by which units.
+    An outstanding step, with its deadline (if any) and the units that have not completed it.
 
-    No units: the cluster's chair is to act.
+    An empty ``units`` list means that the cluster's chair must act.
     """
 
     step: str
@@ -88,7 +88,7 @@ class Next:
 
 @dataclass(frozen=True, slots=True)
 class Board:
-    """A cycle at a moment: all units with all steps, and what comes next, the most urgent first."""
+    """A cycle's progress board on a given day: each unit's steps, and the outstanding steps by urgency."""
 
     cycle: str
     today: str
@@ -97,14 +97,14 @@ class Board:
 
 
 def last_valid_day(deadline: Deadline | None) -> date | None:
-    """The last day on which a step is in time; ``None`` when no limit is set."""
+    """Return the last day that meets *deadline*, or ``None`` if there is no deadline."""
     if deadline is None:
         return None
     return deadline.date - timedelta(days=1) if deadline.kind == "before" else deadline.date
 
 
 def board(read: Reading, cycle: str, now: datetime | None = None) -> Board:
-    """The board of a cycle *now*, by default at the log's last entry."""
+    """Return a cycle's progress board at *now*, which defaults to the time of the last log entry."""
     authority, cluster, year = cycle.split("/")
     moment = now or newest_moment(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
@@ -112,17 +112,23 @@ def board(read: Reading, cycle: str, now: datetime | None = None) -> Board:
     deadlines = rules.deadlines if rules else None
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
     terms = terms_of(read, cycle)
-    in_year = min(max(today, date(int(year), terms.first_month, 1)), terms.last_day(int(year)))
-    units = sorted({*members(read, authority, cluster, in_year), *(unit for unit, _ in done)})
-    stopped = suspended_units(read, cycle)
+    membership_day = min(
+        max(today, date(int(year), terms.first_month, 1)), terms.last_day(int(year))
+    )
+    units = sorted(
+        {*members(read, authority, cluster, membership_day), *(unit for unit, _ in done)}
+    )
+    suspensions = suspended_units(read, cycle)
     proposed = {row["unit"] for row in read.rows(proposals, cycle=cycle)}
     rows = [
         BoardRow(
             unit,
-            stopped.get(unit, {}).get("state") == "suspended",
+            suspensions.get(unit, {}).get("state") == "suspended",
             [
-                _undue(
-                    _cell(step, done.get((unit, step)), _deadline(deadlines, step), today),
+                _waive_unneeded_dossier(
+                    _build_cell(
+                        step, done.get((unit, step)), _step_deadline(deadlines, step), today
+                    ),
                     unit,
                     proposed,
                 )
@@ -131,11 +137,13 @@ def board(read: Reading, cycle: str, now: datetime | None = None) -> Board:
         )
         for unit in units
     ]
-    passed = {one.milestone for one in milestones_of(read, cycle)}
-    return Board(cycle, today.isoformat(), rows, _next(rows, deadlines, passed, today))
+    reached_milestones = {milestone.milestone for milestone in milestones_of(read, cycle)}
+    return Board(
+        cycle, today.isoformat(), rows, _pending_steps(rows, deadlines, reached_milestones, today)
+    )
 
 
-def _deadline(deadlines: Deadlines | None, step: str) -> Deadline | None:
+def _step_deadline(deadlines: Deadlines | None, step: str) -> Deadline | None:
     if deadlines is None:
         return None
     by_step = {
@@ -148,30 +156,34 @@ def _deadline(deadlines: Deadlines | None, step: str) -> Deadline | None:
     return by_step.get(step)
 
 
-def _cell(step: str, row: Row | None, deadline: Deadline | None, today: date) -> Cell:
+def _build_cell(step: str, row: Row | None, deadline: Deadline | None, today: date) -> Cell:
     last = last_valid_day(deadline)
     until = last.isoformat() if last else None
     if row is None:
         state: State = "missed" if last is not None and today > last else "open"
         return Cell(step, state, None, None, until, None, None)
-    on = local_day(parse_instant(row["rx"]))
+    done_on = local_day(parse_instant(row["rx"]))
     if deadline is not None and deadline.counts == "sent" and row["sent_on"]:
-        on = date.fromisoformat(row["sent_on"])
-    said = row["said"]
-    state = "late" if last is not None and on > last else "done"
-    if step == "pledge" and said and not said["signed"]:
+        done_on = date.fromisoformat(row["sent_on"])
+    details = row["said"]
+    state = "late" if last is not None and done_on > last else "done"
+    if step == "pledge" and details and not details["signed"]:
         state = "declined"
-    return Cell(step, state, row["rx"], row["sent_on"], until, row["position"], said)
+    return Cell(step, state, row["rx"], row["sent_on"], until, row["position"], details)
 
 
-def _undue(cell: Cell, unit: str, proposed: set[str]) -> Cell:
-    """A dossier is due from a unit that was proposed; before there are proposals nobody is late with one."""
+def _waive_unneeded_dossier(cell: Cell, unit: str, proposed: set[str]) -> Cell:
+    """
+    Return *cell* adjusted so that only units proposed for an award owe a dossier.
+
+    No dossier is late before the first proposal is made.
+    """
     if cell.step != "dossier" or cell.rx is not None or unit in proposed:
         return cell
     return replace(cell, state="not-needed" if proposed else "open")
 
 
-def _next(
+def _pending_steps(
     rows: list[BoardRow], deadlines: Deadlines | None, passed: set[str], today: date
 ) -> list[Next]:
     waiting: list[Next] = []
@@ -180,16 +192,16 @@ def _next(
         units = [unit for unit, cell in cells if cell.state in {"open", "missed"}]
         if units:
             until, overdue = cells[0][1].until, any(cell.state == "missed" for _, cell in cells)
-            if deadlines and step in _ENDED_BY:
-                last = last_valid_day(getattr(deadlines, _ENDED_BY[step]))
+            if deadlines and step in _IMPLIED_DEADLINES:
+                last = last_valid_day(getattr(deadlines, _IMPLIED_DEADLINES[step]))
                 until = last.isoformat() if last else None
                 overdue = last is not None and today > last
             waiting.append(Next(step, until, units, overdue))
-    # One over several years went to the authority in its first.
-    known = passed | ({"pledge-sent"} if "pledge-continued" in passed else set())
+    # A multi-year pledge was already sent to the authority in its first year.
+    reached = passed | ({"pledge-sent"} if "pledge-continued" in passed else set())
     for milestone, name in _CLUSTER_STEPS:
-        if milestone not in known:
+        if milestone not in reached:
             last = last_valid_day(getattr(deadlines, name)) if deadlines else None
             until = last.isoformat() if last else None
             waiting.append(Next(milestone, until, [], last is not None and today > last))
-    return sorted(waiting, key=lambda one: (one.until is None, one.until or ""))
+    return sorted(waiting, key=lambda pending: (pending.until is None, pending.until or ""))

@@ -1,4 +1,4 @@
-"""The classes of a year (*xếp loại*), and the units that points or a decision put into them."""
+"""The read model of a year's performance classes (*xếp loại*), which units reach by points or by decision."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class_lists = read_model(
     "The classes of a year",
     code("cycle", key=True),
     document("classes", "các mức, cao nhất đứng trước", "the classes, the highest first"),
-    code("decided_by", "ai quyết định xếp loại", "who decides over them"),
+    code("decided_by", "ai quyết định xếp loại", "body that assigns the classes"),
     text("basis"),
     moment("rx"),
     position(),
@@ -30,7 +30,7 @@ class_lists = read_model(
 unit_classes = read_model(
     "unit_classes",
     "Xếp loại đơn vị theo quyết định",
-    "Classes that were decided on",
+    "Classes assigned by decision",
     code("cycle", key=True),
     code("unit", key=True),
     text("unit_class", "mức xếp loại", "class"),
@@ -43,20 +43,20 @@ CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 1
 
 
 @CLASSES.on(c.ClassesAdopted)
-def _adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Rows) -> None:
-    told = data.model_dump(mode="json")
-    rows.put(class_lists, cycle=entry.subject, rx=entry.rx, position=entry.position, **told)
+def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(class_lists, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
 
 
 @CLASSES.on(c.UnitClassed)
-def _classed(entry: ProjectedEntry, data: c.UnitClassed, rows: Rows) -> None:
-    told = data.model_dump(mode="json")
-    rows.put(unit_classes, cycle=entry.subject, rx=entry.rx, position=entry.position, **told)
+def _on_unit_classed(entry: ProjectedEntry, data: c.UnitClassed, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(unit_classes, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
 
 
 @dataclass(frozen=True, slots=True)
 class UnitInClass:
-    """A unit's class; *position* is the entry of the ranking or of the decision that it follows from."""
+    """A unit's performance class. *position* is the log position of the ranking or decision that determined it."""
 
     unit: str
     unit_class: str
@@ -67,7 +67,7 @@ class UnitInClass:
 
 @dataclass(frozen=True, slots=True)
 class Classes:
-    """The classes of a year from the highest to the lowest, and the units that have one, in the same order."""
+    """A year's performance classes and the classified units, both ordered from the highest class to the lowest."""
 
     classes: list[dict[str, Any]]
     decided_by: str
@@ -76,31 +76,36 @@ class Classes:
     position: int
 
     def of(self, unit: str) -> UnitInClass | None:
-        """The class of a unit."""
-        return next((one for one in self.units if one.unit == unit), None)
+        """Return the performance class of *unit*, or ``None`` if it has none."""
+        return next((classified for classified in self.units if classified.unit == unit), None)
 
 
 def classes_of(read: Reading, cycle: str, version: int | None = None) -> Classes | None:
     """
-    The classes of a year, by the points of a *version* of the ranking or of the newest; a decision goes before points.
+    Return a year's performance classes, or ``None`` if the cluster has adopted none.
 
-    ``None`` for a cluster that has no classes.
+    Units are classified by their points in ranking *version* (default: the latest). An explicit decision
+    overrides points.
     """
     row = read.one(class_lists, cycle=cycle)
     if row is None:
         return None
-    listed = tuple(c.UnitClass(**one) for one in row["classes"])
-    adopted = c.ClassesAdopted(basis=row["basis"], decided_by=row["decided_by"], classes=listed)
-    found: dict[str, UnitInClass] = {}
+    levels = tuple(c.UnitClass(**fields) for fields in row["classes"])
+    adopted = c.ClassesAdopted(basis=row["basis"], decided_by=row["decided_by"], classes=levels)
+    by_unit: dict[str, UnitInClass] = {}
     ranked = ranking(read, cycle, version)
     for line in ranked.rows if ranked else []:
         reached = adopted.reached(Decimal(line.total))
         if ranked and reached is not None:
-            found[line.unit] = UnitInClass(line.unit, reached, "points", None, ranked.position)
-    for one in read.rows(unit_classes, cycle=cycle):
-        found[one["unit"]] = UnitInClass(
-            one["unit"], one["unit_class"], "decision", one["reason"], one["position"]
+            by_unit[line.unit] = UnitInClass(line.unit, reached, "points", None, ranked.position)
+    for decision in read.rows(unit_classes, cycle=cycle):
+        by_unit[decision["unit"]] = UnitInClass(
+            decision["unit"],
+            decision["unit_class"],
+            "decision",
+            decision["reason"],
+            decision["position"],
         )
-    order = [one.name_vi for one in listed]
-    units = sorted(found.values(), key=lambda one: order.index(one.unit_class))
+    order = [level.name_vi for level in levels]
+    units = sorted(by_unit.values(), key=lambda unit: order.index(unit.unit_class))
     return Classes(row["classes"], row["decided_by"], row["basis"], units, row["position"])

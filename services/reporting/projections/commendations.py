@@ -1,4 +1,4 @@
-"""Commendations in time, beside the yearly awards: what units proposed, and what the authority said to it."""
+"""The read model of ad hoc commendations (outside the yearly awards): proposals and the authority's decisions."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ commendations = read_model(
     "Khen thưởng đột xuất, theo chuyên đề",
     "Sudden and thematic commendations",
     code("cycle", key=True),
-    code("commendation", "mã đề nghị", "the proposal's name", key=True),
+    code("commendation", "mã đề nghị", "proposal code", key=True),
     code("unit"),
     code("kind"),
     code("proposed", "hình thức được đề nghị", "award that was proposed"),
-    code("who", "khen thưởng ai", "whom"),
+    code("who", "khen thưởng ai", "kind of recipient"),
     text("name_vi", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"),
-    text("achieved", "thành tích", "what was achieved"),
+    text("achieved", "thành tích", "achievement"),
     document("evidence", "tệp kiểm chứng", "files of evidence"),
     moment("rx"),
     position(),
@@ -46,26 +46,28 @@ commendations = read_model(
     text("decision", "số quyết định", "decision"),
     day("decided_on"),
     number("reward", "tiền thưởng, đồng", "reward in đồng"),
-    text("reason", "lý do không khen thưởng", "why nobody was commended"),
+    text("reason", "lý do không khen thưởng", "reason for refusal"),
     moment("answered", "lúc công bố", "when it was published"),
-    position("answered_at", "mục quyết định", "entry of the decision"),
+    position("answered_at", "mục quyết định", "log position of the decision"),
     text("ended_by", "số quyết định thu hồi", "decision that revoked it"),
     day("ended_on", "ngày thu hồi", "when it was revoked"),
-    position("ended_at", "mục thu hồi", "entry of the revocation"),
+    position("ended_at", "mục thu hồi", "log position of the revocation"),
 )
 
 COMMENDATIONS = Projection(
     "commendations",
     "Khen thưởng kịp thời",
-    "Commendations in time",
+    "Ad hoc commendations",
     1,
     commendations,
 )
 
 
 @COMMENDATIONS.on(c.CommendationProposed)
-def _proposed(entry: ProjectedEntry, data: c.CommendationProposed, rows: Rows) -> None:
-    told = data.model_dump(mode="json", exclude={"award", "reason"})
+def _on_commendation_proposed(
+    entry: ProjectedEntry, data: c.CommendationProposed, rows: Rows
+) -> None:
+    fields = data.model_dump(mode="json", exclude={"award", "reason"})
     rows.put(
         commendations,
         cycle=entry.subject,
@@ -74,22 +76,28 @@ def _proposed(entry: ProjectedEntry, data: c.CommendationProposed, rows: Rows) -
         rx=entry.rx,
         position=entry.position,
         state="proposed",
-        **told,
+        **fields,
     )
 
 
 @COMMENDATIONS.on(c.CommendationDecided)
-def _decided(entry: ProjectedEntry, data: c.CommendationDecided, rows: Rows) -> None:
-    _answered(entry, data, rows, state="decided", reason=None)
+def _on_commendation_decided(
+    entry: ProjectedEntry, data: c.CommendationDecided, rows: Rows
+) -> None:
+    _record_answer(entry, data, rows, state="decided", reason=None)
 
 
 @COMMENDATIONS.on(c.CommendationRefused)
-def _refused(entry: ProjectedEntry, data: c.CommendationRefused, rows: Rows) -> None:
-    _answered(entry, data, rows, state="refused")
+def _on_commendation_refused(
+    entry: ProjectedEntry, data: c.CommendationRefused, rows: Rows
+) -> None:
+    _record_answer(entry, data, rows, state="refused")
 
 
 @COMMENDATIONS.on(c.CommendationRevoked)
-def _revoked(entry: ProjectedEntry, data: c.CommendationRevoked, rows: Rows) -> None:
+def _on_commendation_revoked(
+    entry: ProjectedEntry, data: c.CommendationRevoked, rows: Rows
+) -> None:
     rows.change(
         commendations,
         entry.subject,
@@ -102,24 +110,24 @@ def _revoked(entry: ProjectedEntry, data: c.CommendationRevoked, rows: Rows) -> 
     )
 
 
-def _answered(
+def _record_answer(
     entry: ProjectedEntry,
     data: c.CommendationDecided | c.CommendationRefused,
     rows: Rows,
-    **more: object,
+    **columns: object,
 ) -> None:
-    told = data.model_dump(mode="json", exclude={"unit", "commendation"})
+    fields = data.model_dump(mode="json", exclude={"unit", "commendation"})
     answered = {"answered": entry.rx, "answered_at": entry.position}
-    rows.change(commendations, entry.subject, data.commendation, **answered, **told, **more)
+    rows.change(commendations, entry.subject, data.commendation, **answered, **fields, **columns)
 
 
 @dataclass(frozen=True, slots=True)
 class Commendation:
     """
-    A commendation from a unit's proposal to the authority's answer.
+    An ad hoc commendation, from a unit's proposal to the authority's decision.
 
-    ``state`` is ``proposed``, ``decided``, ``refused`` or ``revoked``. ``waited`` are the days from the proposal to the decision, ``late``
-    those from the decision until it was published.
+    ``state`` is ``proposed``, ``decided``, ``refused`` or ``revoked``. ``waited`` is the number of days from
+    the proposal to the decision, and ``late`` the number from the decision to its publication.
     """
 
     commendation: str
@@ -148,17 +156,17 @@ class Commendation:
 
 
 def commendations_of(read: Reading, cycle: str) -> list[Commendation]:
-    """The commendations of a year beside its yearly awards, the newest first."""
-    found = []
+    """Return a cycle's ad hoc commendations, newest first."""
+    results = []
     for row in read.rows(commendations, cycle=cycle):
-        known = {name: row[name] for name in Commendation.__slots__ if name in row}
+        fields = {name: row[name] for name in Commendation.__slots__ if name in row}
         if row["decided_on"] and row["state"] == "decided":
             decided = date.fromisoformat(row["decided_on"])
-            known["waited"] = (decided - _day(row["rx"])).days
-            known["late"] = (_day(row["answered"]) - decided).days
-        found.append(Commendation(**known))
-    return sorted(found, key=lambda one: -one.position)
+            fields["waited"] = (decided - _local_date(row["rx"])).days
+            fields["late"] = (_local_date(row["answered"]) - decided).days
+        results.append(Commendation(**fields))
+    return sorted(results, key=lambda commendation: -commendation.position)
 
 
-def _day(moment_: str) -> date:
-    return local_day(parse_instant(moment_))
+def _local_date(timestamp: str) -> date:
+    return local_day(parse_instant(timestamp))

@@ -1,4 +1,4 @@
-"""Conferences: convened, opened, who was there, the counting board, what was accepted, the minutes."""
+"""The conferences read model: status, attendance, counting board, accepted ranking and minutes."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ conferences = read_model(
     position(),
     position("opened_at"),
     position("closed_at"),
-    position("minutes_at", "mục biên bản", "entry of the minutes"),
+    position("minutes_at", "mục biên bản", "log position of the minutes"),
 )
 reviews = read_model(
     "reviews",
@@ -89,7 +89,7 @@ CONFERENCES = Projection(
 
 
 @CONFERENCES.on(b.ConferenceConvened)
-def _convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
+def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
     rows.change(
         conferences,
         entry.subject,
@@ -104,7 +104,7 @@ def _convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> 
 
 
 @CONFERENCES.on(b.ConferenceOpened)
-def _opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
+def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
     rows.change(
         conferences,
         entry.subject,
@@ -118,7 +118,9 @@ def _opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None
 
 
 @CONFERENCES.on(b.ConferenceAdjourned)
-def _adjourned(entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: Rows) -> None:
+def _on_conference_adjourned(
+    entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: Rows
+) -> None:
     rows.change(
         conferences,
         entry.subject,
@@ -130,7 +132,7 @@ def _adjourned(entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: Rows) -
 
 
 @CONFERENCES.on(b.AttendanceRecorded)
-def _attended(entry: ProjectedEntry, data: b.AttendanceRecorded, rows: Rows) -> None:
+def _on_attendance_recorded(entry: ProjectedEntry, data: b.AttendanceRecorded, rows: Rows) -> None:
     rows.change(
         conferences,
         entry.subject,
@@ -142,37 +144,39 @@ def _attended(entry: ProjectedEntry, data: b.AttendanceRecorded, rows: Rows) -> 
 
 
 @CONFERENCES.on(b.CountingBoardElected)
-def _board(entry: ProjectedEntry, data: b.CountingBoardElected, rows: Rows) -> None:
+def _on_counting_board_elected(
+    entry: ProjectedEntry, data: b.CountingBoardElected, rows: Rows
+) -> None:
     board = [{"member": m.member, "unit": m.unit, "head": m.head} for m in data.members]
     rows.change(conferences, entry.subject, data.conference, board=board)
 
 
 @CONFERENCES.on(b.ScoresAccepted)
-def _accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
+def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
     rows.change(conferences, entry.subject, data.conference, ranking_accepted=data.ranking)
 
 
 @CONFERENCES.on(b.RankingApproved)
-def _approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
+def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
     if data.conference is not None:
         rows.change(conferences, entry.subject, data.conference, ranking_approved=data.ranking)
 
 
 @CONFERENCES.on(b.MinutesIssued)
-def _minutes(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows) -> None:
+def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows) -> None:
     rows.change(
         conferences,
         entry.subject,
         data.conference,
         minutes=data.document,
-        divergences=[one.model_dump() for one in data.divergences],
+        divergences=[divergence.model_dump() for divergence in data.divergences],
         minutes_issued=entry.rx,
         minutes_at=entry.position,
     )
 
 
 @CONFERENCES.on(b.ConferenceClosed)
-def _closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows: Rows) -> None:
+def _on_conference_closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows: Rows) -> None:
     rows.change(
         conferences,
         entry.subject,
@@ -184,7 +188,7 @@ def _closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows: Rows) -> None
 
 
 @CONFERENCES.on(u.MidYearReviewHeld)
-def _reviewed(entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: Rows) -> None:
+def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: Rows) -> None:
     rows.put(
         reviews,
         cycle=entry.subject,
@@ -199,7 +203,9 @@ def _reviewed(entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: Rows) -> N
 
 
 @CONFERENCES.on(b.ClusterReportSubmitted)
-def _cluster_report(entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: Rows) -> None:
+def _on_cluster_report_submitted(
+    entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: Rows
+) -> None:
     rows.put(
         cluster_reports,
         cycle=entry.subject,
@@ -213,7 +219,7 @@ def _cluster_report(entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows:
 
 @dataclass(frozen=True, slots=True)
 class Conference:
-    """A conference as it stands; ``minutes`` is the hash of the document."""
+    """The current state of a conference. ``minutes`` is the hash of the minutes document."""
 
     conference: str
     state: str
@@ -238,24 +244,24 @@ class Conference:
     position: int | None
 
 
-_LISTS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
+_LIST_FIELDS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
 
 
 def conferences_of(read: Reading, cycle: str) -> list[Conference]:
-    """The conferences of a cycle."""
-    found = []
+    """Return the conferences of a cycle."""
+    results = []
     presides = presiding_over(read, cycle)
     for row in read.rows(conferences, cycle=cycle):
-        given: dict[str, Any] = {name: row[name] for name in Conference.__slots__}
+        fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__}
         if row["conference"] in presides:
-            given["presiding"], given["chair_absent"] = presides[row["conference"]]
-        for name in _LISTS:
-            given[name] = given[name] or []
-        found.append(Conference(**given))
-    return found
+            fields["presiding"], fields["chair_absent"] = presides[row["conference"]]
+        for name in _LIST_FIELDS:
+            fields[name] = fields[name] or []
+        results.append(Conference(**fields))
+    return results
 
 
 def cluster_report(read: Reading, cycle: str) -> dict[str, Any] | None:
-    """The cluster's report to the authority: by whom, when, on which ranking."""
+    """Return the cluster's report to the authority (sender, time and ranking version), or ``None``."""
     row = read.one(cluster_reports, cycle=cycle)
     return None if row is None else dict(row)

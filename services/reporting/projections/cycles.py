@@ -1,4 +1,4 @@
-"""Cycles: who has done which step of the year, and the milestones of the cluster itself."""
+"""The cycles read model: the steps that each unit has completed in a year, and the cluster's milestones."""
 
 from __future__ import annotations
 
@@ -47,13 +47,13 @@ cycles = read_model(
 steps = read_model(
     "steps",
     "Việc đã làm của từng đơn vị",
-    "What each unit has done",
+    "Steps completed by each unit",
     code("cycle", key=True),
     code("unit", key=True),
     code("step", "việc phải làm", "step", key=True),
     moment("rx"),
     day("sent_on", "ngày gửi", "day sent"),
-    document("said", "nội dung kèm theo", "what was said with it"),
+    document("said", "nội dung kèm theo", "details of the step"),
     event_hash(),
     position(),
 )
@@ -78,7 +78,7 @@ milestones = read_model(
     moment("first", "lần đầu", "first time"),
     moment("last", "lần cuối", "last time"),
     number("times"),
-    position("first_at", "mục lần đầu", "entry of the first time"),
+    position("first_at", "mục lần đầu", "log position of the first occurrence"),
     position("last_at"),
 )
 
@@ -109,11 +109,11 @@ MILESTONES: Final[dict[type[EventData], str]] = {
     b.ResultNotified: "notified",
     b.OfficerRecognised: "officer-recognised",
 }
-"""What the cluster as a whole passes in a year, in the usual order."""
+"""The cluster milestone that each event type marks, in the usual order of a year."""
 
 
 @CYCLES.on(u.CycleOpened)
-def _opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
+def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
     rows.change(
         cycles,
         entry.subject,
@@ -126,7 +126,7 @@ def _opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
 
 
 @CYCLES.on(u.CycleClosed)
-def _closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> None:
+def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> None:
     rows.change(
         cycles,
         entry.subject,
@@ -137,19 +137,19 @@ def _closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> None:
 
 
 @CYCLES.on(*(kind for kind in MILESTONES if kind is not p.PledgeContinued))
-def _passed(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
-    _milestone(entry, MILESTONES[type(data)], rows)
+def _on_milestone_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+    _record_milestone(entry, MILESTONES[type(data)], rows)
 
 
 @CYCLES.on(p.PledgeContinued)
-def _went_on(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
-    """The signatures of its first year count as this year's step."""
-    _milestone(entry, MILESTONES[p.PledgeContinued], rows)
+def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
+    """Count the signatures from a multi-year pledge's first year as this year's pledge step."""
+    _record_milestone(entry, MILESTONES[p.PledgeContinued], rows)
     for unit in data.signed:
-        _step(entry, rows, unit, "pledge", {"version": data.version, "signed": True})
+        _record_step(entry, rows, unit, "pledge", {"version": data.version, "signed": True})
 
 
-def _milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None:
+def _record_milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None:
     before = rows.get(milestones, entry.subject, milestone)
     rows.put(
         milestones,
@@ -164,85 +164,91 @@ def _milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None:
 
 
 @CYCLES.on(u.ParticipationRegistered)
-def _took_part(entry: ProjectedEntry, data: u.ParticipationRegistered, rows: Rows) -> None:
+def _on_participation_registered(
+    entry: ProjectedEntry, data: u.ParticipationRegistered, rows: Rows
+) -> None:
     aims = [{"title": aim.title, "who": aim.who, "number": aim.number} for aim in data.aims]
     women = None if data.women_percent is None else str(data.women_percent)
-    said = {"aims": aims, "goals": list(data.goals), "women_percent": women}
-    _step(entry, rows, data.unit, "registration", said)
+    details = {"aims": aims, "goals": list(data.goals), "women_percent": women}
+    _record_step(entry, rows, data.unit, "registration", details)
 
 
 @CYCLES.on(p.PledgeSigned)
-def _signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
-    _step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": True})
+def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
+    _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": True})
 
 
 @CYCLES.on(p.PledgeDeclined)
-def _declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
-    _step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
+def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
+    _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
 
 
 @CYCLES.on(u.ReportSubmittedV2)
-def _reported(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
-    _step(entry, rows, data.unit, _report(data.kind))
+def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+    _record_step(entry, rows, data.unit, _report_step_name(data.kind))
 
 
 @CYCLES.on(u.ReportWithdrawn)
-def _withdrew(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
-    standing = standing_report(rows, entry.subject, data.unit, data.kind)
-    if standing is None:
-        rows.delete(steps, entry.subject, data.unit, _report(data.kind))
+def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+    current_report = standing_report(rows, entry.subject, data.unit, data.kind)
+    if current_report is None:
+        rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
     else:
-        told = {name: standing[name] for name in ("rx", "hash", "position")}
-        rows.change(steps, entry.subject, data.unit, _report(data.kind), **told)
+        columns = {name: current_report[name] for name in ("rx", "hash", "position")}
+        rows.change(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
 
 
 @CYCLES.on(u.ScoreSheetSubmittedV2)
-def _scored(entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows) -> None:
-    _step(entry, rows, data.unit, "self-score")
+def _on_score_sheet_submitted(
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows
+) -> None:
+    _record_step(entry, rows, data.unit, "self-score")
 
 
 @CYCLES.on(u.CrossCheckRecordedV2)
-def _checked(entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows) -> None:
-    _step(entry, rows, data.unit, "cross-check", {"team": data.team})
+def _on_cross_check_recorded(
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows
+) -> None:
+    _record_step(entry, rows, data.unit, "cross-check", {"team": data.team})
 
 
 @CYCLES.on(b.DossierSubmitted)
-def _sent(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
-    _step(entry, rows, data.unit, "dossier")
+def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
+    _record_step(entry, rows, data.unit, "dossier")
 
 
 @CYCLES.on(b.DossierReceived)
-def _postmarked(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
+def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
     row = rows.get(steps, entry.subject, data.unit, "dossier")
     if row is None:
-        _step(entry, rows, data.unit, "dossier")
+        _record_step(entry, rows, data.unit, "dossier")
     rows.change(steps, entry.subject, data.unit, "dossier", sent_on=as_text(data.postmark))
 
 
 @CYCLES.on(u.UnitSuspended)
-def _suspended(entry: ProjectedEntry, data: u.UnitSuspended, rows: Rows) -> None:
-    _suspension(entry, rows, data, "suspended")
+def _on_unit_suspended(entry: ProjectedEntry, data: u.UnitSuspended, rows: Rows) -> None:
+    _put_suspension(entry, rows, data, "suspended")
 
 
 @CYCLES.on(u.SuspensionLifted)
-def _lifted(entry: ProjectedEntry, data: u.SuspensionLifted, rows: Rows) -> None:
-    _suspension(entry, rows, data, "lifted")
+def _on_suspension_lifted(entry: ProjectedEntry, data: u.SuspensionLifted, rows: Rows) -> None:
+    _put_suspension(entry, rows, data, "lifted")
 
 
 @CYCLES.on(b.ChairElected, b.DeputyElected)
-def _elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
+def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
     cycle = next_year(entry.subject, data.for_year)
     if rows.get(cycles, cycle) is None:
         authority, cluster, year = cycle.split("/")
         rows.put(cycles, cycle=cycle, authority=authority, cluster=cluster, year=int(year))
 
 
-def _report(kind: str) -> str:
+def _report_step_name(kind: str) -> str:
     return "report" if kind == "yearly" else "half-year-report"
 
 
-def _step(
-    entry: ProjectedEntry, rows: Rows, unit: str, step: str, said: dict[str, Any] | None = None
+def _record_step(
+    entry: ProjectedEntry, rows: Rows, unit: str, step: str, details: dict[str, Any] | None = None
 ) -> None:
     rows.put(
         steps,
@@ -251,13 +257,13 @@ def _step(
         step=step,
         rx=entry.rx,
         sent_on=None,
-        said=said,
+        said=details,
         hash=entry.hash,
         position=entry.position,
     )
 
 
-def _suspension(
+def _put_suspension(
     entry: ProjectedEntry, rows: Rows, data: u.UnitSuspended | u.SuspensionLifted, state: str
 ) -> None:
     rows.put(
@@ -274,7 +280,7 @@ def _suspension(
 
 @dataclass(frozen=True, slots=True)
 class Cycle:
-    """One cluster in one year; ``opened`` is empty while only its officers are known."""
+    """One cluster in one year. ``opened`` is ``None`` if officers are elected but the cycle is not open yet."""
 
     cycle: str
     authority: str
@@ -287,7 +293,7 @@ class Cycle:
 
 @dataclass(frozen=True, slots=True)
 class Milestone:
-    """A milestone the cluster has passed: when first and last, and how often."""
+    """A milestone that the cluster has reached, with its first and last occurrence and the number of occurrences."""
 
     milestone: str
     first: str
@@ -298,33 +304,33 @@ class Milestone:
 
 
 def all_cycles(read: Reading) -> list[Cycle]:
-    """Every cycle, the newest first."""
-    found = [_cycle(row) for row in read.rows(cycles)]
-    return sorted(found, key=lambda one: (-one.year, one.cycle))
+    """Return all cycles, newest first."""
+    results = [_build_cycle(row) for row in read.rows(cycles)]
+    return sorted(results, key=lambda cycle: (-cycle.year, cycle.cycle))
 
 
 def cycle_of(read: Reading, cycle: str) -> Cycle | None:
-    """One cycle, ``None`` when it was never opened nor given an officer."""
+    """Return a cycle, or ``None`` if it has not been opened and has no elected officer."""
     row = read.one(cycles, cycle=cycle)
-    return None if row is None else _cycle(row)
+    return None if row is None else _build_cycle(row)
 
 
 def milestones_of(read: Reading, cycle: str) -> list[Milestone]:
-    """The milestones a cycle has passed, in the usual order of a year."""
-    found = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
+    """Return the milestones that a cycle has reached, in the usual order of a year."""
+    by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
     columns = ("milestone", "first", "last", "times", "first_at", "last_at")
     return [
-        Milestone(*(found[name][column] for column in columns))
+        Milestone(*(by_name[name][column] for column in columns))
         for name in MILESTONES.values()
-        if name in found
+        if name in by_name
     ]
 
 
 def suspended_units(read: Reading, cycle: str) -> dict[str, dict[str, Any]]:
-    """The units under inspection or cleared again, by code."""
+    """Return the suspension records of a cycle, including lifted ones, by unit code."""
     return {row["unit"]: dict(row) for row in read.rows(suspensions, cycle=cycle)}
 
 
-def _cycle(row: Any) -> Cycle:
+def _build_cycle(row: Any) -> Cycle:
     columns = ("cycle", "authority", "cluster", "year", "opened", "closed", "closed_reason")
     return Cycle(*(row[column] for column in columns))

@@ -1,4 +1,4 @@
-"""Dossiers: sent, received, returned, completed, appraised, and the limits in working days on both sides."""
+"""The dossiers read model: each award dossier's progress, and the working-day deadlines of unit and authority."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ dossiers = read_model(
     day("received_on", "ngày nhận", "day received"),
     moment("received", "lúc ghi nhận đã nhận", "when receipt was recorded"),
     moment("returned", "lúc trả hồ sơ", "when it was returned"),
-    document("missing", "tài liệu thiếu", "what is missing"),
+    document("missing", "tài liệu thiếu", "missing documents"),
     text("return_reason", "lý do trả lại", "why it was returned"),
     moment("completed", "lúc bổ sung xong", "when completed"),
     document("added", "tài liệu bổ sung", "documents added"),
@@ -68,19 +68,22 @@ dossiers = read_model(
 DOSSIERS = Projection("dossiers", "Hồ sơ", "Dossiers", 1, dossiers)
 
 
-def _documents(found: tuple[b.Document, ...]) -> list[dict[str, Any]]:
-    return [{"kind": one.kind, "name": one.name, "sha256": one.sha256} for one in found]
+def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
+    return [
+        {"kind": attachment.kind, "name": attachment.name, "sha256": attachment.sha256}
+        for attachment in documents
+    ]
 
 
 @DOSSIERS.on(b.DossierSubmitted)
-def _submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
+def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
         data.unit,
         state="submitted",
         titles=list(data.titles),
-        documents=_documents(data.documents),
+        documents=_document_rows(data.documents),
         submitted=entry.rx,
         hash=entry.hash,
         position=entry.position,
@@ -89,7 +92,7 @@ def _submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> N
 
 
 @DOSSIERS.on(b.DossierReceived)
-def _received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
+def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
@@ -103,7 +106,7 @@ def _received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> Non
 
 
 @DOSSIERS.on(b.DossierReturned)
-def _returned(entry: ProjectedEntry, data: b.DossierReturned, rows: Rows) -> None:
+def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
@@ -117,20 +120,20 @@ def _returned(entry: ProjectedEntry, data: b.DossierReturned, rows: Rows) -> Non
 
 
 @DOSSIERS.on(b.DossierCompleted)
-def _completed(entry: ProjectedEntry, data: b.DossierCompleted, rows: Rows) -> None:
+def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
         data.unit,
         state="completed",
         completed=entry.rx,
-        added=_documents(data.documents),
+        added=_document_rows(data.documents),
         last_at=entry.position,
     )
 
 
 @DOSSIERS.on(b.DossierAppraised)
-def _appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows: Rows) -> None:
+def _on_dossier_appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
@@ -146,10 +149,10 @@ def _appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows: Rows) -> N
 @dataclass(frozen=True, slots=True)
 class Limit:
     """
-    One limit: who is to act, by which day, on which day it was done.
+    A deadline in the processing of a dossier: who must act, by which date, and when the step was done.
 
-    ``late`` is also true while it is not done though the day is over. ``calendar`` is the year whose holidays
-    must be published first: until then the day may be a later one, and nobody is late.
+    ``late`` is also true if the step is not done and the deadline has passed. ``calendar`` is a year whose
+    holidays are not published yet. Until they are, the real deadline may be later, so the step is never late.
     """
 
     step: str
@@ -162,7 +165,7 @@ class Limit:
 
 @dataclass(frozen=True, slots=True)
 class Dossier:
-    """A unit's dossier: its state, whether it was in time, and the limits of unit and authority."""
+    """A unit's award dossier: its state, whether it arrived on time, and the deadlines of unit and authority."""
 
     unit: str
     state: str
@@ -188,95 +191,101 @@ class Dossier:
 
 
 def dossiers_of(read: Reading, cycle: str, now: datetime | None = None) -> list[Dossier]:
-    """The dossiers of a cycle *now*, by default at the log's last entry."""
+    """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))
-    free, worked = holidays(read, authority), worked_weekends(read, authority)
+    days_off, worked_days = holidays(read, authority), worked_weekends(read, authority)
     published = calendar_years(read, authority)
     moment = now or newest_moment(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
     decisions: dict[str, str] = {}
-    told: dict[str, str] = {}
+    notice_dates: dict[str, str] = {}
     awards = awards_of(read, cycle)
     for award in awards.rows:
         if award.decided_on:
             decisions[award.unit] = min(decisions.get(award.unit, "9999"), award.decided_on)
         if award.notified_on:
-            told[award.unit] = award.notified_on
+            notice_dates[award.unit] = award.notified_on
     voted_on: dict[str, str] = {}
-    for one in awards.council:
-        for unit in one["votes"]:
-            voted_on[unit] = min(voted_on.get(unit, "9999"), one["held_on"])
+    for council_vote in awards.council:
+        for unit in council_vote["votes"]:
+            voted_on[unit] = min(voted_on.get(unit, "9999"), council_vote["held_on"])
     deadline = rules.deadlines.dossier if rules else None
     counts = deadline.counts if deadline else "received"
-    found = []
+    results = []
     for row in read.rows(dossiers, cycle=cycle):
-        clock = _Clock(today, free, worked, published)
+        calculator = _DeadlineCalculator(today, days_off, worked_days, published)
         if rules is not None:
-            clock.examine(row, rules.working_days)
-            decided, notified = decisions.get(row["unit"]), told.get(row["unit"])
-            clock.decide(voted_on.get(row["unit"]), decided, notified, rules.working_days)
-        found.append(_dossier(row, last_valid_day(deadline), counts, clock.limits))
-    return found
+            calculator.add_appraisal_deadlines(row, rules.working_days)
+            decided, notified = decisions.get(row["unit"]), notice_dates.get(row["unit"])
+            calculator.add_decision_deadlines(
+                voted_on.get(row["unit"]), decided, notified, rules.working_days
+            )
+        results.append(_build_dossier(row, last_valid_day(deadline), counts, calculator.limits))
+    return results
 
 
-class _Clock:
-    """Counts limits in working days."""
+class _DeadlineCalculator:
+    """A calculator that collects the working-day deadlines of one dossier."""
 
     def __init__(
         self,
         today: date,
-        free: frozenset[date],
-        worked: frozenset[date],
+        days_off: frozenset[date],
+        worked_days: frozenset[date],
         published: frozenset[int],
     ) -> None:
         self.today = today
-        self.free = free
-        self.worked = worked
+        self.days_off = days_off
+        self.worked_days = worked_days
         self.published = published
         self.limits: list[Limit] = []
 
-    def examine(self, row: Row, days: WorkingDays) -> None:
-        """The limits from the dossier's arrival to its appraisal."""
-        received, back = row["received_on"], _day(row["returned"])
+    def add_appraisal_deadlines(self, row: Row, days: WorkingDays) -> None:
+        """Add the deadlines from the receipt of the dossier to its appraisal."""
+        received, returned_on = row["received_on"], _local_date(row["returned"])
         if received is None:
             return
-        if back:
-            self.limit("return", "authority", received, days.return_within, back)
-            self.limit("complete", "unit", back, days.complete_within, _day(row["completed"]))
-        complete = _day(row["completed"]) if back else received
+        if returned_on:
+            self.add_deadline("return", "authority", received, days.return_within, returned_on)
+            self.add_deadline(
+                "complete", "unit", returned_on, days.complete_within, _local_date(row["completed"])
+            )
+        complete = _local_date(row["completed"]) if returned_on else received
         if complete:
-            appraised = _day(row["appraised"])
-            self.limit("appraise", "authority", complete, days.appraise_within, appraised)
+            appraised = _local_date(row["appraised"])
+            self.add_deadline("appraise", "authority", complete, days.appraise_within, appraised)
 
-    def decide(
+    def add_decision_deadlines(
         self, council: str | None, decided: str | None, notified: str | None, days: WorkingDays
     ) -> None:
-        """The limits from the council's vote to telling the unit."""
+        """Add the deadlines from the council's vote to the notification of the unit."""
         if council:
-            self.limit("decide", "authority", council, days.decide_within, decided)
+            self.add_deadline("decide", "authority", council, days.decide_within, decided)
         if decided:
-            self.limit("notify", "authority", decided, days.notify_within, notified)
+            self.add_deadline("notify", "authority", decided, days.notify_within, notified)
 
-    def limit(self, step: str, by: str, since: str, within: int, done: str | None) -> None:
-        """One limit of *within* working days after a day."""
+    def add_deadline(self, step: str, by: str, since: str, within: int, done: str | None) -> None:
+        """Add a deadline that falls *within* working days after the date *since*."""
         first = date.fromisoformat(since)
-        last = add_working_days(first, within, self.free, self.worked)
+        last = add_working_days(first, within, self.days_off, self.worked_days)
         until = last.isoformat()
         missing = unpublished_year(first, last, self.published)
         late = missing is None and (done or self.today.isoformat()) > until
         self.limits.append(Limit(step, by, until, done, late, missing))
 
 
-def _day(rx: str | None) -> str | None:
+def _local_date(rx: str | None) -> str | None:
     return local_day(parse_instant(rx)).isoformat() if rx else None
 
 
-def _dossier(row: Row, last: date | None, counts: str, limits: list[Limit]) -> Dossier:
-    judged = row["postmark"] if counts == "sent" else row["received_on"] or _day(row["submitted"])
-    on_time = None if last is None or judged is None else judged <= last.isoformat()
-    given = {name: row[name] for name in Dossier.__slots__ if name in row}
+def _build_dossier(row: Row, last: date | None, counts: str, limits: list[Limit]) -> Dossier:
+    effective_date = (
+        row["postmark"] if counts == "sent" else row["received_on"] or _local_date(row["submitted"])
+    )
+    on_time = None if last is None or effective_date is None else effective_date <= last.isoformat()
+    fields = {name: row[name] for name in Dossier.__slots__ if name in row}
     for name in ("titles", "documents", "added", "missing"):
-        given[name] = given[name] or []
+        fields[name] = fields[name] or []
     until = last.isoformat() if last else None
-    return Dossier(**given, until=until, on_time=on_time, limits=limits)
+    return Dossier(**fields, until=until, on_time=on_time, limits=limits)

@@ -1,4 +1,4 @@
-"""Eligibility: who may be considered for which title, with every rule, fact and event behind it."""
+"""The eligibility read model: which units qualify for which titles, with the supporting rules, facts and events."""
 
 from __future__ import annotations
 
@@ -40,14 +40,14 @@ eligibilities = read_model(
 eligibility_findings = read_model(
     "eligibility_findings",
     "Từng điều kiện và căn cứ",
-    "Each rule of eligibility with its ground",
+    "Eligibility rules checked, with the supporting facts",
     code("cycle", key=True),
     code("title", key=True),
     code("unit", key=True),
     code("rule", key=True),
-    flag("holds", "đạt điều kiện", "the rule holds"),
+    flag("holds", "đạt điều kiện", "whether the rule is satisfied"),
     text("fact", "sự việc", "fact"),
-    event_hash("event", "mã băm sự kiện căn cứ", "hash of the event it rests on"),
+    event_hash("event", "mã băm sự kiện căn cứ", "hash of the supporting event"),
 )
 
 ELIGIBILITY = Projection(
@@ -56,11 +56,14 @@ ELIGIBILITY = Projection(
 
 
 @ELIGIBILITY.on(b.EligibilityDeterminedV2)
-def _determined(entry: ProjectedEntry, data: b.EligibilityDeterminedV2, rows: Rows) -> None:
-    known = rows.where(eligibilities, cycle=entry.subject)
-    # The titles of one determination come in events of their own.
-    if any(old["version"] != data.version for old in known):
-        for old in known:
+def _on_eligibility_determined(
+    entry: ProjectedEntry, data: b.EligibilityDeterminedV2, rows: Rows
+) -> None:
+    existing = rows.where(eligibilities, cycle=entry.subject)
+    # One determination is published as one event per title, so old rows are deleted only when the version
+    # changes.
+    if any(old["version"] != data.version for old in existing):
+        for old in existing:
             rows.delete(eligibilities, entry.subject, old["title"], old["unit"])
         for old in rows.where(eligibility_findings, cycle=entry.subject):
             rows.delete(eligibility_findings, entry.subject, old["title"], old["unit"], old["rule"])
@@ -92,7 +95,7 @@ def _determined(entry: ProjectedEntry, data: b.EligibilityDeterminedV2, rows: Ro
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether a unit may be considered for a title, and why: rule, holds, fact, event (hash)."""
+    """A unit's eligibility for a title. Each finding has the keys ``rule``, ``holds``, ``fact`` and ``event`` (a hash)."""
 
     title: str
     unit: str
@@ -106,11 +109,11 @@ class Verdict:
 
 
 def eligibility(read: Reading, cycle: str) -> list[Verdict]:
-    """The newest determination of a cycle, by title and unit."""
-    found: dict[tuple[str, str], list[dict[str, Any]]] = {}
+    """Return a cycle's latest eligibility results, sorted by title and unit."""
+    findings: dict[tuple[str, str], list[dict[str, Any]]] = {}
     for row in read.rows(eligibility_findings, cycle=cycle):
-        line = {name: row[name] for name in ("rule", "holds", "fact", "event")}
-        found.setdefault((row["title"], row["unit"]), []).append(line)
+        finding = {name: row[name] for name in ("rule", "holds", "fact", "event")}
+        findings.setdefault((row["title"], row["unit"]), []).append(finding)
     return [
         Verdict(
             title=row["title"],
@@ -118,7 +121,7 @@ def eligibility(read: Reading, cycle: str) -> list[Verdict]:
             eligible=row["eligible"],
             version=row["version"],
             ranking=row["ranking"],
-            findings=found.get((row["title"], row["unit"]), []),
+            findings=findings.get((row["title"], row["unit"]), []),
             rx=row["rx"],
             hash=row["hash"],
             position=row["position"],

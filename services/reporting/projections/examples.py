@@ -1,4 +1,4 @@
-"""Good examples of the movement: what a unit did, how the cluster followed it, and who took it over."""
+"""The read model of good-practice examples: what a unit did, the cluster's follow-up, and adoption by other units."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ examples = read_model(
     code("cycle", key=True),
     code("example", key=True),
     code("unit"),
-    text("name_vi", "tên điển hình", "what it is called"),
+    text("name_vi", "tên điển hình", "name of the example"),
     text("field", "lĩnh vực", "field"),
     text("place"),
     text("who", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"),
     text("done"),
-    text("result", "kết quả", "what came of it"),
+    text("result", "kết quả", "result"),
     document("figures", "số liệu", "figures"),
     document("evidence"),
     moment("rx"),
@@ -37,11 +37,11 @@ examples = read_model(
 followings = read_model(
     "example_followings",
     "Theo dõi điển hình tiên tiến",
-    "How the cluster followed good examples",
+    "The cluster's follow-up on good examples",
     code("cycle", key=True),
     code("example", key=True),
     position(key=True),
-    code("stage", "việc của cụm", "what the cluster did"),
+    code("stage", "việc của cụm", "stage of the follow-up"),
     text("note", "ghi chú", "note"),
     text("by", "bên gửi", "publisher"),
     moment("rx"),
@@ -49,12 +49,12 @@ followings = read_model(
 adoptions = read_model(
     "example_adoptions",
     "Học tập điển hình tiên tiến",
-    "Good examples taken over",
+    "Adoptions of good examples",
     code("cycle", key=True),
     code("example", key=True),
     code("unit", key=True),
     text("done"),
-    text("result", "kết quả", "what came of it"),
+    text("result", "kết quả", "result"),
     document("figures", "số liệu", "figures"),
     document("evidence"),
     moment("rx"),
@@ -67,13 +67,13 @@ EXAMPLES = Projection(
 
 
 @EXAMPLES.on(p.ExampleReported)
-def _reported(entry: ProjectedEntry, data: p.ExampleReported, rows: Rows) -> None:
-    told = data.model_dump(mode="json", exclude={"person"})
-    rows.put(examples, cycle=entry.subject, rx=entry.rx, position=entry.position, **told)
+def _on_example_reported(entry: ProjectedEntry, data: p.ExampleReported, rows: Rows) -> None:
+    fields = data.model_dump(mode="json", exclude={"person"})
+    rows.put(examples, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
 
 
 @EXAMPLES.on(p.ExampleFollowed)
-def _followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: Rows) -> None:
+def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: Rows) -> None:
     rows.put(
         followings,
         cycle=entry.subject,
@@ -87,14 +87,14 @@ def _followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: Rows) -> Non
 
 
 @EXAMPLES.on(p.ExampleAdopted)
-def _adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Rows) -> None:
-    told = data.model_dump(mode="json")
-    rows.put(adoptions, cycle=entry.subject, rx=entry.rx, position=entry.position, **told)
+def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(adoptions, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
 
 
 @dataclass(frozen=True, slots=True)
 class GoodExample:
-    """A good example as it was told last, how the cluster followed it, and who took it over."""
+    """The latest report of a good-practice example, with the cluster's follow-up and the units that adopted it."""
 
     example: str
     unit: str
@@ -113,21 +113,27 @@ class GoodExample:
 
 
 def examples_of(read: Reading, cycle: str) -> list[GoodExample]:
-    """The good examples of a year, those that most units took over first."""
+    """Return a cycle's good-practice examples, the most widely adopted first."""
     followed, adopted = read.rows(followings, cycle=cycle), read.rows(adoptions, cycle=cycle)
-    found = [
+    results = [
         GoodExample(
             **{name: row[name] for name in GoodExample.__slots__ if name in row},
-            followed=[dict(one) for one in followed if one["example"] == row["example"]],
-            adopted=[dict(one) for one in adopted if one["example"] == row["example"]],
+            followed=[dict(note) for note in followed if note["example"] == row["example"]],
+            adopted=[
+                dict(adoption) for adoption in adopted if adoption["example"] == row["example"]
+            ],
         )
         for row in read.rows(examples, cycle=cycle)
     ]
-    return sorted(found, key=lambda one: (-len(one.adopted), one.position))
+    return sorted(results, key=lambda example: (-len(example.adopted), example.position))
 
 
-def chosen(every: Iterable[GoodExample], field: str | None, place: str | None) -> list[GoodExample]:
-    """Those of one *field* and *place*; nothing given means all."""
+def chosen(
+    candidates: Iterable[GoodExample], field: str | None, place: str | None
+) -> list[GoodExample]:
+    """Filter examples by *field* and *place*. An empty filter matches every example."""
     return [
-        one for one in every if (field or one.field, place or one.place) == (one.field, one.place)
+        example
+        for example in candidates
+        if (field or example.field, place or example.place) == (example.field, example.place)
     ]

@@ -1,7 +1,7 @@
 """
-What the digital signatures inside kept files are worth, as the evidence store says it.
+The read model of the digital signatures in stored files, as verified by the evidence store.
 
-A read model of its own: the published fingerprints of scores hold for the tables they had.
+This is separate from the scores read model so that the published fingerprints of the score tables stay valid.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 file_signatures = read_model(
     "file_signatures",
     "Chữ ký số trong tệp đã lưu",
-    "Digital signatures inside kept files",
+    "Digital signatures in stored files",
     code("cycle", key=True),
     code("unit", key=True),
     digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
-    document("signatures", "giá trị của từng chữ ký", "what each signature is worth"),
+    document("signatures", "giá trị của từng chữ ký", "verification status of each signature"),
     position(),
 )
 
@@ -34,7 +34,7 @@ FILE_SIGNATURES = Projection(
 
 
 @FILE_SIGNATURES.on(u.EvidenceStoredV2)
-def _stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
+def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
     rows.put(
         file_signatures,
         cycle=entry.subject,
@@ -46,5 +46,9 @@ def _stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None
 
 
 def signatures_of(read: Reading, cycle: str) -> dict[str, list[str] | None]:
-    """By the hash of each file that is kept for a cycle: a word for each signature inside; ``None`` where nobody looked."""
+    """
+    Return the verification status of each signature in a cycle's stored files, by file hash.
+
+    The value is ``None`` for a file whose signatures were not checked.
+    """
     return {row["sha256"]: row["signatures"] for row in read.rows(file_signatures, cycle=cycle)}

@@ -1,4 +1,4 @@
-"""Who holds each title of a cluster now: a rotating flag stays with a unit until it is conferred anew."""
+"""The current holders of a cluster's titles. A unit keeps a rotating flag until the flag is awarded again."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """A title, the cycle for which it was conferred last, and the units whose award stands; none once it is taken back."""
+    """A title, the last cycle in which it was awarded, and the units that hold it (none if it was revoked)."""
 
     name_vi: str
     name_en: str
@@ -26,14 +26,22 @@ class Held:
 
 
 def titles_held(read: Reading, cycles: Iterable[Cycle]) -> list[Held]:
-    """The titles conferred in the *cycles* of one cluster; certificates and other commendations pass to nobody."""
-    held: dict[str, Held] = {}
-    for one in sorted(cycles, key=lambda each: -each.year):
-        rules = regulation(read, one.authority, one.year)
-        conferred = [row for row in read.rows(awards, cycle=one.cycle) if row["state"] != "refused"]
+    """
+    Return the current holders of the titles awarded in one cluster's *cycles*.
+
+    Certificates and other commendations are excluded, because they do not pass from one holder to the next.
+    """
+    holders: dict[str, Held] = {}
+    for cycle in sorted(cycles, key=lambda candidate: -candidate.year):
+        rules = regulation(read, cycle.authority, cycle.year)
+        conferred = [
+            row for row in read.rows(awards, cycle=cycle.cycle) if row["state"] != "refused"
+        ]
         for title in rules.titles if rules else ():
             rows = [row for row in conferred if row["award"] == title.code]
             if rows and title.kind == "title":
                 units = [row["unit"] for row in rows if row["state"] == "decided"]
-                held.setdefault(title.code, Held(title.name_vi, title.name_en, one.cycle, units))
-    return list(held.values())
+                holders.setdefault(
+                    title.code, Held(title.name_vi, title.name_en, cycle.cycle, units)
+                )
+    return list(holders.values())

@@ -1,4 +1,4 @@
-"""Inspections of the movement: who visited whom, what was found, and what was done about it."""
+"""The inspections read model: planned visits to units, their findings, and the corrective actions."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ inspections = read_model(
     day("starts", "từ ngày", "from"),
     text("place"),
     document("contents"),
-    position("planned_at", "mục lập kế hoạch", "entry of the plan"),
+    position("planned_at", "mục lập kế hoạch", "log position of the plan"),
     day("held_on", "ngày kiểm tra", "day of the visit"),
-    text("result", "kết quả kiểm tra", "what was found"),
+    text("result", "kết quả kiểm tra", "findings"),
     document("shortcomings", "hạn chế và kiến nghị", "shortcomings and recommendations"),
     digest("document"),
-    position("recorded_at", "mục ghi kết quả", "entry of the result"),
+    position("recorded_at", "mục ghi kết quả", "log position of the result"),
 )
 remedies = read_model(
     "inspection_remedies",
     "Khắc phục sau kiểm tra",
-    "What was done after inspections",
+    "Corrective actions after inspections",
     code("cycle", key=True),
     code("inspection", key=True),
-    code("shortcoming", "mã hạn chế", "the shortcoming's name", key=True),
+    code("shortcoming", "mã hạn chế", "shortcoming code", key=True),
     code("unit"),
     text("done"),
     document("evidence"),
@@ -62,26 +62,26 @@ INSPECTIONS = Projection(
 
 
 @INSPECTIONS.on(p.InspectionPlanned)
-def _planned(entry: ProjectedEntry, data: p.InspectionPlanned, rows: Rows) -> None:
-    told = data.model_dump(mode="json")
-    rows.put(inspections, cycle=entry.subject, planned_at=entry.position, **told)
+def _on_inspection_planned(entry: ProjectedEntry, data: p.InspectionPlanned, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(inspections, cycle=entry.subject, planned_at=entry.position, **fields)
 
 
 @INSPECTIONS.on(p.InspectionRecorded)
-def _recorded(entry: ProjectedEntry, data: p.InspectionRecorded, rows: Rows) -> None:
-    told = data.model_dump(mode="json", exclude={"unit", "inspection"})
-    rows.change(inspections, entry.subject, data.inspection, recorded_at=entry.position, **told)
+def _on_inspection_recorded(entry: ProjectedEntry, data: p.InspectionRecorded, rows: Rows) -> None:
+    fields = data.model_dump(mode="json", exclude={"unit", "inspection"})
+    rows.change(inspections, entry.subject, data.inspection, recorded_at=entry.position, **fields)
 
 
 @INSPECTIONS.on(p.ShortcomingMended)
-def _mended(entry: ProjectedEntry, data: p.ShortcomingMended, rows: Rows) -> None:
-    told = data.model_dump(mode="json")
-    rows.put(remedies, cycle=entry.subject, rx=entry.rx, position=entry.position, **told)
+def _on_shortcoming_mended(entry: ProjectedEntry, data: p.ShortcomingMended, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(remedies, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
 
 
 @dataclass(frozen=True, slots=True)
 class Shortcoming:
-    """What was found wanting in a unit, what was recommended, and what the unit did about it."""
+    """A shortcoming that an inspection found in a unit, with the recommendation and the corrective action."""
 
     shortcoming: str
     of: str
@@ -93,7 +93,7 @@ class Shortcoming:
 
 @dataclass(frozen=True, slots=True)
 class Inspection:
-    """An inspection as it was planned, and what came of it once it was held."""
+    """An inspection's plan and, once it has been held, its findings."""
 
     inspection: str
     inspected: list[str]
@@ -111,17 +111,19 @@ class Inspection:
 
 
 def inspections_of(read: Reading, cycle: str) -> list[Inspection]:
-    """The inspections of a year by their day."""
-    mended = {
+    """Return a cycle's inspections, sorted by start date."""
+    corrections = {
         (row["inspection"], row["shortcoming"]): dict(row)
         for row in read.rows(remedies, cycle=cycle)
     }
-    found = []
+    results = []
     for row in read.rows(inspections, cycle=cycle):
-        known = {name: row[name] for name in Inspection.__slots__ if name != "shortcomings"}
-        lacking = [
-            Shortcoming(**one, mended=mended.get((row["inspection"], one["shortcoming"])))
-            for one in row["shortcomings"] or []
+        fields = {name: row[name] for name in Inspection.__slots__ if name != "shortcomings"}
+        shortcomings = [
+            Shortcoming(
+                **finding, mended=corrections.get((row["inspection"], finding["shortcoming"]))
+            )
+            for finding in row["shortcomings"] or []
         ]
-        found.append(Inspection(**known, shortcomings=lacking))
-    return sorted(found, key=lambda one: (one.starts, one.planned_at))
+        results.append(Inspection(**fields, shortcomings=shortcomings))
+    return sorted(results, key=lambda inspection: (inspection.starts, inspection.planned_at))

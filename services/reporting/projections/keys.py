@@ -1,4 +1,4 @@
-"""Keys: who signs with what, since and until when, and how far each key's chains have come."""
+"""The signing keys read model: each key's owner and validity period, and the latest event in its hash chains."""
 
 from __future__ import annotations
 
@@ -36,18 +36,18 @@ keys = read_model(
     text("spki", "khóa công khai", "public key"),
     code("status"),
     moment("since", "từ lúc", "since"),
-    moment("ended", "lúc hết hiệu lực", "when it ended"),
+    moment("ended", "lúc hết hiệu lực", "end of validity"),
     text("reason"),
-    day("suspect_from", "nghi lộ từ ngày", "suspect from"),
+    day("suspect_from", "nghi lộ từ ngày", "date from which compromise is suspected"),
     text("replaces", "thay cho khóa", "key that it replaces"),
     text("replaced_by"),
-    code("use", "dùng để ký hay để soạn", "to sign or to prepare"),
+    code("use", "dùng để ký hay để soạn", "key usage: signing or preparing drafts"),
     position(),
 )
 chains = read_model(
     "chains",
     "Chuỗi sự kiện của từng khóa",
-    "Chains of keys",
+    "Event chains of each key",
     code("kid", key=True),
     code("service", "dịch vụ", "service", key=True),
     number("seq"),
@@ -60,7 +60,7 @@ KEYS = Projection("keys", "Khóa ký", "Keys", 2, keys, chains)
 
 
 @KEYS.on_all
-def _linked(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
+def _update_chain_head(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
     rows.put(
         chains,
         kid=entry.kid,
@@ -73,25 +73,25 @@ def _linked(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
 
 
 @KEYS.on(u.LogOpened)
-def _rooted(entry: ProjectedEntry, data: u.LogOpened, rows: Rows) -> None:
-    _key(entry, rows, data.root_kid, entry.source, data.root_alg, data.root_spki)
+def _on_log_opened(entry: ProjectedEntry, data: u.LogOpened, rows: Rows) -> None:
+    _put_key(entry, rows, data.root_kid, entry.source, data.root_alg, data.root_spki)
 
 
 @KEYS.on(u.KeyRegisteredV2)
-def _registered(entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
-    _key(entry, rows, data.kid, data.owner, data.alg, data.spki, use=data.use)
+def _on_key_registered(entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
+    _put_key(entry, rows, data.kid, data.owner, data.alg, data.spki, use=data.use)
 
 
 @KEYS.on(u.KeyRotated)
-def _rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> None:
+def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> None:
     before = rows.get(keys, data.kid) or {"use": "sign"}
     new = (data.new_kid, entry.source, data.alg, data.spki)
-    _key(entry, rows, *new, replaces=data.kid, use=before["use"])
+    _put_key(entry, rows, *new, replaces=data.kid, use=before["use"])
     rows.change(keys, data.kid, status="rotated", ended=entry.rx, replaced_by=data.new_kid)
 
 
 @KEYS.on(u.KeyRevoked)
-def _revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
+def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
     rows.change(
         keys,
         data.kid,
@@ -102,7 +102,7 @@ def _revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
     )
 
 
-def _key(
+def _put_key(
     entry: ProjectedEntry,
     rows: Rows,
     kid: str,
@@ -128,7 +128,7 @@ def _key(
 
 @dataclass(frozen=True, slots=True)
 class KeyOnRecord:
-    """A registered key with its chains: service, seq, hash, rx, position."""
+    """A registered signing key with the head of its event chain in each service (service, seq, hash, rx, position)."""
 
     kid: str
     owner: str
@@ -147,12 +147,12 @@ class KeyOnRecord:
 
 
 def all_keys(read: Reading) -> list[KeyOnRecord]:
-    """Every key ever registered, by name."""
-    links: dict[str, list[dict[str, Any]]] = {}
+    """Return every key ever registered, sorted by key id."""
+    chains_by_key: dict[str, list[dict[str, Any]]] = {}
     for row in read.rows(chains):
-        links.setdefault(row["kid"], []).append(dict(row))
+        chains_by_key.setdefault(row["kid"], []).append(dict(row))
     names = [name for name in KeyOnRecord.__slots__ if name != "chains"]
     return [
-        KeyOnRecord(**{name: row[name] for name in names}, chains=links.get(row["kid"], []))
+        KeyOnRecord(**{name: row[name] for name in names}, chains=chains_by_key.get(row["kid"], []))
         for row in read.rows(keys)
     ]

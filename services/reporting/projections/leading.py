@@ -1,4 +1,4 @@
-"""Who leads a cluster and its conferences now, by the judges' own rule over the read models."""
+"""The read model of who currently leads a cluster and presides over its conferences, using the judges' rules."""
 
 from __future__ import annotations
 
@@ -49,21 +49,30 @@ judge_versions = read_model(
 )
 
 LEADING = Projection(
-    "leading", "Đơn vị điều hành, chủ trì", "Who leads and presides", 1, presiding, judge_versions
+    "leading",
+    "Đơn vị điều hành, chủ trì",
+    "Leading and presiding units",
+    1,
+    presiding,
+    judge_versions,
 )
 
 
 @LEADING.on(b.ConferenceOpened)
-def _opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
-    _presides(entry, rows, data.conference, data.chair_absent)
+def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
+    _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
 
 
 @LEADING.on(b.ConferenceTakenOver)
-def _taken_over(entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: Rows) -> None:
-    _presides(entry, rows, data.conference, data.chair_absent)
+def _on_conference_taken_over(
+    entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: Rows
+) -> None:
+    _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
 
 
-def _presides(entry: ProjectedEntry, rows: Rows, conference: str, absent: str | None) -> None:
+def _put_presiding_unit(
+    entry: ProjectedEntry, rows: Rows, conference: str, absent: str | None
+) -> None:
     rows.put(
         presiding,
         cycle=entry.subject,
@@ -75,17 +84,18 @@ def _presides(entry: ProjectedEntry, rows: Rows, conference: str, absent: str | 
 
 
 @LEADING.on(u.JudgeActivatedV2)
-def _activated(entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: Rows) -> None:
+def _on_judge_activated(entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: Rows) -> None:
     rows.put(judge_versions, service=data.service, version=data.version, position=entry.position)
 
 
 @dataclass(frozen=True, slots=True)
 class Leading:
     """
-    Who may act for a cluster today.
+    The units that may act as chair and deputy of a cluster today.
 
-    ``chair`` acts as chair, in the place of ``instead_of`` where that one has merged, left or is not recognised yet;
-    without one the authority has to name a unit. ``deputy`` stands in whenever the chair is absent.
+    ``chair`` is the acting chair. ``instead_of`` is the elected chair that it replaces, if that unit has
+    merged, left or is not recognised yet. If ``chair`` is ``None``, the authority must appoint a unit.
+    ``deputy`` acts whenever the chair is absent.
     """
 
     chair: str | None
@@ -94,7 +104,7 @@ class Leading:
 
 
 def leading(read: Reading, cycle: str) -> Leading:
-    """Who leads the cluster of *cycle* on the day of the log's last entry."""
+    """Return the acting chair and deputy of *cycle* on the date of the last log entry."""
     authority, cluster, year = cycle.split("/")
     moment = newest_moment(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
@@ -108,37 +118,40 @@ def leading(read: Reading, cycle: str) -> Leading:
                 province=row["province"],
                 valid_from=date.fromisoformat(row["valid_from"]),
                 names=(),
-                ended=_day(row["ended"]),
+                ended=_parse_date(row["ended"]),
                 into=tuple(row["into"] or ()),
             )
             for row in read.rows(units)
         },
         memberships=tuple(
             Membership(
-                cluster, row["unit"], date.fromisoformat(row["valid_from"]), _day(row["last_day"])
+                cluster,
+                row["unit"],
+                date.fromisoformat(row["valid_from"]),
+                _parse_date(row["last_day"]),
             )
             for row in read.rows(memberships, authority=authority, cluster=cluster)
         ),
-        regulations={int(year): found} if (found := regulation(read, authority, int(year))) else {},
+        regulations={int(year): rules} if (rules := regulation(read, authority, int(year))) else {},
         organisations={(cluster, int(year)): organised} if organised else {},
     )
     frame = frame_of(read, cycle)
-    before = frame_of(read, f"{authority}/{cluster}/{int(year) - 1}")
+    previous_frame = frame_of(read, f"{authority}/{cluster}/{int(year) - 1}")
     row = read.one(judge_versions, service="ballots")
-    chair = acting_chair(registry, frame, before, today, row["version"] if row else 1)
-    deputy = acting_deputy(registry, frame, before, today)
-    elected = frame.chair or before.chair
+    chair = acting_chair(registry, frame, previous_frame, today, row["version"] if row else 1)
+    deputy = acting_deputy(registry, frame, previous_frame, today)
+    elected = frame.chair or previous_frame.chair
     replaced = elected.unit if elected is not None and elected.unit != chair else None
     return Leading(chair, None if deputy == chair else deputy, replaced)
 
 
 def presiding_over(read: Reading, cycle: str) -> dict[str, tuple[str | None, str | None]]:
-    """Who presides over each conference of a cycle, and why the chair does not, as was last said."""
+    """Return the latest presiding unit and reason for the chair's absence, by conference code."""
     return {
         row["conference"]: (row["unit"], row["chair_absent"])
         for row in read.rows(presiding, cycle=cycle)
     }
 
 
-def _day(given: str | None) -> date | None:
-    return None if given is None else date.fromisoformat(given)
+def _parse_date(iso_date: str | None) -> date | None:
+    return None if iso_date is None else date.fromisoformat(iso_date)

@@ -1,4 +1,4 @@
-"""What stands over a unit's papers: the body that it is under, its symbol in numbers, and where it issues them."""
+"""The letterheads read model: each unit's parent body, document-number symbol and place of issue."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ letterheads = read_model(
     "Tiêu đề văn bản của đơn vị",
     "Letterheads of the units",
     code("unit", key=True),
-    text("parent", "cơ quan chủ quản", "the body that the unit is under"),
-    text("place", "nơi ban hành văn bản", "where papers are issued"),
-    text("symbol", "ký hiệu đơn vị trong số văn bản", "the unit's symbol in numbers of papers"),
+    text("parent", "cơ quan chủ quản", "parent body"),
+    text("place", "nơi ban hành văn bản", "place where documents are issued"),
+    text("symbol", "ký hiệu đơn vị trong số văn bản", "the unit's symbol in document numbers"),
     position(),
 )
 
@@ -28,7 +28,7 @@ LETTERHEADS = Projection("letterheads", "Tiêu đề văn bản", "Letterheads",
 
 
 @LETTERHEADS.on(u.LetterheadSet)
-def _set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows) -> None:
+def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows) -> None:
     rows.put(
         letterheads,
         unit=data.unit,
@@ -40,7 +40,7 @@ def _set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows) -> None:
 
 
 class Letterhead(NamedTuple):
-    """What the head of a paper takes of a unit; ``None`` for what nobody has said."""
+    """The unit details printed at the top of a document. A field is ``None`` if it has not been set."""
 
     parent: str | None = None
     place: str | None = None
@@ -48,6 +48,6 @@ class Letterhead(NamedTuple):
 
 
 def letterhead(read: Reading, unit: str | None) -> Letterhead:
-    """The letterhead in force."""
+    """Return the current letterhead of *unit*."""
     row = read.one(letterheads, unit=unit) if unit else None
     return Letterhead(row["parent"], row["place"], row["symbol"]) if row else Letterhead()

@@ -1,4 +1,4 @@
-"""Officers through the years: carried over, elected, recognised or refused, and when."""
+"""The officers read model: when each chair and deputy was carried over, elected, recognised or refused."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 officer_steps = read_model(
     "officer_steps",
     "Cụm trưởng, Cụm phó qua các bước",
-    "Chair and deputy, step by step",
+    "Status changes of chairs and deputies",
     code("cycle", key=True),
     code("office", key=True),
     position(key=True),
@@ -51,39 +51,47 @@ OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 1, 
 
 
 @OFFICERS.on(b.OfficerCarriedOver)
-def _carried(entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: Rows) -> None:
+def _on_officer_carried_over(entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: Rows) -> None:
     on, basis = as_text(data.elected_on), data.basis
-    _step(entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis)
+    _put_officer_step(
+        entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis
+    )
 
 
 @OFFICERS.on(b.ChairElected, b.DeputyElected)
-def _elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
+def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
     office = "chair" if isinstance(data, b.ChairElected) else "deputy"
     cycle = next_year(entry.subject, data.for_year)
-    more = {"ballot": data.ballot, "votes": data.votes, "elected_in": entry.subject}
-    _step(entry, rows, cycle, office, data.unit, "elected", on=entry.day.isoformat(), **more)
+    columns = {"ballot": data.ballot, "votes": data.votes, "elected_in": entry.subject}
+    _put_officer_step(
+        entry, rows, cycle, office, data.unit, "elected", on=entry.day.isoformat(), **columns
+    )
 
 
 @OFFICERS.on(b.OfficerRecognised)
-def _recognised(entry: ProjectedEntry, data: b.OfficerRecognised, rows: Rows) -> None:
+def _on_officer_recognised(entry: ProjectedEntry, data: b.OfficerRecognised, rows: Rows) -> None:
     on, basis = as_text(data.decided_on), data.decision
-    _step(entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis)
+    _put_officer_step(
+        entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis
+    )
 
 
 @OFFICERS.on(b.RecognitionRefused)
-def _refused(entry: ProjectedEntry, data: b.RecognitionRefused, rows: Rows) -> None:
+def _on_recognition_refused(entry: ProjectedEntry, data: b.RecognitionRefused, rows: Rows) -> None:
     on, basis = as_text(data.decided_on), data.reason
-    _step(entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis)
+    _put_officer_step(
+        entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis
+    )
 
 
-def _step(
+def _put_officer_step(
     entry: ProjectedEntry,
     rows: Rows,
     cycle: str,
     office: str,
     unit: str,
     status: str,
-    **more: object,
+    **columns: object,
 ) -> None:
     rows.put(
         officer_steps,
@@ -94,13 +102,13 @@ def _step(
         status=status,
         rx=entry.rx,
         hash=entry.hash,
-        **more,
+        **columns,
     )
 
 
 @dataclass(frozen=True, slots=True)
 class OfficerStep:
-    """One step of an office in a year; ``basis`` is the decision, or the reason of a refusal."""
+    """One status change of a chair or deputy in a year. ``basis`` is the decision, or the reason for a refusal."""
 
     cycle: str
     office: str
@@ -119,9 +127,10 @@ class OfficerStep:
 @dataclass(frozen=True, slots=True)
 class Officers:
     """
-    Chair and deputy of one year, and how they came to be; empty while there is none.
+    The chair and deputies of one year, with the history of their appointment.
 
-    ``deputy`` is the one named last, ``deputies`` are all that the cluster has, in the order in which they came.
+    ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
+    appointed deputy, and ``deputies`` lists all of them in order of appointment.
     """
 
     cycle: str
@@ -133,47 +142,50 @@ class Officers:
 
 
 def officers_of(read: Reading, cycle: str) -> Officers:
-    """The officers of one cycle."""
+    """Return the chair and deputies of a cycle."""
     authority, cluster, year = cycle.split("/")
     organised = organisation(read, cluster, int(year), authority) or UNSAID
-    history = [_told(step, organised.leadership) for step in _steps(read, cycle)]
+    history = [
+        _with_display_status(step, organised.leadership)
+        for step in _read_officer_steps(read, cycle)
+    ]
     chair, deputy = (
         next((s for s in reversed(history) if s.office == office), None)
         for office in ("chair", "deputy")
     )
     frame = frame_of(read, cycle)
-    further = [one.unit for one in frame.further if one.status != "refused"]
+    further = [officer.unit for officer in frame.further if officer.status != "refused"]
     units = [*further[len(further) - organised.deputies + 1 :], deputy.unit] if deputy else []
-    newest = {one.unit: one for one in history if one.office == "deputy"}
+    newest = {step.unit: step for step in history if step.office == "deputy"}
     return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
 
 
 def frame_of(read: Reading, cycle: str) -> Frame:
-    """The officers of a cycle as the judges see them."""
+    """Return a cycle's officers as the :class:`Frame` that the judges use."""
     frame = Frame(cycle)
-    for step in _steps(read, cycle):
-        status: Any = step.status  # the codes of this read model are the judges' own
+    for step in _read_officer_steps(read, cycle):
+        status: Any = step.status  # this read model uses the same status codes as the judges
         frame = with_officer(frame, step.office, Officer(step.unit, status, step.hash))
     return frame
 
 
-def _steps(read: Reading, cycle: str) -> list[OfficerStep]:
-    told = [
+def _read_officer_steps(read: Reading, cycle: str) -> list[OfficerStep]:
+    steps = [
         OfficerStep(**{name: row[name] for name in OfficerStep.__slots__})
         for row in read.rows(officer_steps, cycle=cycle)
     ]
-    return sorted(told, key=lambda step: step.position)
+    return sorted(steps, key=lambda step: step.position)
 
 
-def _told(step: OfficerStep, leadership: str) -> OfficerStep:
-    """Where nobody votes, an officer on the authority's word was not elected the year before."""
+def _with_display_status(step: OfficerStep, leadership: str) -> OfficerStep:
+    """Replace the status ``carried-over`` with the appointment method if the cluster does not elect its officers."""
     unvoted = step.status == "carried-over" and leadership != "vote"
     return replace(step, status=leadership) if unvoted else step
 
 
 def officers_through_years(read: Reading, authority: str, cluster: str) -> list[Officers]:
-    """The officers of a cluster, the newest year first."""
+    """Return a cluster's officers for every year, newest first."""
     prefix = f"{authority}/{cluster}/"
     cycles = {row["cycle"] for row in read.rows(officer_steps)}
-    found = [officers_of(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
-    return sorted(found, key=lambda one: -one.year)
+    by_year = [officers_of(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
+    return sorted(by_year, key=lambda officers: -officers.year)

@@ -1,4 +1,4 @@
-"""How clusters are organised, from which year on: the names of their offices, and the terms in which their pages speak."""
+"""The read model of each cluster's organisation by year: its office titles and the terminology of its pages."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation",
 
 
 @ORGANISATIONS.on(u.ClusterOrganised)
-def _organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows: Rows) -> None:
+def _on_cluster_organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows: Rows) -> None:
     rows.put(
         organisations,
         authority=entry.subject,
@@ -48,31 +48,37 @@ def _organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows: Rows) -> N
 def organisation(
     read: Reading, cluster: str, year: int | None = None, authority: str | None = None
 ) -> Organisation | None:
-    """How *cluster* is organised in *year*, by default the newest; ``None`` while no authority has said it."""
-    of = {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
-    said = [row for row in read.rows(organisations, **of) if year is None or row["year"] <= year]
-    newest = max(said, key=lambda row: row["year"], default=None)
+    """Return the organisation of *cluster* in *year* (default: the latest), or ``None`` if no authority has set one."""
+    filters = (
+        {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
+    )
+    in_effect = [
+        row for row in read.rows(organisations, **filters) if year is None or row["year"] <= year
+    ]
+    newest = max(in_effect, key=lambda row: row["year"], default=None)
     return None if newest is None else Organisation.model_validate_json(newest["body"])
 
 
 def shared_terms(read: Reading) -> Terms:
-    """The terms of every cluster of the log, where all have the same; else those of a *cụm*."""
-    said = {(row["authority"], row["cluster"]): row for row in read.rows(organisations)}
-    known = {
+    """Return the terminology that all clusters in the log share, or the default (*cụm*) terminology if they differ."""
+    latest_rows = {(row["authority"], row["cluster"]): row for row in read.rows(organisations)}
+    distinct_terms = {
         Organisation.model_validate_json(newest["body"]).terms
-        if (newest := said.get((row["authority"], row["cluster"]))) is not None
+        if (newest := latest_rows.get((row["authority"], row["cluster"]))) is not None
         else by_name(row["name_vi"])
         for row in read.rows(clusters)
     }
-    return known.pop() if len(known) == 1 else CLUSTER
+    return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER
 
 
 def terms_of(read: Reading, subject: str) -> Terms:
-    """The terms of a cluster, by its code or a year of it."""
+    """Return the terminology of a cluster. *subject* is a cluster code or a cycle."""
     authority, cluster, year = subject.split("/") if "/" in subject else (None, subject, None)
-    said = organisation(read, cluster, int(year) if year else None, authority)
-    if said is not None:
-        return said.terms
-    of = {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
-    formed = read.rows(clusters, **of)
-    return by_name(formed[0]["name_vi"]) if formed else CLUSTER
+    organised = organisation(read, cluster, int(year) if year else None, authority)
+    if organised is not None:
+        return organised.terms
+    filters = (
+        {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
+    )
+    cluster_rows = read.rows(clusters, **filters)
+    return by_name(cluster_rows[0]["name_vi"]) if cluster_rows else CLUSTER

@@ -1,4 +1,4 @@
-"""Entries that could not be projected: where they stand and why; the others went on."""
+"""The parked entries: log entries that could not be projected and were skipped, with their positions and reasons."""
 
 from __future__ import annotations
 
@@ -17,29 +17,29 @@ if TYPE_CHECKING:
 parked = read_model(
     "parked",
     "Mục không đọc được vào số liệu",
-    "Entries that could not be read into figures",
+    "Entries that could not be projected",
     position(key=True),
     text("reason"),
 )
 
 PARKED = Projection("parked", "Mục để riêng", "Parked entries", 1, parked)
-"""Its rows are written by whoever projects."""
+"""The projection of parked entries. It has no event handlers: the projector writes its rows with :func:`park`."""
 
 
 def park(rows: Rows, left_out: Mapping[int, str]) -> None:
-    """Notes the positions that are *left_out* of a batch, with their reasons."""
-    for at, reason in left_out.items():
-        rows.put(parked, position=at, reason=reason)
+    """Record the log positions that were skipped in a batch, with the reason for each."""
+    for log_position, reason in left_out.items():
+        rows.put(parked, position=log_position, reason=reason)
 
 
 @dataclass(frozen=True, slots=True)
 class Parked:
-    """An entry left out of the read models."""
+    """A log entry that was skipped because it could not be applied to the read models."""
 
     position: int
     reason: str
 
 
 def parked_entries(read: Reading) -> list[Parked]:
-    """All parked entries in order."""
+    """Return all parked entries in log order."""
     return [Parked(row["position"], row["reason"]) for row in read.rows(parked)]

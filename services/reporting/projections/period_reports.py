@@ -1,4 +1,4 @@
-"""Reports of a cluster's own periods, such as its quarters: the newest of each unit and period."""
+"""The read model of reports for cluster-defined periods, such as quarters: the latest per unit and period."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ PERIOD_REPORTS = Projection(
 
 
 @PERIOD_REPORTS.on(u.PeriodReported)
-def _reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Rows) -> None:
+def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Rows) -> None:
     rows.put(
         period_reports,
         cycle=entry.subject,
@@ -57,6 +57,6 @@ def _reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Rows) -> None
 
 
 def period_reports_of(read: Reading, cycle: str, unit: str) -> list[Row]:
-    """A unit's reports of its cluster's own periods, in the order in which they came."""
-    found = read.rows(period_reports, cycle=cycle, unit=unit)
-    return sorted(found, key=lambda row: int(row["position"]))
+    """Return a unit's reports for cluster-defined periods, in order of submission."""
+    reports = read.rows(period_reports, cycle=cycle, unit=unit)
+    return sorted(reports, key=lambda row: int(row["position"]))

@@ -1,4 +1,4 @@
-"""Questions to the pledge: its text, who has signed, targets with revisions and results."""
+"""Queries on the pledges read model: the text, the signatures, and the targets with their revisions and results."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """A member's answer to the pledge: ``signed``, ``declined``, or ``open`` while it has not said."""
+    """A member unit's response to the pledge: ``signed``, ``declined``, or ``open`` if it has not responded."""
 
     unit: str
     answer: str
@@ -39,9 +39,10 @@ class Signature:
 @dataclass(frozen=True, slots=True)
 class TargetResult:
     """
-    A unit's result against one target, and whether it meets the value in force.
+    A unit's reported result for one pledge target, and whether it meets the current target value.
 
-    ``counted`` is what is held against that value: of a pledge over several years it may be the sum so far.
+    ``counted`` is the figure that is compared with the target value. For a multi-year pledge it may be the
+    cumulative sum.
     """
 
     unit: str
@@ -56,9 +57,10 @@ class TargetResult:
 @dataclass(frozen=True, slots=True)
 class PledgeTarget:
     """
-    A target with its first value, the value in force, why it was revised, and the results.
+    A pledge target with its original and current values, its revisions, and the units' results.
 
-    ``years`` says how those of several years count; while ``ahead``, a result that is short of the value may still reach it.
+    ``years`` specifies how the results of a multi-year pledge are combined. ``ahead`` is true while years
+    remain in which a result below the target can still reach it.
     """
 
     target: str
@@ -77,10 +79,10 @@ class PledgeTarget:
 @dataclass(frozen=True, slots=True)
 class Pledge:
     """
-    The pledge of a cycle.
+    The pledge of a cycle, with its signatures and targets.
 
-    ``state`` is ``drafted``, ``opened``, ``concluded`` or ``sent``; ``version`` the draft it is about. ``term`` are the
-    years of one over several.
+    ``state`` is ``drafted``, ``opened``, ``concluded`` or ``sent``. ``version`` is the draft version that the
+    state refers to. ``term`` is the range of years of a multi-year pledge.
     """
 
     cycle: str
@@ -103,25 +105,25 @@ class Pledge:
     @property
     def signed(self) -> list[str]:
         """The units that have signed."""
-        return [one.unit for one in self.signatures if one.answer == "signed"]
+        return [signature.unit for signature in self.signatures if signature.answer == "signed"]
 
 
 def pledge(read: Reading, cycle: str) -> Pledge | None:
-    """The pledge of a cycle; ``None`` before it is drafted."""
+    """Return the pledge of a cycle, or ``None`` if it has not been drafted."""
     row = read.one(pledges, cycle=cycle)
     if row is None:
         return None
     versions = read.rows(drafts, cycle=cycle)
-    # Before it is opened, the newest draft is what would be signed.
+    # Until the pledge is opened for signing, show the latest draft.
     version = versions[-1]["version"] if row["opened"] is None and versions else row["version"]
-    draft = next((one for one in versions if one["version"] == version), None)
+    draft = next((candidate for candidate in versions if candidate["version"] == version), None)
     members = row["members"] or []
     term = term_of(read, cycle, version)
     return Pledge(
         cycle=cycle,
         state=row["state"],
         version=version,
-        versions=[one["version"] for one in versions],
+        versions=[candidate["version"] for candidate in versions],
         theme=draft["theme"] if draft else None,
         text=draft["text"] if draft else None,
         chair=row["chair"],
@@ -129,8 +131,8 @@ def pledge(read: Reading, cycle: str) -> Pledge | None:
         opened=row["opened"],
         concluded=row["concluded"],
         sent=row["sent"],
-        signatures=_signatures(read, cycle, version, members),
-        targets=_targets(read, cycle, draft, term),
+        signatures=_read_signatures(read, cycle, version, members),
+        targets=_read_targets(read, cycle, draft, term),
         hash=draft["hash"] if draft else None,
         position=draft["position"] if draft else None,
         term=term,
@@ -138,53 +140,60 @@ def pledge(read: Reading, cycle: str) -> Pledge | None:
 
 
 def launch(read: Reading, cycle: str) -> dict[str, Any] | None:
-    """The movement launched in a cycle: theme, contents, waves, place, by whom and when."""
+    """Return the emulation movement launched in a cycle (theme, contents, waves, place, publisher, time), or ``None``."""
     row = read.one(launches, cycle=cycle)
     return None if row is None else dict(row)
 
 
-def _signatures(read: Reading, cycle: str, version: int, members: list[str]) -> list[Signature]:
+def _read_signatures(
+    read: Reading, cycle: str, version: int, members: list[str]
+) -> list[Signature]:
     columns = ("unit", "answer", "signer_role", "reason", "rx", "kid", "hash", "position")
-    given = {
+    responses = {
         row["unit"]: Signature(*(row[column] for column in columns))
         for row in read.rows(signatures, cycle=cycle, version=version)
     }
-    nothing = (None,) * 6
+    empty_fields = (None,) * 6
     return [
-        given.get(unit) or Signature(unit, "open", *nothing) for unit in sorted({*members, *given})
+        responses.get(unit) or Signature(unit, "open", *empty_fields)
+        for unit in sorted({*members, *responses})
     ]
 
 
-def _targets(read: Reading, cycle: str, draft: Row | None, term: Term | None) -> list[PledgeTarget]:
+def _read_targets(
+    read: Reading, cycle: str, draft: Row | None, term: Term | None
+) -> list[PledgeTarget]:
     if draft is None:
         return []
     revised = read.rows(revisions, cycle=cycle)
     reported = read.rows(results, cycle=cycle)
     year = int(cycle.rpartition("/")[2])
-    before = _before(read, cycle, range(term.first, year) if term is not None else range(0))
-    found = []
+    earlier_sums = _sum_earlier_results(
+        read, cycle, range(term.first, year) if term is not None else range(0)
+    )
+    targets = []
     for target in draft["targets"]:
         code, years = target["target"], target.get("years", "each")
         changes = [dict(row) for row in revised if row["target"] == code]
         value = changes[-1]["value"] if changes else target["value"]
-        of_target = []
+        target_results = []
         for row in reported:
             if row["target"] != code:
                 continue
-            sum_before = before.get((code, row["unit"]), Decimal(0)) if years == "sum" else 0
+            sum_before = earlier_sums.get((code, row["unit"]), Decimal(0)) if years == "sum" else 0
             counted = format_points(Decimal(row["value"]) + sum_before)
-            of_target.append(
+            target_results.append(
                 TargetResult(
                     row["unit"],
                     row["value"],
-                    _met(counted, value, target["sense"]),
+                    _meets_target(counted, value, target["sense"]),
                     row["as_of"],
                     row["note"],
                     row["position"],
                     counted,
                 )
             )
-        found.append(
+        targets.append(
             PledgeTarget(
                 target=code,
                 name_vi=target["name_vi"],
@@ -194,16 +203,16 @@ def _targets(read: Reading, cycle: str, draft: Row | None, term: Term | None) ->
                 first_value=target["value"],
                 value=value,
                 revisions=changes,
-                results=of_target,
+                results=target_results,
                 years=years,
                 ahead=term is not None and year < term.until and years != "each",
             )
         )
-    return found
+    return targets
 
 
-def _before(read: Reading, cycle: str, years: range) -> dict[tuple[str, str], Decimal]:
-    """The sums of what units reported on each target in the years before."""
+def _sum_earlier_results(read: Reading, cycle: str, years: range) -> dict[tuple[str, str], Decimal]:
+    """Return the sum of each unit's results for each target over *years*, keyed by (target, unit)."""
     sums: dict[tuple[str, str], Decimal] = {}
     for year in years:
         for row in read.rows(results, cycle=next_year(cycle, year)):
@@ -212,12 +221,12 @@ def _before(read: Reading, cycle: str, years: range) -> dict[tuple[str, str], De
     return sums
 
 
-def _met(value: str, wanted: str, sense: str) -> bool:
-    reached, limit = Decimal(value), Decimal(wanted)
+def _meets_target(value: str, target_value: str, sense: str) -> bool:
+    reached, limit = Decimal(value), Decimal(target_value)
     return reached >= limit if sense == "at-least" else reached <= limit
 
 
 def target_names(read: Reading, cycle: str) -> dict[str, str]:
-    """What the targets of a year's pledge are called, by code."""
-    known = sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
-    return {one["target"]: one["name_vi"] for row in known for one in row["targets"]}
+    """Return the names of a cycle's pledge targets, by target code."""
+    draft_rows = sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
+    return {target["target"]: target["name_vi"] for row in draft_rows for target in row["targets"]}

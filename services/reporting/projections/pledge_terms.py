@@ -1,7 +1,8 @@
 """
-Pledges over several years: in which year each was signed, and until when it holds.
+The read model of multi-year pledges: the year in which each was signed and the last year that it covers.
 
-A read model of its own: the published fingerprints of pledges hold for the tables they had.
+This is separate from the pledges read model so that the published fingerprints of the pledge tables stay
+valid.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 terms = read_model(
     "pledge_terms",
     "Giao ước nhiều năm",
-    "Pledges over several years",
+    "Multi-year pledges",
     code("cycle", key=True),
     number("version", key=True),
     number("first", "năm ký", "year in which it was signed"),
@@ -29,7 +30,7 @@ terms = read_model(
     position(),
 )
 
-PLEDGE_TERMS = Projection("pledge-terms", "Giao ước nhiều năm", "Pledges over years", 1, terms)
+PLEDGE_TERMS = Projection("pledge-terms", "Giao ước nhiều năm", "Multi-year pledges", 1, terms)
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,17 +42,17 @@ class Term:
 
 
 @PLEDGE_TERMS.on(p.PledgeDraftedV2, fills=False)
-def _drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
     if data.until is not None:
-        _put(entry, data.version, entry.year, data.until, rows)
+        _put_term(entry, data.version, entry.year, data.until, rows)
 
 
 @PLEDGE_TERMS.on(p.PledgeContinued)
-def _continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
-    _put(entry, data.version, data.first, data.until, rows)
+def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
+    _put_term(entry, data.version, data.first, data.until, rows)
 
 
-def _put(entry: ProjectedEntry, version: int, first: int, until: int, rows: Rows) -> None:
+def _put_term(entry: ProjectedEntry, version: int, first: int, until: int, rows: Rows) -> None:
     rows.put(
         terms,
         cycle=entry.subject,
@@ -63,6 +64,6 @@ def _put(entry: ProjectedEntry, version: int, first: int, until: int, rows: Rows
 
 
 def term_of(read: Reading, cycle: str, version: int) -> Term | None:
-    """The years of a cycle's pledge; ``None`` for one of this year alone."""
+    """Return the years that a cycle's pledge covers, or ``None`` for a single-year pledge."""
     row = read.one(terms, cycle=cycle, version=version)
     return None if row is None else Term(row["first"], row["until"])

@@ -1,4 +1,4 @@
-"""The pledge: drafts, signatures, targets with revised values and results, and the movement launched."""
+"""The pledges read model: drafts, signatures, target revisions and results, and the launch of the movement."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ pledges = read_model(
     moment("sent", "lúc gửi", "when sent"),
     digest("document"),
     position("opened_at"),
-    position("concluded_at", "mục ký kết", "entry of the conclusion"),
-    position("sent_at", "mục gửi", "entry of the sending"),
+    position("concluded_at", "mục ký kết", "log position of the conclusion"),
+    position("sent_at", "mục gửi", "log position of the sending"),
 )
 drafts = read_model(
     "drafts",
@@ -80,7 +80,7 @@ revisions = read_model(
     position(key=True),
     points("value"),
     text("reason"),
-    document("noticed", "đơn vị đã được báo", "units that were told"),
+    document("noticed", "đơn vị đã được báo", "units that were notified"),
     moment("rx"),
 )
 results = read_model(
@@ -116,7 +116,7 @@ PLEDGES = Projection(
 
 
 @PLEDGES.on(p.MovementLaunched)
-def _launched(entry: ProjectedEntry, data: p.MovementLaunched, rows: Rows) -> None:
+def _on_movement_launched(entry: ProjectedEntry, data: p.MovementLaunched, rows: Rows) -> None:
     rows.put(
         launches,
         cycle=entry.subject,
@@ -131,14 +131,14 @@ def _launched(entry: ProjectedEntry, data: p.MovementLaunched, rows: Rows) -> No
 
 
 @PLEDGES.on(p.PledgeDraftedV2)
-def _drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
     rows.put(
         drafts,
         cycle=entry.subject,
         version=data.version,
         theme=data.theme,
         text=data.text,
-        targets=[_as_published(target) for target in data.targets],
+        targets=[_serialise_target(target) for target in data.targets],
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
@@ -148,7 +148,7 @@ def _drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None
 
 
 @PLEDGES.on(p.PledgeOpened)
-def _opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -> None:
+def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -> None:
     rows.change(
         pledges,
         entry.subject,
@@ -161,20 +161,20 @@ def _opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -> None:
     )
 
 
-def _as_published(target: p.TargetV2) -> dict[str, Any]:
-    """A target as the first release published it; how its years count is said where it is not by each."""
-    said = target.model_dump(mode="json")
-    return {name: value for name, value in said.items() if (name, value) != ("years", "each")}
+def _serialise_target(target: p.TargetV2) -> dict[str, Any]:
+    """Serialise a target in the first release's format, which omits ``years`` when it has the default value ``each``."""
+    fields = target.model_dump(mode="json")
+    return {name: value for name, value in fields.items() if (name, value) != ("years", "each")}
 
 
 @PLEDGES.on(p.PledgeContinued)
-def _continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
-    """What stood for the year before stands for this one, too: the text, and the signatures in force."""
-    before = next_year(entry.subject, entry.year - 1)
-    if draft := rows.get(drafts, before, data.version):
+def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
+    """Copy the previous year's pledge text and still-valid signatures into this year's cycle."""
+    previous_cycle = next_year(entry.subject, entry.year - 1)
+    if draft := rows.get(drafts, previous_cycle, data.version):
         rows.put(drafts, **{**draft, "cycle": entry.subject})
     for unit in data.signed:
-        if signature := rows.get(signatures, before, data.version, unit):
+        if signature := rows.get(signatures, previous_cycle, data.version, unit):
             rows.put(signatures, **{**signature, "cycle": entry.subject})
     rows.put(
         pledges,
@@ -188,7 +188,7 @@ def _continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> No
 
 
 @PLEDGES.on(p.PledgeSigned)
-def _signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
+def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
     rows.put(
         signatures,
         cycle=entry.subject,
@@ -204,7 +204,7 @@ def _signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
 
 
 @PLEDGES.on(p.PledgeDeclined)
-def _declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
+def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
     rows.put(
         signatures,
         cycle=entry.subject,
@@ -220,7 +220,7 @@ def _declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None
 
 
 @PLEDGES.on(p.PledgeConcluded)
-def _concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: Rows) -> None:
+def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: Rows) -> None:
     rows.change(
         pledges,
         entry.subject,
@@ -232,7 +232,7 @@ def _concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: Rows) -> No
 
 
 @PLEDGES.on(p.PledgeSent)
-def _sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
+def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
     rows.change(
         pledges,
         entry.subject,
@@ -244,7 +244,7 @@ def _sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
 
 
 @PLEDGES.on(p.TargetRevisedV2)
-def _revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Rows) -> None:
+def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Rows) -> None:
     rows.put(
         revisions,
         cycle=entry.subject,
@@ -258,7 +258,9 @@ def _revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Rows) -> None
 
 
 @PLEDGES.on(p.TargetResultReportedV2)
-def _reported(entry: ProjectedEntry, data: p.TargetResultReportedV2, rows: Rows) -> None:
+def _on_target_result_reported(
+    entry: ProjectedEntry, data: p.TargetResultReportedV2, rows: Rows
+) -> None:
     rows.put(
         results,
         cycle=entry.subject,

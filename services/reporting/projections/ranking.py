@@ -1,4 +1,4 @@
-"""The ranking: every version with self and verified points, bonus, minus, rank, and the reasons."""
+"""The ranking read model: each version's self-assessed and verified points, bonuses, deductions and ranks."""
 
 from __future__ import annotations
 
@@ -39,8 +39,8 @@ rankings = read_model(
     moment("approved", "lúc thông qua", "when approved"),
     event_hash(),
     position(),
-    position("accepted_at", "mục ghi việc chấp nhận", "entry of the acceptance"),
-    position("approved_at", "mục thông qua", "entry of the approval"),
+    position("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
+    position("approved_at", "mục thông qua", "log position of the approval"),
 )
 standings = read_model(
     "standings",
@@ -55,7 +55,7 @@ standings = read_model(
     points("bonus", "điểm thưởng", "bonus points"),
     points("minus", "điểm trừ", "minus points"),
     points("total"),
-    code("tie", "phân định khi bằng điểm", "what broke the tie"),
+    code("tie", "phân định khi bằng điểm", "tie-break method"),
     document("groups", "điểm theo nhóm tiêu chí", "points by group"),
 )
 
@@ -63,7 +63,9 @@ RANKING = Projection("ranking", "Xếp hạng", "Ranking", 1, rankings, standing
 
 
 @RANKING.on(u.RankingConsolidatedV2)
-def _consolidated(entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: Rows) -> None:
+def _on_ranking_consolidated(
+    entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: Rows
+) -> None:
     rows.put(
         rankings,
         cycle=entry.subject,
@@ -92,14 +94,14 @@ def _consolidated(entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: Ro
 
 
 @RANKING.on(b.ScoresAccepted)
-def _accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
+def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
     rows.change(
         rankings, entry.subject, data.ranking, accepted=entry.rx, accepted_at=entry.position
     )
 
 
 @RANKING.on(b.RankingApproved)
-def _approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
+def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
     rows.change(
         rankings, entry.subject, data.ranking, approved=entry.rx, approved_at=entry.position
     )
@@ -107,7 +109,7 @@ def _approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> Non
 
 @dataclass(frozen=True, slots=True)
 class RankedUnit:
-    """One line of the ranking; *reasons* are what changed its points: kind, points, reason, position."""
+    """One unit's row in the ranking. *reasons* lists the changes to its points (kind, points, reason, position)."""
 
     unit: str
     rank: int
@@ -123,7 +125,7 @@ class RankedUnit:
 
 @dataclass(frozen=True, slots=True)
 class Ranking:
-    """A version of the ranking; *newest* says whether a correction came after it."""
+    """One version of a cycle's ranking. *newest* is false if a later version supersedes it."""
 
     cycle: str
     version: int
@@ -139,19 +141,19 @@ class Ranking:
 
 
 def ranking(read: Reading, cycle: str, version: int | None = None) -> Ranking | None:
-    """The ranking of a cycle, the newest when no version is asked for; ``None`` before there is one."""
-    known = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
-    wanted = [row for row in known if version is None or row["version"] == version]
-    if not wanted:
+    """Return *version* of a cycle's ranking (default: the latest), or ``None`` if it does not exist."""
+    all_versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
+    matching = [row for row in all_versions if version is None or row["version"] == version]
+    if not matching:
         return None
-    head = wanted[-1]
+    head = matching[-1]
     lines = read.rows(standings, cycle=cycle, version=head["version"])
-    reasons = _reasons(read, cycle)
+    reasons = _point_changes_by_unit(read, cycle)
     columns = ("unit", "rank", "self_score", "base", "bonus", "minus", "total", "tie", "groups")
     return Ranking(
         cycle=cycle,
         version=head["version"],
-        newest=head is known[-1],
+        newest=head is all_versions[-1],
         rulebook=head["rulebook"],
         rx=head["rx"],
         accepted=head["accepted"],
@@ -167,14 +169,14 @@ def ranking(read: Reading, cycle: str, version: int | None = None) -> Ranking | 
 
 
 def ranking_versions(read: Reading, cycle: str) -> list[int]:
-    """The versions of a cycle's ranking."""
+    """Return the version numbers of a cycle's ranking."""
     return [row["version"] for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
 
 
-def _reasons(read: Reading, cycle: str) -> dict[str, list[dict[str, Any]]]:
-    found: dict[str, list[dict[str, Any]]] = {}
+def _point_changes_by_unit(read: Reading, cycle: str) -> dict[str, list[dict[str, Any]]]:
+    reasons: dict[str, list[dict[str, Any]]] = {}
     for row in read.rows(adjustments, cycle=cycle):
-        found.setdefault(row["unit"], []).append(
+        reasons.setdefault(row["unit"], []).append(
             {
                 "kind": row["kind"],
                 "criterion": None,
@@ -184,7 +186,7 @@ def _reasons(read: Reading, cycle: str) -> dict[str, list[dict[str, Any]]]:
             }
         )
     for row in read.rows(findings, cycle=cycle):
-        found.setdefault(row["unit"], []).append(
+        reasons.setdefault(row["unit"], []).append(
             {
                 "kind": row["ground"],
                 "criterion": row["criterion"],
@@ -193,4 +195,4 @@ def _reasons(read: Reading, cycle: str) -> dict[str, list[dict[str, Any]]]:
                 "position": row["position"],
             }
         )
-    return found
+    return reasons

@@ -1,4 +1,4 @@
-"""Refused events: where, whose, why, and what their publisher can do; never what they held."""
+"""The read model of refused events: position, publisher, reason and remedy, but never the event's data."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ REFUSED = Projection("refused", "Sự kiện bị từ chối", "Refused events"
 
 
 @REFUSED.on_refused
-def _refused(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
+def _on_refused_entry(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
     key = rows.get(keys, entry.kid)
     rows.put(
         refusals,
@@ -72,9 +72,11 @@ def _refused(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
 @dataclass(frozen=True, slots=True)
 class RefusedEvent:
     """
-    A refused event; ``said`` when its form was wrong and only its hash stands in the log.
+    An event that a judge refused.
 
-    ``problem`` is the RFC 9457 document with title, detail and fix in Vietnamese and English.
+    ``outcome`` is ``said`` if the event failed schema validation, in which case the log stores its hash but
+    not its content. ``problem`` is the RFC 9457 document, with title, detail and fix in Vietnamese and
+    English.
     """
 
     position: int
@@ -94,28 +96,33 @@ class RefusedEvent:
 def refused_events(
     read: Reading, *, subject: str | None = None, most: int = 100, before: int | None = None
 ) -> list[RefusedEvent]:
-    """The last refused events, newest first; of one subject if it is named."""
-    only = {} if subject is None else {"subject": subject}
-    rows = read.newest(refusals, "position", most=most, before=before, **only)
-    terms = {one: _terms(read, one) for one in {row["subject"] for row in rows}}
-    return [_refused_event(row, terms[row["subject"]]) for row in rows]
+    """Return the most recent refused events, newest first, optionally only those of *subject*."""
+    filters = {} if subject is None else {"subject": subject}
+    rows = read.newest(refusals, "position", most=most, before=before, **filters)
+    terms = {
+        row_subject: _subject_terms(read, row_subject)
+        for row_subject in {row["subject"] for row in rows}
+    }
+    return [_build_refused_event(row, terms[row["subject"]]) for row in rows]
 
 
 def refused_at(read: Reading, position: int) -> RefusedEvent | None:
-    """The refused event at a position."""
+    """Return the refused event at a log position, or ``None`` if there is none."""
     row = read.one(refusals, position=position)
-    return None if row is None else _refused_event(row, _terms(read, row["subject"]))
+    return None if row is None else _build_refused_event(row, _subject_terms(read, row["subject"]))
 
 
-def _terms(read: Reading, subject: str) -> Terms:
-    """The terms of the cluster that an event was about."""
+def _subject_terms(read: Reading, subject: str) -> Terms:
+    """Return the terminology of the cluster in an event's *subject*."""
     return terms_of(read, subject) if "/" in subject else CLUSTER
 
 
-def _refused_event(row: Row, terms: Terms) -> RefusedEvent:
-    given = {name: row[name] for name in RefusedEvent.__slots__ if name in row}
-    known = row["code"] in Code.__members__
-    words = (
-        problem(Code(row["code"]), row["facts"], event=row["hash"], terms=terms) if known else {}
+def _build_refused_event(row: Row, terms: Terms) -> RefusedEvent:
+    fields = {name: row[name] for name in RefusedEvent.__slots__ if name in row}
+    is_known_code = row["code"] in Code.__members__
+    problem_details = (
+        problem(Code(row["code"]), row["facts"], event=row["hash"], terms=terms)
+        if is_known_code
+        else {}
     )
-    return RefusedEvent(**given, problem=words)
+    return RefusedEvent(**fields, problem=problem_details)

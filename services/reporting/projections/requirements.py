@@ -1,4 +1,4 @@
-"""Which papers the authority asks for in the dossiers of a year, and which of them a dossier lacks."""
+"""The read model of the documents that the authority requires in a year's award dossiers."""
 
 from __future__ import annotations
 
@@ -18,49 +18,51 @@ if TYPE_CHECKING:
 requirements = read_model(
     "requirements",
     "Thành phần hồ sơ do cơ quan chủ trì quy định theo năm",
-    "Papers that the authority asks for in the dossiers of a year",
+    "Documents that the authority requires in a year's dossiers",
     code("authority", key=True),
     number("year", key=True),
-    document("papers", "văn bản cần có", "papers that are needed"),
+    document("papers", "văn bản cần có", "required documents"),
     text("basis"),
     position(),
 )
 
 REQUIREMENTS = Projection(
-    "requirements", "Thành phần hồ sơ", "Papers of a dossier", 1, requirements
+    "requirements", "Thành phần hồ sơ", "Required dossier documents", 1, requirements
 )
 
 
 @REQUIREMENTS.on(u.DossierRequirementsSet)
-def _set(entry: ProjectedEntry, data: u.DossierRequirementsSet, rows: Rows) -> None:
+def _on_dossier_requirements_set(
+    entry: ProjectedEntry, data: u.DossierRequirementsSet, rows: Rows
+) -> None:
     rows.put(
         requirements,
         authority=entry.subject,
         year=data.year,
-        papers=[one.model_dump(mode="json") for one in data.papers],
+        papers=[paper.model_dump(mode="json") for paper in data.papers],
         basis=data.basis,
         position=entry.position,
     )
 
 
 def required_papers(read: Reading, cycle: str) -> tuple[u.RequiredPaper, ...] | None:
-    """The authority's list for a year; ``None`` while it has set none."""
+    """Return the documents that the authority requires for a cycle's year, or ``None`` if it has set no list."""
     authority, _, year = cycle.split("/")
     row = read.one(requirements, authority=authority, year=int(year))
     if row is None:
         return None
     return tuple(
-        u.RequiredPaper(kind=one["kind"], name_vi=one["name_vi"], titles=tuple(one["titles"]))
-        for one in row["papers"]
+        u.RequiredPaper(kind=paper["kind"], name_vi=paper["name_vi"], titles=tuple(paper["titles"]))
+        for paper in row["papers"]
     )
 
 
 def lacking(
-    asked: Iterable[u.RequiredPaper], titles: Collection[str], kinds: Collection[str]
+    required: Iterable[u.RequiredPaper], titles: Collection[str], kinds: Collection[str]
 ) -> list[u.RequiredPaper]:
-    """Of the papers that are *asked* for *titles* those of which no paper is among *kinds*."""
+    """Return the documents that are required for *titles* and whose kind is not among *kinds*."""
     return [
-        one
-        for one in asked
-        if one.kind not in kinds and (not one.titles or {*one.titles} & {*titles})
+        paper
+        for paper in required
+        if paper.kind not in kinds and (not paper.titles or {*paper.titles} & {*titles})
     ]

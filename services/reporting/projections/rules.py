@@ -1,4 +1,4 @@
-"""The rules in force: calendars, base salary, the authority's regulation, the cluster's rulebook."""
+"""The rules read model: holiday calendars, base salary, the authority's regulation and the cluster's rulebook."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ calendars = read_model(
 worked_days = read_model(
     "worked_days",
     "Ngày thứ Bảy, Chủ nhật làm bù trong năm",
-    "Weekend days of a year that are worked instead of others",
+    "Make-up working days (Saturdays and Sundays) of a year",
     code("authority", key=True),
     number("year", key=True),
-    document("worked", "ngày làm bù", "weekend days worked instead"),
+    document("worked", "ngày làm bù", "make-up working days"),
     position(),
 )
 salaries = read_model(
@@ -126,14 +126,12 @@ RULES = Projection(
     quotas,
     movements,
 )
-WORKED_DAYS = Projection(
-    "worked-days", "Ngày làm bù", "Weekend days worked instead", 1, worked_days
-)
-"""A read model of its own: the fingerprints of the rules are published, and hold for the tables they had."""
+WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days", 1, worked_days)
+"""The projection of make-up working days, separate from ``RULES`` so that its published fingerprints stay valid."""
 
 
 @RULES.on(u.CalendarPublishedV2)
-def _calendar(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
+def _on_calendar_published(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
     rows.put(
         calendars,
         authority=entry.subject,
@@ -145,8 +143,8 @@ def _calendar(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) ->
 
 
 @WORKED_DAYS.on(u.CalendarPublishedV2, fills=False)
-def _worked(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
-    # A calendar without any has no row here, unless it takes back the days of one before it.
+def _update_worked_days(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
+    # A calendar without make-up working days gets a row only if it must clear those of an earlier calendar.
     if data.worked or rows.get(worked_days, entry.subject, data.year):
         rows.put(
             worked_days,
@@ -158,7 +156,7 @@ def _worked(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> N
 
 
 @RULES.on(u.BaseSalarySet)
-def _salary(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows) -> None:
+def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows) -> None:
     rows.put(
         salaries,
         authority=entry.subject,
@@ -170,17 +168,17 @@ def _salary(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows) -> None:
 
 
 @RULES.on(u.RegulationIssuedV2)
-def _regulation(entry: ProjectedEntry, data: u.RegulationIssuedV2, rows: Rows) -> None:
-    # The first release published titles without these members.
-    unsaid = {
-        place: {name for name in ("kind_vi", "authority_vi") if getattr(title, name) is None}
-        for place, title in enumerate(data.titles)
+def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV2, rows: Rows) -> None:
+    # Omit these fields when unset, because the first release published titles without them.
+    unset_fields = {
+        index: {name for name in ("kind_vi", "authority_vi") if getattr(title, name) is None}
+        for index, title in enumerate(data.titles)
     }
     rows.put(
         regulations,
         authority=entry.subject,
         year=data.year,
-        body=data.model_dump_json(exclude={"titles": unsaid}),
+        body=data.model_dump_json(exclude={"titles": unset_fields}),
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
@@ -188,12 +186,13 @@ def _regulation(entry: ProjectedEntry, data: u.RegulationIssuedV2, rows: Rows) -
 
 
 @RULES.on(u.RulebookAdoptedV2)
-def _rulebook(entry: ProjectedEntry, data: u.RulebookAdoptedV2, rows: Rows) -> None:
+def _on_rulebook_adopted(entry: ProjectedEntry, data: u.RulebookAdoptedV2, rows: Rows) -> None:
     rows.put(
         rulebooks,
         cycle=entry.subject,
         version=data.version,
-        # Without it a rulebook is written as former releases wrote it, whose fingerprints auditors hold.
+        # Omit ``by_hands`` when unset, so that the fingerprints that auditors have from earlier releases
+        # still match.
         body=data.model_dump_json(exclude=None if data.by_hands else {"by_hands"}),
         rx=entry.rx,
         hash=entry.hash,
@@ -202,7 +201,7 @@ def _rulebook(entry: ProjectedEntry, data: u.RulebookAdoptedV2, rows: Rows) -> N
 
 
 @RULES.on(u.ExceptionGranted)
-def _exception(entry: ProjectedEntry, data: u.ExceptionGranted, rows: Rows) -> None:
+def _on_exception_granted(entry: ProjectedEntry, data: u.ExceptionGranted, rows: Rows) -> None:
     rows.put(
         exceptions,
         cycle=entry.subject,
@@ -215,7 +214,7 @@ def _exception(entry: ProjectedEntry, data: u.ExceptionGranted, rows: Rows) -> N
 
 
 @RULES.on(b.QuotaSet)
-def _quota(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
+def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
     rows.put(
         quotas,
         cycle=entry.subject,
@@ -227,7 +226,7 @@ def _quota(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
 
 
 @RULES.on(p.MovementApproved)
-def _movement(entry: ProjectedEntry, data: p.MovementApproved, rows: Rows) -> None:
+def _on_movement_approved(entry: ProjectedEntry, data: p.MovementApproved, rows: Rows) -> None:
     rows.put(
         movements,
         authority=entry.subject,
@@ -242,7 +241,7 @@ def _movement(entry: ProjectedEntry, data: p.MovementApproved, rows: Rows) -> No
 
 @dataclass(frozen=True, slots=True)
 class Rulebook:
-    """A version of the cluster's rulebook and where it stands."""
+    """One version of a cluster's rulebook, with the time, hash and log position of its adoption."""
 
     version: int
     rules: u.RulebookAdoptedV2
@@ -252,25 +251,25 @@ class Rulebook:
 
 
 def regulation(read: Reading, authority: str, year: int) -> u.RegulationIssuedV2 | None:
-    """The authority's rules for a year."""
+    """Return the authority's regulation for a year, or ``None`` if it has issued none."""
     row = read.one(regulations, authority=authority, year=year)
     return None if row is None else u.RegulationIssuedV2.model_validate_json(row["body"])
 
 
 def rulebook(read: Reading, cycle: str, version: int | None = None) -> Rulebook | None:
-    """The rulebook of a cycle, the newest when no version is asked for."""
-    found = read.rows(rulebooks, cycle=cycle)
+    """Return *version* of a cycle's rulebook (default: the latest), or ``None`` if it does not exist."""
+    versions = read.rows(rulebooks, cycle=cycle)
     if version is not None:
-        found = [row for row in found if row["version"] == version]
-    if not found:
+        versions = [row for row in versions if row["version"] == version]
+    if not versions:
         return None
-    row = found[-1]
+    row = versions[-1]
     rules = u.RulebookAdoptedV2.model_validate_json(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 
 def holidays(read: Reading, authority: str) -> frozenset[date]:
-    """All published holidays."""
+    """Return all holidays that the authority has published."""
     return frozenset(
         date.fromisoformat(day)
         for row in read.rows(calendars, authority=authority)
@@ -279,12 +278,12 @@ def holidays(read: Reading, authority: str) -> frozenset[date]:
 
 
 def calendar_years(read: Reading, authority: str) -> frozenset[int]:
-    """The years whose holidays are published."""
+    """Return the years for which the authority has published holidays."""
     return frozenset(row["year"] for row in read.rows(calendars, authority=authority))
 
 
 def worked_weekends(read: Reading, authority: str) -> frozenset[date]:
-    """All weekend days that are worked instead of others."""
+    """Return all weekend days that the authority has declared make-up working days."""
     return frozenset(
         date.fromisoformat(day)
         for row in read.rows(worked_days, authority=authority)
@@ -293,7 +292,7 @@ def worked_weekends(read: Reading, authority: str) -> frozenset[date]:
 
 
 def conferred_by(read: Reading, cycle: str) -> dict[str, str]:
-    """Who confers the year's titles, by code, where that is not the authority that runs the cluster."""
+    """Return the conferring body by title code, for titles that the cluster's own authority does not confer."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))
     titles = rules.titles if rules else ()
@@ -301,7 +300,7 @@ def conferred_by(read: Reading, cycle: str) -> dict[str, str]:
 
 
 def title_names(read: Reading, cycle: str, *, english: bool = False) -> dict[str, str]:
-    """What the year's titles are called, by code."""
+    """Return the names of the titles in a cycle's regulation, by title code."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))
     titles = rules.titles if rules else ()

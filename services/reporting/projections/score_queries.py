@@ -1,4 +1,4 @@
-"""Questions to reports and scores: one unit's points criterion by criterion, files."""
+"""Queries on the scores read model: a unit's points by criterion, its reports and its evidence files."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class ScoredCriterion:
     """
-    One line of a unit's score: what it gave itself and what holds now, with reason and ground.
+    A unit's self-assessed and current points for one criterion, with the reason for any change.
 
-    ``ground`` is ``self``, ``cross-check``, ``protest`` or ``correction``.
+    ``ground`` is the source of the current points: ``self``, ``cross-check``, ``protest`` or ``correction``.
     """
 
     criterion: str
@@ -39,7 +39,7 @@ class ScoredCriterion:
 
 @dataclass(frozen=True, slots=True)
 class Scores:
-    """All that is known of one unit's score in a cycle."""
+    """One unit's scores in a cycle: points by criterion, adjustments and protests."""
 
     unit: str
     self_total: str | None
@@ -51,21 +51,30 @@ class Scores:
 
 
 def scores(read: Reading, cycle: str, unit: str) -> Scores:
-    """A unit's scores in a cycle, criterion by criterion in the order of the scoring table."""
+    """Return a unit's scores in a cycle, with the criteria in the order of the scoring table."""
     sheet = read.one(sheets, cycle=cycle, unit=unit)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
-    found = {row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)}
+    findings_by_criterion = {
+        row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)
+    }
     lines = []
     rules = rulebook(read, cycle)
-    table = {one.code: at for at, one in enumerate(rules.rules.scoring.criteria)} if rules else {}
-    for criterion in sorted({*marks, *found}, key=lambda code: (table.get(code, len(table)), code)):
-        mark, finding = marks.get(criterion), found.get(criterion)
-        own = mark["points"] if mark else None
+    table_order = (
+        {definition.code: index for index, definition in enumerate(rules.rules.scoring.criteria)}
+        if rules
+        else {}
+    )
+    for criterion in sorted(
+        {*marks, *findings_by_criterion},
+        key=lambda code: (table_order.get(code, len(table_order)), code),
+    ):
+        mark, finding = marks.get(criterion), findings_by_criterion.get(criterion)
+        self_points = mark["points"] if mark else None
         lines.append(
             ScoredCriterion(
                 criterion,
-                own,
-                finding["points"] if finding else own,
+                self_points,
+                finding["points"] if finding else self_points,
                 finding["ground"] if finding else "self",
                 finding["reason"] if finding else None,
                 mark["note"] if mark else None,
@@ -84,19 +93,20 @@ def scores(read: Reading, cycle: str, unit: str) -> Scores:
 
 
 def reports_of(read: Reading, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
-    """The reports of a cycle, of one unit if it is named, with figures and evidence."""
-    only = {} if unit is None else {"unit": unit}
-    return [dict(row) for row in read.rows(reports, cycle=cycle, **only)]
+    """Return a cycle's reports with their figures and evidence, optionally only those of *unit*."""
+    filters = {} if unit is None else {"unit": unit}
+    return [dict(row) for row in read.rows(reports, cycle=cycle, **filters)]
 
 
 @dataclass(frozen=True, slots=True)
 class EvidenceFile:
     """
-    One file a unit put forward in a cycle, or that the store holds for it.
+    An evidence file that a unit cited or uploaded in a cycle.
 
-    ``position`` is where the store said that it holds the file, ``None`` while it has not; ``criteria``
-    are those it was named for; ``also`` are the other cycles and units the same bytes stand for. ``signatures`` say what
-    each digital signature inside is worth; ``None`` where nobody looked.
+    ``position`` is the log position at which the evidence store confirmed the file, or ``None`` if it has
+    not. ``criteria`` lists the criteria that cite the file. ``also`` lists the other (cycle, unit) pairs that
+    use the same file. ``signatures`` contains the verification status of each embedded digital signature, or
+    is ``None`` if they were not checked.
     """
 
     sha256: str
@@ -109,29 +119,29 @@ class EvidenceFile:
 
 
 def evidence_of(read: Reading, cycle: str, unit: str) -> list[EvidenceFile]:
-    """Every file a unit named in reports and score sheet or stored, by hash, and where else it is used."""
+    """Return every file that a unit uploaded or cited in its reports and score sheet, sorted by hash."""
     stored = {row["sha256"]: row for row in read.rows(evidence, cycle=cycle, unit=unit)}
-    named: dict[str, dict[str, Any]] = {}
+    cited: dict[str, dict[str, Any]] = {}
     criteria: dict[str, set[str]] = {}
     for report in read.rows(reports, cycle=cycle, unit=unit):
-        for one in report["evidence"] if report["state"] == "submitted" else ():
-            named[one["sha256"]] = one
-            if one["criterion"] is not None:
-                criteria.setdefault(one["sha256"], set()).add(one["criterion"])
+        for attachment in report["evidence"] if report["state"] == "submitted" else ():
+            cited[attachment["sha256"]] = attachment
+            if attachment["criterion"] is not None:
+                criteria.setdefault(attachment["sha256"], set()).add(attachment["criterion"])
     sheet = read.one(sheets, cycle=cycle, unit=unit)
     for criterion, mark in (sheet["marks"] if sheet else {}).items():
         for sha256 in mark["evidence"]:
             criteria.setdefault(sha256, set()).add(criterion)
     files, signatures = [], signatures_of(read, cycle)
-    for sha256 in sorted({*stored, *named, *criteria}):
+    for sha256 in sorted({*stored, *cited, *criteria}):
         row = stored.get(sha256)
-        told: dict[str, Any] = named.get(sha256) or dict(row or {})
-        uses = [(one["cycle"], one["unit"]) for one in read.rows(evidence, sha256=sha256)]
+        metadata: dict[str, Any] = cited.get(sha256) or dict(row or {})
+        uses = [(upload["cycle"], upload["unit"]) for upload in read.rows(evidence, sha256=sha256)]
         files.append(
             EvidenceFile(
                 sha256,
-                told.get("name"),
-                row["bytes"] if row else told.get("bytes"),
+                metadata.get("name"),
+                row["bytes"] if row else metadata.get("bytes"),
                 sorted(criteria.get(sha256, ())),
                 row["position"] if row else None,
                 [use for use in uses if use != (cycle, unit)],

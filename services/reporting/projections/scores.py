@@ -1,4 +1,4 @@
-"""Reports and scores: what each unit reported and gave itself, and what was made of it, with reasons."""
+"""The scores read model: units' reports and self-assessments, and the cross-checks, adjustments and protests."""
 
 from __future__ import annotations
 
@@ -74,14 +74,14 @@ sheets = read_model(
 findings = read_model(
     "findings",
     "Điểm từng tiêu chí và căn cứ",
-    "Points by criterion with their ground",
+    "Points by criterion, with their source",
     code("cycle", key=True),
     code("unit", key=True),
     code("criterion", key=True),
     points("points"),
     points("value"),
     text("reason"),
-    code("ground", "căn cứ của điểm", "ground of the points"),
+    code("ground", "căn cứ của điểm", "source of the points"),
     text("reference", "tham chiếu", "reference"),
     moment("rx"),
     position(),
@@ -116,7 +116,7 @@ protests = read_model(
     moment("rx"),
     moment("answered", "lúc trả lời", "when answered"),
     position(),
-    position("answered_at", "mục trả lời", "entry of the answer"),
+    position("answered_at", "mục trả lời", "log position of the answer"),
 )
 teams = read_model(
     "teams",
@@ -138,12 +138,12 @@ SCORES = Projection(
 )
 
 
-def _points(points: Decimal | None) -> str | None:
+def _format_optional_points(points: Decimal | None) -> str | None:
     return None if points is None else format_points(points)
 
 
 @SCORES.on(u.ReportSubmittedV2)
-def _reported(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
     rows.put(
         reports,
         cycle=entry.subject,
@@ -164,7 +164,7 @@ def _reported(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> N
 
 
 @SCORES.on(u.ReportWithdrawn)
-def _withdrew(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
     standing = standing_report(rows, entry.subject, data.unit, data.kind)
     if standing is not None:
         rows.put(reports, **standing, state="submitted")
@@ -183,7 +183,7 @@ def _withdrew(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> Non
 
 
 @SCORES.on(u.EvidenceStoredV2)
-def _stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
+def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
     file = data.evidence
     rows.put(
         evidence,
@@ -199,11 +199,13 @@ def _stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None
 
 
 @SCORES.on(u.ScoreSheetSubmittedV2)
-def _scored(entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows) -> None:
+def _on_score_sheet_submitted(
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows
+) -> None:
     marks = {
         mark.criterion: {
             "points": format_points(mark.points),
-            "value": _points(mark.value),
+            "value": _format_optional_points(mark.value),
             "note": mark.note,
             "evidence": list(mark.evidence),
         }
@@ -223,7 +225,7 @@ def _scored(entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows) ->
 
 
 @SCORES.on(u.CrossCheckPlanned)
-def _planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> None:
+def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> None:
     for old in rows.where(teams, cycle=entry.subject):
         rows.delete(teams, entry.subject, old["team"])
     for team in data.teams:
@@ -242,15 +244,17 @@ def _planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> No
 
 
 @SCORES.on(u.CrossCheckRecordedV2)
-def _checked(entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows) -> None:
+def _on_cross_check_recorded(
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows
+) -> None:
     for old in rows.where(findings, cycle=entry.subject, unit=data.unit, ground="cross-check"):
         rows.delete(findings, entry.subject, data.unit, old["criterion"])
-    for found in data.findings:
-        _finding(entry, rows, data.unit, found.criterion, "cross-check", found)
+    for finding in data.findings:
+        _put_finding(entry, rows, data.unit, finding.criterion, "cross-check", finding)
 
 
 @SCORES.on(u.PointsAdjusted)
-def _adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Rows) -> None:
+def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Rows) -> None:
     rows.put(
         adjustments,
         cycle=entry.subject,
@@ -266,7 +270,7 @@ def _adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Rows) -> None
 
 
 @SCORES.on(u.ScoreProtestedV2)
-def _protested(entry: ProjectedEntry, data: u.ScoreProtestedV2, rows: Rows) -> None:
+def _on_score_protested(entry: ProjectedEntry, data: u.ScoreProtestedV2, rows: Rows) -> None:
     rows.put(
         protests,
         cycle=entry.subject,
@@ -281,7 +285,7 @@ def _protested(entry: ProjectedEntry, data: u.ScoreProtestedV2, rows: Rows) -> N
 
 
 @SCORES.on(u.ProtestResolved)
-def _resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> None:
+def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> None:
     protest = rows.get(protests, entry.subject, data.unit, data.protest)
     rows.change(
         protests,
@@ -289,7 +293,7 @@ def _resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> Non
         data.unit,
         data.protest,
         outcome=data.outcome,
-        points=_points(data.points),
+        points=_format_optional_points(data.points),
         answer=data.reason,
         answered=entry.rx,
         answered_at=entry.position,
@@ -301,7 +305,7 @@ def _resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> Non
             cycle=entry.subject,
             unit=data.unit,
             criterion=protest["criterion"],
-            points=_points(points) or protest["claimed"],
+            points=_format_optional_points(points) or protest["claimed"],
             reason=data.reason,
             ground="protest",
             rx=entry.rx,
@@ -310,7 +314,7 @@ def _resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> Non
 
 
 @SCORES.on(u.ScoreCorrectedV2)
-def _corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
+def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
     rows.put(
         findings,
         cycle=entry.subject,
@@ -325,17 +329,17 @@ def _corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> N
     )
 
 
-def _finding(
-    entry: ProjectedEntry, rows: Rows, unit: str, criterion: str, ground: str, found: u.Finding
+def _put_finding(
+    entry: ProjectedEntry, rows: Rows, unit: str, criterion: str, ground: str, finding: u.Finding
 ) -> None:
     rows.put(
         findings,
         cycle=entry.subject,
         unit=unit,
         criterion=criterion,
-        points=format_points(found.points),
-        value=_points(found.value),
-        reason=found.reason,
+        points=format_points(finding.points),
+        value=_format_optional_points(finding.value),
+        reason=finding.reason,
         ground=ground,
         rx=entry.rx,
         position=entry.position,

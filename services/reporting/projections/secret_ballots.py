@@ -1,4 +1,8 @@
-"""Secret ballots: set-up, credentials, the box by tracker, the trustees' part. Never a choice: the log has none."""
+"""
+The secret ballots read model: setup, voter credentials, vote trackers and trustee messages.
+
+It never contains a voter's choice, because the log does not.
+"""
 
 from __future__ import annotations
 
@@ -35,16 +39,16 @@ elections = read_model(
     code("cycle", key=True),
     code("ballot", key=True),
     code("state"),
-    bound(code("uuid", "mã riêng của phiếu kín", "a secret ballot's own name")),
+    bound(code("uuid", "mã riêng của phiếu kín", "unique id of the secret ballot")),
     code("about"),
     document("nominees"),
     code("form", "mẫu phiếu", "form of the ballot"),
     code("previous"),
     event_hash("drafted_by", "mã băm sự kiện chuẩn bị", "event hash of the draft"),
     document("trustees_wanted", "các nhóm người giữ khóa", "groups of trustees"),
-    code("keys_of", "dùng khóa của phiếu", "ballot whose keys are kept"),
-    number("min_ballots", "số phiếu ít nhất để kiểm", "least votes that are opened"),
-    number("decrypt_hours", "số giờ để mở kết quả", "hours in which the count is opened"),
+    code("keys_of", "dùng khóa của phiếu", "ballot whose keys are reused"),
+    number("min_ballots", "số phiếu ít nhất để kiểm", "minimum number of votes for decryption"),
+    number("decrypt_hours", "số giờ để mở kết quả", "hours allowed for decrypting the tally"),
     number("complaint_days", "số ngày khiếu nại", "days for complaints"),
     bound(digest("fingerprint", "mã băm nội dung phiếu", "fingerprint of the election")),
     bound(text("election_text", "toàn văn nội dung phiếu", "exact text of the election")),
@@ -53,7 +57,7 @@ elections = read_model(
     number("box_opened", "lúc mở hòm, giây", "when the box opened, in seconds"),
     number("counted", "số phiếu được cộng", "votes that were added up"),
     bound(text("encrypted_sum", "tổng đã mã hóa", "the encrypted sum")),
-    document("sums", "các tổng đã mở", "sums that were opened"),
+    document("sums", "các tổng đã mở", "decrypted sums"),
     text("void_reason"),
     position(),
 )
@@ -80,7 +84,7 @@ secret_votes = read_model(
     flag(
         "checked",
         "chính đơn vị bỏ phiếu xác nhận đã tìm thấy",
-        "its own voter says that it was found",
+        "the voter confirmed finding the tracker",
     ),
     moment("rx"),
     event_hash(),
@@ -99,7 +103,7 @@ key_shares = read_model(
     bound(document("shared_out", "mảnh khóa đã niêm phong", "sealed shares")),
     bound(document("key_published", "phần khóa công bố", "published part of the key")),
     bound(document("key_confirmed", "khóa đã xác nhận", "confirmed key")),
-    flag("drilled", "đã thử khóa", "the share was tried"),
+    flag("drilled", "đã thử khóa", "the key share was tested"),
     bound(text("decryption", "phần giải mã", "partial decryption")),
     flag("destroyed", "đã hủy mảnh khóa", "the share is destroyed"),
 )
@@ -117,7 +121,7 @@ SECRET_BALLOTS = Projection(
 
 
 @SECRET_BALLOTS.on(s.ElectionDrafted)
-def _drafted(entry: ProjectedEntry, data: s.ElectionDrafted, rows: Rows) -> None:
+def _on_election_drafted(entry: ProjectedEntry, data: s.ElectionDrafted, rows: Rows) -> None:
     rows.put(
         elections,
         cycle=entry.subject,
@@ -151,27 +155,31 @@ def _drafted(entry: ProjectedEntry, data: s.ElectionDrafted, rows: Rows) -> None
 
 
 @SECRET_BALLOTS.on(s.TrusteeCommitted)
-def _committed(entry: ProjectedEntry, data: s.TrusteeCommitted, rows: Rows) -> None:
-    _of_trustee(entry, data, rows, "committed", "certificate", "coefexps")
+def _on_trustee_committed(entry: ProjectedEntry, data: s.TrusteeCommitted, rows: Rows) -> None:
+    _store_trustee_message(entry, data, rows, "committed", "certificate", "coefexps")
 
 
 @SECRET_BALLOTS.on(s.TrusteePublished)
-def _published(entry: ProjectedEntry, data: s.TrusteePublished, rows: Rows) -> None:
-    _of_trustee(entry, data, rows, "key_published", "certificate", "coefexps")
+def _on_trustee_published(entry: ProjectedEntry, data: s.TrusteePublished, rows: Rows) -> None:
+    _store_trustee_message(entry, data, rows, "key_published", "certificate", "coefexps")
 
 
 @SECRET_BALLOTS.on(s.TrusteeSharesSealed)
-def _sealed(entry: ProjectedEntry, data: s.TrusteeSharesSealed, rows: Rows) -> None:
-    _of_trustee(entry, data, rows, "shared_out", "approval", "shares")
+def _on_trustee_shares_sealed(
+    entry: ProjectedEntry, data: s.TrusteeSharesSealed, rows: Rows
+) -> None:
+    _store_trustee_message(entry, data, rows, "shared_out", "approval", "shares")
 
 
 @SECRET_BALLOTS.on(s.TrusteeKeyConfirmed)
-def _confirmed(entry: ProjectedEntry, data: s.TrusteeKeyConfirmed, rows: Rows) -> None:
-    _of_trustee(entry, data, rows, "key_confirmed", "public_key", "proof", "signature")
+def _on_trustee_key_confirmed(
+    entry: ProjectedEntry, data: s.TrusteeKeyConfirmed, rows: Rows
+) -> None:
+    _store_trustee_message(entry, data, rows, "key_confirmed", "public_key", "proof", "signature")
 
 
 @SECRET_BALLOTS.on(s.ElectionFixed)
-def _fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows) -> None:
+def _on_election_fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows) -> None:
     rows.change(
         elections,
         entry.subject,
@@ -183,12 +191,14 @@ def _fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows) -> None:
 
 
 @SECRET_BALLOTS.on(s.TrusteeDrillPassed)
-def _drilled(entry: ProjectedEntry, data: s.TrusteeDrillPassed, rows: Rows) -> None:
+def _on_trustee_drill_passed(entry: ProjectedEntry, data: s.TrusteeDrillPassed, rows: Rows) -> None:
     rows.change(key_shares, entry.subject, data.ballot, data.owner, drilled=True)
 
 
 @SECRET_BALLOTS.on(s.CredentialRegistered)
-def _registered(entry: ProjectedEntry, data: s.CredentialRegistered, rows: Rows) -> None:
+def _on_credential_registered(
+    entry: ProjectedEntry, data: s.CredentialRegistered, rows: Rows
+) -> None:
     rows.put(
         credentials,
         cycle=entry.subject,
@@ -201,30 +211,30 @@ def _registered(entry: ProjectedEntry, data: s.CredentialRegistered, rows: Rows)
 
 
 @SECRET_BALLOTS.on(b.BallotOpened, fills=False)
-def _opening(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
     if data.mode == "secret":
         rows.change(elections, entry.subject, data.ballot, closes=as_text(data.closes))
 
 
 @SECRET_BALLOTS.on(b.RollFrozen, fills=False)
-def _frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
-    if _known(entry, data.ballot, rows):
+def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
+    if _get_election(entry, data.ballot, rows):
         rows.change(elections, entry.subject, data.ballot, roll=list(data.roll))
 
 
 @SECRET_BALLOTS.on(b.BallotExtended, fills=False)
-def _extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
-    if _known(entry, data.ballot, rows):
+def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
+    if _get_election(entry, data.ballot, rows):
         rows.change(elections, entry.subject, data.ballot, closes=as_text(data.closes))
 
 
 @SECRET_BALLOTS.on(s.ElectionOpened)
-def _opened(entry: ProjectedEntry, data: s.ElectionOpened, rows: Rows) -> None:
+def _on_election_opened(entry: ProjectedEntry, data: s.ElectionOpened, rows: Rows) -> None:
     rows.change(elections, entry.subject, data.ballot, state="open", box_opened=data.timestamp)
 
 
 @SECRET_BALLOTS.on(s.SecretVoteCast)
-def _cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Rows) -> None:
+def _on_secret_vote_cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Rows) -> None:
     rows.put(
         secret_votes,
         cycle=entry.subject,
@@ -240,7 +250,7 @@ def _cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Rows) -> None:
 
 
 @SECRET_BALLOTS.on(s.TrackerChecked)
-def _checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Rows) -> None:
+def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Rows) -> None:
     unit = entry.unit or entry.source
     for sequence in count(1):
         vote = rows.get(secret_votes, entry.subject, data.ballot, unit, sequence)
@@ -252,7 +262,7 @@ def _checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Rows) -> None:
 
 
 @SECRET_BALLOTS.on(s.TallyEncrypted)
-def _added(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Rows) -> None:
+def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Rows) -> None:
     rows.change(
         elections,
         entry.subject,
@@ -264,33 +274,33 @@ def _added(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Rows) -> None:
 
 
 @SECRET_BALLOTS.on(s.PartiallyDecrypted)
-def _decrypted(entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: Rows) -> None:
+def _on_partially_decrypted(entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: Rows) -> None:
     rows.change(key_shares, entry.subject, data.ballot, data.owner, decryption=data.decryption)
 
 
 @SECRET_BALLOTS.on(s.ResultPublished)
-def _result(entry: ProjectedEntry, data: s.ResultPublished, rows: Rows) -> None:
+def _on_result_published(entry: ProjectedEntry, data: s.ResultPublished, rows: Rows) -> None:
     sums = [list(row) for row in data.result]
     rows.change(elections, entry.subject, data.ballot, state="counted", sums=sums)
 
 
 @SECRET_BALLOTS.on(b.BallotVoided, fills=False)
-def _voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
-    if _known(entry, data.ballot, rows):
+def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
+    if _get_election(entry, data.ballot, rows):
         rows.change(elections, entry.subject, data.ballot, state="void", void_reason=data.reason)
 
 
 @SECRET_BALLOTS.on(s.KeyShareDestroyed)
-def _destroyed(entry: ProjectedEntry, data: s.KeyShareDestroyed, rows: Rows) -> None:
+def _on_key_share_destroyed(entry: ProjectedEntry, data: s.KeyShareDestroyed, rows: Rows) -> None:
     rows.change(key_shares, entry.subject, data.ballot, data.owner, destroyed=True)
 
 
-def _of_trustee(
+def _store_trustee_message(
     entry: ProjectedEntry, data: s.TrusteeEvent, rows: Rows, column: str, *names: str
 ) -> None:
-    said = data.model_dump(mode="json", include=set(names))
-    rows.change(key_shares, entry.subject, data.ballot, data.owner, **{column: said})
+    message = data.model_dump(mode="json", include=set(names))
+    rows.change(key_shares, entry.subject, data.ballot, data.owner, **{column: message})
 
 
-def _known(entry: ProjectedEntry, ballot: str, rows: Rows) -> Row | None:
+def _get_election(entry: ProjectedEntry, ballot: str, rows: Rows) -> Row | None:
     return rows.get(elections, entry.subject, ballot)

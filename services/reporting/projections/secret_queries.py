@@ -1,4 +1,4 @@
-"""Questions to the secret ballots: the set-up that a client needs, the box by tracker, the key generation."""
+"""Queries on the secret ballots read model: election setup, vote trackers and the progress of key generation."""
 
 from __future__ import annotations
 
@@ -22,16 +22,17 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
 
 
-_AHEAD: Final = ("drafted", "fixed")
+_UNOPENED_STATES: Final = ("drafted", "fixed")
 
 
 @dataclass(frozen=True, slots=True)
 class SecretElection:
     """
-    A secret ballot's set-up and how far it has come; what is not known yet is empty.
+    The setup and progress of a secret ballot. Fields are empty until known.
 
-    ``state`` is ``drafted``, ``fixed``, ``open``, ``closed``, ``counted`` or ``void``. ``election``, ``trustees`` and
-    ``credentials`` are the exact texts of the archive; ``registered`` are public credentials by unit.
+    ``state`` is ``drafted``, ``fixed``, ``open``, ``closed``, ``counted`` or ``void``. ``election``,
+    ``trustees`` and ``credentials`` are the exact strings of the election archive. ``registered`` maps each
+    unit to its public credential.
     """
 
     cycle: str
@@ -65,7 +66,7 @@ class SecretElection:
 
 @dataclass(frozen=True, slots=True)
 class TrackedVote:
-    """A vote in the box, by tracker; ``counts`` unless the same member voted again."""
+    """An encrypted vote, identified by its tracker. ``counts`` is false if the same member voted again later."""
 
     tracker: str
     unit: str
@@ -79,9 +80,10 @@ class TrackedVote:
 @dataclass(frozen=True, slots=True)
 class CheckedTrackers:
     """
-    Of the votes that count, how many their own members say they have looked for and found; nobody is named.
+    The number of counted votes whose voters confirmed finding their tracker, without naming the voters.
 
-    They say so in a signed event of the log (``tracker-checked``). Whoever looked without saying so is not counted.
+    A voter confirms by publishing a signed ``tracker-checked`` event. A check without that event is not
+    counted.
     """
 
     checked: int
@@ -90,7 +92,7 @@ class CheckedTrackers:
 
 @dataclass(frozen=True, slots=True)
 class TrusteeShare:
-    """What one trustee has published, round by round."""
+    """The messages that one trustee has published in each round of key generation, and the status of its key share."""
 
     owner: int
     source: str
@@ -106,22 +108,23 @@ class TrusteeShare:
 
 @dataclass(frozen=True, slots=True)
 class KeysAtHand:
-    """Keys that their trustees still hold: the ballot they were made for, and the groups of its draft."""
+    """Election keys that the trustees still hold: the ballot they were generated for, and its trustee groups."""
 
     ballot: str
     groups: list[dict[str, Any]]
 
 
 def secret_election(read: Reading, cycle: str, ballot: str) -> SecretElection | None:
-    """The set-up of a secret ballot; None where the ballot is none."""
+    """Return the setup of a secret ballot, or ``None`` if there is no such secret ballot."""
     row = read.one(elections, cycle=cycle, ballot=ballot)
     if row is None:
         return None
     registered = {
-        one["unit"]: one["credential"] for one in read.rows(credentials, cycle=cycle, ballot=ballot)
+        voter["unit"]: voter["credential"]
+        for voter in read.rows(credentials, cycle=cycle, ballot=ballot)
     }
     shares = read.rows(key_shares, cycle=cycle, ballot=ballot)
-    on_roll = [one for unit, one in registered.items() if unit in (row["roll"] or ())]
+    on_roll = [credential for unit, credential in registered.items() if unit in (row["roll"] or ())]
     opened = row["box_opened"] is not None
     return SecretElection(
         cycle=cycle,
@@ -140,22 +143,24 @@ def secret_election(read: Reading, cycle: str, ballot: str) -> SecretElection | 
         complaint_days=row["complaint_days"],
         fingerprint=row["fingerprint"],
         election=row["election_text"],
-        trustees=_trustees(read, row) if row["fingerprint"] else None,
-        credentials=roll_text([int(one) for one in on_roll]) if opened else None,
+        trustees=_trustees_text(read, row) if row["fingerprint"] else None,
+        credentials=roll_text([int(credential) for credential in on_roll]) if opened else None,
         registered=registered,
-        drilled=[one["trustee"] for one in shares if one["drilled"]],
+        drilled=[share["trustee"] for share in shares if share["drilled"]],
         closes=row["closes"],
         timestamp=row["box_opened"],
         counted=row["counted"],
         tally=row["encrypted_sum"],
-        decryptions={str(one["trustee"]): one["decryption"] for one in shares if one["decryption"]},
+        decryptions={
+            str(share["trustee"]): share["decryption"] for share in shares if share["decryption"]
+        },
         result=row["sums"],
         void_reason=row["void_reason"],
     )
 
 
 def trackers_of(read: Reading, cycle: str, ballot: str) -> list[TrackedVote] | None:
-    """The box, oldest vote first; None where the ballot is no secret one."""
+    """Return the votes cast in a secret ballot, oldest first, or ``None`` if there is no such secret ballot."""
     if read.one(elections, cycle=cycle, ballot=ballot) is None:
         return None
     rows = sorted(
@@ -177,7 +182,7 @@ def trackers_of(read: Reading, cycle: str, ballot: str) -> list[TrackedVote] | N
 
 
 def checked_trackers(read: Reading, cycle: str, ballot: str) -> CheckedTrackers | None:
-    """How many of the counting votes were checked by their members; None where the ballot is no secret one."""
+    """Return how many counted votes their voters have checked, or ``None`` if there is no such secret ballot."""
     votes = trackers_of(read, cycle, ballot)
     if votes is None:
         return None
@@ -188,46 +193,49 @@ def checked_trackers(read: Reading, cycle: str, ballot: str) -> CheckedTrackers 
 
 
 def elections_ahead(read: Reading, cycle: str) -> list[dict[str, Any]]:
-    """The secret ballots of a year that are drafted and not open yet, with their fingerprint once they have one, and who has registered."""
-    ahead = [row for row in read.rows(elections, cycle=cycle) if row["state"] in _AHEAD]
-    named = ("ballot", "state", "about", "nominees", "fingerprint", "min_ballots", "position")
+    """Return a cycle's drafted but unopened secret ballots, each with its fingerprint (if any) and registered voters."""
+    upcoming = [
+        row for row in read.rows(elections, cycle=cycle) if row["state"] in _UNOPENED_STATES
+    ]
+    columns = ("ballot", "state", "about", "nominees", "fingerprint", "min_ballots", "position")
     return [
         {
-            **{name: row[name] for name in named},
+            **{name: row[name] for name in columns},
             "registered": [
-                one["unit"] for one in read.rows(credentials, cycle=cycle, ballot=row["ballot"])
+                voter["unit"] for voter in read.rows(credentials, cycle=cycle, ballot=row["ballot"])
             ],
         }
-        for row in ahead
+        for row in upcoming
     ]
 
 
 def keys_at_hand(read: Reading, cycle: str) -> KeysAtHand | None:
     """
-    The newest keys of a year that a later ballot may use again.
+    Return the cycle's latest election keys that a later ballot may reuse, or ``None``.
 
-    They are complete, no share of them is destroyed, and their trustees did not let a ballot become void.
+    Keys are reusable if key generation is complete, no share was destroyed, and no ballot that used them was
+    voided after its ballot box opened.
     """
     rows = sorted(read.rows(elections, cycle=cycle), key=lambda row: row["position"], reverse=True)
-    earlier = {row["ballot"]: row["keys_of"] for row in rows}
-    shares = {name: read.rows(key_shares, cycle=cycle, ballot=name) for name in earlier}
-    lost = set()
+    key_sources = {row["ballot"]: row["keys_of"] for row in rows}
+    shares = {name: read.rows(key_shares, cycle=cycle, ballot=name) for name in key_sources}
+    unusable = set()
     for row in rows:
         name = row["ballot"]
         uncounted = row["state"] == "void" and row["box_opened"] is not None
-        if uncounted or any(one["destroyed"] for one in shares[name]):
-            while earlier.get(name) is not None:
-                name = earlier[name]
-            lost.add(name)
+        if uncounted or any(share["destroyed"] for share in shares[name]):
+            while key_sources.get(name) is not None:
+                name = key_sources[name]
+            unusable.add(name)
     for row in rows:
         name = row["ballot"]
-        if name not in lost and all(one["key_confirmed"] for one in shares[name]):
+        if name not in unusable and all(share["key_confirmed"] for share in shares[name]):
             return KeysAtHand(name, row["trustees_wanted"])
     return None
 
 
 def key_generation(read: Reading, cycle: str, ballot: str) -> list[TrusteeShare] | None:
-    """Every trustee's messages in the order of their numbers; None where the ballot is no secret one."""
+    """Return each trustee's messages, ordered by trustee number, or ``None`` if there is no such secret ballot."""
     if read.one(elections, cycle=cycle, ballot=ballot) is None:
         return None
     return [
@@ -247,15 +255,15 @@ def key_generation(read: Reading, cycle: str, ballot: str) -> list[TrusteeShare]
     ]
 
 
-def _trustees(read: Reading, row: Row) -> str:
-    """The exact text of the trustees, from the ballot for which their keys were made."""
+def _trustees_text(read: Reading, row: Row) -> str:
+    """Return the exact trustees text, built from the ballot for which the keys were generated."""
     while row["keys_of"] is not None:
         earlier = read.one(elections, cycle=row["cycle"], ballot=row["keys_of"])
         if earlier is None:
             break
         row = earlier
     name = row["ballot"]
-    said: tuple[dict[int, Any], dict[int, Any], dict[int, Any]] = ({}, {}, {})
+    rounds: tuple[dict[int, Any], dict[int, Any], dict[int, Any]] = ({}, {}, {})
     kinds: tuple[type[EventData], ...] = (
         s.TrusteePublished,
         s.TrusteeSharesSealed,
@@ -263,8 +271,10 @@ def _trustees(read: Reading, row: Row) -> str:
     )
     columns = ("key_published", "shared_out", "key_confirmed")
     for share in read.rows(key_shares, cycle=row["cycle"], ballot=name):
-        for kind, column, found in zip(kinds, columns, said, strict=True):
-            given = {"ballot": name, "owner": share["trustee"], **share[column]}
-            found[share["trustee"]] = kind.model_validate(given, strict=False)
-    groups = [s.TrusteeGroup.model_validate(one, strict=False) for one in row["trustees_wanted"]]
-    return trustees_of(BELENIOS_2048, places(groups), *said).text
+        for kind, column, messages in zip(kinds, columns, rounds, strict=True):
+            fields = {"ballot": name, "owner": share["trustee"], **share[column]}
+            messages[share["trustee"]] = kind.model_validate(fields, strict=False)
+    groups = [
+        s.TrusteeGroup.model_validate(group, strict=False) for group in row["trustees_wanted"]
+    ]
+    return trustees_of(BELENIOS_2048, places(groups), *rounds).text

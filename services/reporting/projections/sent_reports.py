@@ -1,8 +1,9 @@
 """
-The reports that a unit sent and has not taken back, so that a withdrawal brings back the one before.
+The read model of submitted reports that were not withdrawn, used to restore the previous one on withdrawal.
 
-A read model of its own: the published fingerprints of cycles and scores hold for the tables they had. It is
-projected before both, which ask :func:`standing_report` what a withdrawal leaves.
+This is separate from the cycles and scores read models so that their published fingerprints stay valid. It is
+projected before both, because they call :func:`standing_report` to find the report that remains after a
+withdrawal.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ SENT_REPORTS = Projection("sent-reports", "Báo cáo đã gửi", "Reports sent"
 
 
 @SENT_REPORTS.on(u.ReportSubmittedV2)
-def _sent(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
     rows.put(
         sent_reports,
         cycle=entry.subject,
@@ -64,15 +65,15 @@ def _sent(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
 
 
 @SENT_REPORTS.on(u.ReportWithdrawn, fills=False)
-def _withdrew(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
     while (report := standing_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
-        # To the first judge version a withdrawal left no report.
+        # Under judge version 1, a withdrawal removes the earlier reports too.
         if entry.judge > 1:
             return
 
 
 def standing_report(rows: Rows, cycle: str, unit: str, kind: str) -> Row | None:
-    """The newest report of *kind* that *unit* has not taken back."""
+    """Return the latest report of *kind* that *unit* has not withdrawn, or ``None``."""
     sent = rows.where(sent_reports, cycle=cycle, unit=unit, kind=kind)
     return max(sent, key=lambda row: row["position"], default=None)

@@ -1,4 +1,4 @@
-"""Signed papers that came back, each with the event that it was made from."""
+"""The read model of uploaded signed documents, each linked to the event from which it was generated."""
 
 from __future__ import annotations
 
@@ -19,9 +19,14 @@ if TYPE_CHECKING:
 signed_papers = read_model(
     "signed_papers",
     "Bản đã ký của các văn bản",
-    "Signed papers",
+    "Signed documents",
     code("cycle", key=True),
-    text("event", "mã băm sự kiện của văn bản", "hash of the paper's event", key=True),
+    text(
+        "event",
+        "mã băm sự kiện của văn bản",
+        "hash of the event that the document is based on",
+        key=True,
+    ),
     digest("document", "mã băm tệp", "SHA-256 of the file", key=True),
     code("unit"),
     moment("rx"),
@@ -29,11 +34,11 @@ signed_papers = read_model(
     position(),
 )
 
-SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed papers", 1, signed_papers)
+SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents", 1, signed_papers)
 
 
 @SIGNED_PAPERS.on(u.PaperAttached)
-def _attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows) -> None:
+def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows) -> None:
     rows.put(
         signed_papers,
         cycle=entry.subject,
@@ -48,7 +53,7 @@ def _attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows) -> None:
 
 @dataclass(frozen=True, slots=True)
 class SignedPaper:
-    """A file that came back, what it tells of, and which unit attached it."""
+    """An uploaded signed document, the event that it documents, and the unit that attached it."""
 
     about: Happening
     document: str
@@ -58,7 +63,7 @@ class SignedPaper:
 
 
 def signed_papers_of(read: Reading, cycle: str) -> list[SignedPaper]:
-    """The signed papers of a year, in the order in which they came back."""
+    """Return a cycle's signed documents in the order in which they were attached."""
     rows = sorted(read.rows(signed_papers, cycle=cycle), key=lambda row: row["position"])
     return [
         SignedPaper(about, row["document"], row["unit"], row["rx"], row["position"])

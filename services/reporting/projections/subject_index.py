@@ -1,4 +1,4 @@
-"""Where the recorded entries of each subject stand, by the timeline."""
+"""An index of the log positions of each subject's recorded entries, built from the timeline read model."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ if TYPE_CHECKING:
 
 class SubjectIndex(NamedTuple):
     """
-    Positions up to ``position``, where the event ``hash`` stands; ``clock`` is the latest arrival until there.
+    The log positions of each subject's recorded entries, up to ``position``.
 
-    ``touching`` are the entries that may change other subjects than their own.
+    ``hash`` is the hash of the event at ``position``, and ``clock`` is the latest arrival time up to there.
+    ``touching`` lists the entries that can affect subjects other than their own.
     """
 
     position: int
@@ -35,21 +36,33 @@ class SubjectIndex(NamedTuple):
 
 
 def subject_index(read: Reading, until: int) -> SubjectIndex | None:
-    """The index as far as the read models are, at most *until* a position; ``None`` when they lack an entry."""
+    """Return the index up to position *until* or the end of the read models, or ``None`` if they lack an entry."""
     last = read.one(timeline, position=min(read.position, until))
     if last is None or read.count(parked):
         return None
-    here = read.table(timeline).c
-    # By a sum, so that SQLite goes through the index of subjects or types and has nothing to sort.
-    so_far, recorded = here.position + 0 <= last["position"], here.outcome == "recorded"
-    # One text for each subject: a row for each entry would take several times as long.
-    positions = func.aggregate_strings(case((recorded, cast(here.position, Text))), " ")
-    each = select(here.subject, func.max(here.rx), positions).where(so_far).group_by(here.subject)
-    under, clock = {}, last["rx"]
-    for subject, latest, told in read.connection.execute(each):
+    columns = read.table(timeline).c
+    # ``+ 0`` makes SQLite use the subject or type index instead of the primary key, which avoids a sort.
+    in_range, recorded = columns.position + 0 <= last["position"], columns.outcome == "recorded"
+    # Aggregate to one string per subject: fetching one row per entry is several times slower.
+    positions = func.aggregate_strings(case((recorded, cast(columns.position, Text))), " ")
+    by_subject = (
+        select(columns.subject, func.max(columns.rx), positions)
+        .where(in_range)
+        .group_by(columns.subject)
+    )
+    positions_by_subject, clock = {}, last["rx"]
+    for subject, latest, position_list in read.connection.execute(by_subject):
         clock = max(clock, latest)
-        if told:
-            under[subject] = array("I", map(int, told.split()))
-    others = select(here.position).where(so_far, recorded, here.type.in_(wire_names(*touching())))
-    found = read.connection.execute(others).scalars().all()
-    return SubjectIndex(last["position"], last["hash"], parse_instant(clock), under, found)
+        if position_list:
+            positions_by_subject[subject] = array("I", map(int, position_list.split()))
+    cross_subject_query = select(columns.position).where(
+        in_range, recorded, columns.type.in_(wire_names(*touching()))
+    )
+    cross_subject_positions = read.connection.execute(cross_subject_query).scalars().all()
+    return SubjectIndex(
+        last["position"],
+        last["hash"],
+        parse_instant(clock),
+        positions_by_subject,
+        cross_subject_positions,
+    )

@@ -1,4 +1,4 @@
-"""Ties that votes and ranking left open: between whom, for how many places, and how they were decided."""
+"""The read model of ties that neither votes nor ranking resolved: the units, the places at stake, and the decision."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 1, ties)
 
 
 @TIES.on(b.TieLeftOpen)
-def _left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) -> None:
+def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) -> None:
     rows.put(
         ties,
         cycle=entry.subject,
@@ -49,7 +49,7 @@ def _left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) -> None:
 
 
 @TIES.on(b.TieDecided, fills=False)
-def _decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> None:
+def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> None:
     rows.change(
         ties,
         entry.subject,
@@ -64,10 +64,10 @@ def _decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> None:
 @dataclass(frozen=True, slots=True)
 class Tie:
     """
-    Units that a ballot left equal for its last *places*.
+    A tie between units for the last *places* in a ballot.
 
-    ``left_to`` is ``conference`` or ``lots``, or empty where the rulebook names nobody who decides. ``chosen`` is empty while the
-    tie is open; a decision without ``conference`` is that of chair and deputy.
+    ``left_to`` is ``conference`` or ``lots``, or ``None`` if the rulebook names no tie-break. ``chosen`` is
+    empty until the tie is resolved. A decision without ``conference`` was made by the chair and deputy.
     """
 
     among: list[str]
@@ -81,7 +81,7 @@ class Tie:
 
 
 def ties_of(read: Reading, cycle: str) -> dict[str, Tie]:
-    """The ties of a cycle by ballot."""
+    """Return a cycle's ties, by ballot code."""
     return {
         row["ballot"]: Tie(
             among=row["among"],

@@ -1,4 +1,4 @@
-"""The timeline: one row per entry with the facts its sentence is made of."""
+"""The timeline read model: one row per log entry, with the facts needed to describe the entry in a sentence."""
 
 from __future__ import annotations
 
@@ -76,28 +76,37 @@ timeline = read_model(
     event_hash(),
     appended=True,
 )
-_INDEXED: Final = 4
-"""Letters of a hash in its index. Hashes come in no order, so each batch rewrites pages all over it; this keeps them few."""
+_HASH_PREFIX_LENGTH: Final = 4
+"""
+The number of leading hash characters that are indexed.
+
+Hashes arrive in random order, so each batch rewrites pages across the whole index. A short prefix keeps the
+index small.
+"""
 
 
-def _hash_begins(table: Table) -> ColumnElement[str]:
-    # As literals: a database finds the index by the text of its expression.
-    return func.substr(table.c.hash, literal_column("1"), literal_column(str(_INDEXED)))
+def _hash_prefix(table: Table) -> ColumnElement[str]:
+    # Use literals, not bound parameters: the database matches an expression index by its text.
+    return func.substr(table.c.hash, literal_column("1"), literal_column(str(_HASH_PREFIX_LENGTH)))
 
 
-Index("ix_timeline_hash_begins", _hash_begins(timeline))
+Index("ix_timeline_hash_begins", _hash_prefix(timeline))
 
 TIMELINE = Projection("timeline", "Dòng sự kiện", "Timeline", 1, timeline)
 
-_FACTS: Final = {kind: words.facts for kind, words in EVENTS.items()}
+_FACT_NAMES: Final = {kind: words.facts for kind, words in EVENTS.items()}
 
 
 @TIMELINE.on_all
-def _happened(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
+def _add_timeline_row(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
     facts: dict[str, Any] | None = None
     if entry.outcome == "recorded":
-        wanted = _FACTS.get(entry.type, ())
-        facts = {name: _plain(getattr(data, name)) for name in wanted} if wanted else None
+        fact_names = _FACT_NAMES.get(entry.type, ())
+        facts = (
+            {name: _to_json_value(getattr(data, name)) for name in fact_names}
+            if fact_names
+            else None
+        )
     source = entry.source
     if entry.outcome == "said" and (key := rows.get(keys, entry.kid)):
         source = key["owner"]
@@ -120,7 +129,7 @@ def _happened(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None
     )
 
 
-def _plain(fact: object) -> str | int | bool | list[str] | None:
+def _to_json_value(fact: object) -> str | int | bool | list[str] | None:
     if fact is None or isinstance(fact, (str, int)):
         return fact
     if isinstance(fact, Decimal):
@@ -130,13 +139,15 @@ def _plain(fact: object) -> str | int | bool | list[str] | None:
     if isinstance(fact, dict):
         return list(fact)
     if isinstance(fact, tuple):
-        return [one if isinstance(one, str) else str(getattr(one, "unit", one)) for one in fact]
+        return [
+            item if isinstance(item, str) else str(getattr(item, "unit", item)) for item in fact
+        ]
     return str(fact)
 
 
 @dataclass(frozen=True, slots=True)
 class Happening:
-    """One entry in words, with what a page links to; ``facts`` are what the sentences are made of."""
+    """A log entry with its Vietnamese and English descriptions, the ``facts`` in them, and the fields that pages link to."""
 
     position: int
     rx: str
@@ -161,78 +172,83 @@ def happenings(
     *,
     subject: str | None = None,
     unit: str | None = None,
-    type: str | None = None,  # noqa: A002 - the wire's own word
+    type: str | None = None,  # noqa: A002 - the CloudEvents attribute name
     source: str | None = None,
     most: int = 100,
     before: int | None = None,
 ) -> list[Happening]:
-    """The last entries in words, newest first, before a position if it is given."""
-    only = {"subject": subject, "unit": unit, "type": type, "source": source}
-    wanted = {name: value for name, value in only.items() if value is not None}
-    rows = read.newest(timeline, "position", most=most, before=before, **wanted)
-    return _in_words(read, rows)
+    """Return the most recent timeline entries that match the filters, newest first, optionally *before* a position."""
+    arguments = {"subject": subject, "unit": unit, "type": type, "source": source}
+    filters = {name: value for name, value in arguments.items() if value is not None}
+    rows = read.newest(timeline, "position", most=most, before=before, **filters)
+    return _describe_rows(read, rows)
 
 
 def happening(
     read: Reading, *, position: int | None = None, event: str | None = None
 ) -> Happening | None:
-    """One entry in words, by its position or its event's hash."""
+    """Return the timeline entry with this position or event hash, or ``None`` if there is none."""
     if event is not None:
-        here = read.table(timeline)
-        # The whole hash is compared here: with it in the query, SQLite leaves the index aside.
-        alike = select(here.c.position, here.c.hash).where(_hash_begins(here) == event[:_INDEXED])
-        found = read.connection.execute(alike)
-        position = min((at for at, whole in found if whole == event), default=0)
+        table = read.table(timeline)
+        # Compare the full hash in Python: if it is part of the query, SQLite does not use the index.
+        same_prefix = select(table.c.position, table.c.hash).where(
+            _hash_prefix(table) == event[:_HASH_PREFIX_LENGTH]
+        )
+        candidates = read.connection.execute(same_prefix)
+        position = min(
+            (candidate for candidate, full_hash in candidates if full_hash == event), default=0
+        )
     row = read.one(timeline, position=position)
-    return None if row is None else _in_words(read, [row])[0]
+    return None if row is None else _describe_rows(read, [row])[0]
 
 
 def in_words_at(read: Reading, positions: Iterable[int]) -> dict[int, Happening]:
-    """The entries at *positions* in words; what a year calls things is looked up once for all."""
+    """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
     rows = (read.one(timeline, position=position) for position in positions)
-    told = _in_words(read, [row for row in rows if row is not None])
-    return {one.position: one for one in told}
+    described = _describe_rows(read, [row for row in rows if row is not None])
+    return {entry.position: entry for entry in described}
 
 
 def newest_moment(read: Reading) -> datetime | None:
-    """The arrival of the last entry: the present of the read models."""
+    """Return the arrival time of the last log entry, which the read models treat as the current time."""
     row = read.newest(timeline, "position", most=1)
     return parse_instant(row[0]["rx"]) if row else None
 
 
 def position_at(read: Reading, moment: datetime) -> int:
-    """The last position before the first entry that arrived after *moment*."""
-    here = read.table(timeline)
-    later = select(func.min(here.c.position)).where(here.c.rx > format_instant(moment))
+    """Return the position just before the first entry that arrived after *moment*."""
+    table = read.table(timeline)
+    later = select(func.min(table.c.position)).where(table.c.rx > format_instant(moment))
     first = read.connection.execute(later).scalar_one()
     return read.position if first is None else int(first) - 1
 
 
 def types_told(read: Reading) -> list[str]:
-    """The types of all events that were recorded."""
-    here = read.table(timeline)
-    known = values(column("type", Text), name="known").data([(one,) for one in CONTRACTS]).cte()
-    # Each type is looked for by the index; the log is not read.
-    recorded = exists().where(here.c.type == known.c.type, here.c.outcome == "recorded")
+    """Return the event types that have been recorded at least once."""
+    table = read.table(timeline)
+    known = values(column("type", Text), name="known").data([(name,) for name in CONTRACTS]).cte()
+    # Look up each type in the index instead of scanning the whole table.
+    recorded = exists().where(table.c.type == known.c.type, table.c.outcome == "recorded")
     return [*read.connection.execute(select(known.c.type).where(recorded)).scalars()]
 
 
 def entries_by_outcome(read: Reading) -> dict[str, int]:
-    """How many entries were recorded, refused for a rule, and refused for their form."""
-    # Nearly all are recorded, and each entry is here once or parked: the few others are counted.
-    refused, said = (read.count(refusals, outcome=outcome) for outcome in ("refused", "said"))
-    recorded = read.position - read.count(parked) - refused - said
-    return {"recorded": recorded, "refused": refused, "said": said}
+    """Return the number of entries that were recorded, were refused by a rule, and failed schema validation."""
+    # Nearly all entries are recorded, and each is either in the timeline or parked, so count the others and
+    # subtract.
+    refused, malformed = (read.count(refusals, outcome=outcome) for outcome in ("refused", "said"))
+    recorded = read.position - read.count(parked) - refused - malformed
+    return {"recorded": recorded, "refused": refused, "said": malformed}
 
 
-def _in_words(read: Reading, rows: list[Row]) -> list[Happening]:
-    called, of_registry = names(read), _YearNames({}, {}, {}, shared_terms(read))
+def _describe_rows(read: Reading, rows: list[Row]) -> list[Happening]:
+    display_names, default_names = names(read), _YearNames({}, {}, {}, shared_terms(read))
     years: dict[tuple[str, str], _YearNames] = {}
-    return [_happening(read, row, called, years, of_registry) for row in rows]
+    return [_describe_row(read, row, display_names, years, default_names) for row in rows]
 
 
 class _YearNames(NamedTuple):
-    """What the titles, the ballots and the pledge's targets of one year are called, by code, and the terms of its cluster."""
+    """The display names of one cycle's titles, ballots and pledge targets, by code, and its cluster's terminology."""
 
     titles: Mapping[str, str]
     ballots: Mapping[str, str]
@@ -240,15 +256,15 @@ class _YearNames(NamedTuple):
     terms: Terms
 
 
-def _happening(
+def _describe_row(
     read: Reading,
     row: Row,
-    called: Names,
+    display_names: Names,
     years: dict[tuple[str, str], _YearNames],
-    of_registry: _YearNames,
+    default_names: _YearNames,
 ) -> Happening:
     subject = row["subject"]
-    words: dict[str, Any] = {}
+    sentences: dict[str, Any] = {}
     for language in ("vi", "en"):
         if "/" in subject and (subject, language) not in years:
             english = language == "en"
@@ -258,10 +274,10 @@ def _happening(
                 target_names(read, subject),
                 terms_of(read, subject),
             )
-        of_year = years.get((subject, language), of_registry)
+        year_names = years.get((subject, language), default_names)
         if row["outcome"] == "recorded":
-            words[language] = sentence(row, called, *of_year, language)
+            sentences[language] = sentence(row, display_names, *year_names, language)
         else:
-            words[language] = refusal_sentence(row, called, of_year.terms, language)
-    given = {name: row[name] for name in Happening.__slots__ if name in row}
-    return Happening(**{**given, "facts": row["facts"] or {}}, **words)
+            sentences[language] = refusal_sentence(row, display_names, year_names.terms, language)
+    fields = {name: row[name] for name in Happening.__slots__ if name in row}
+    return Happening(**{**fields, "facts": row["facts"] or {}}, **sentences)

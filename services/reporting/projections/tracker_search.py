@@ -1,4 +1,4 @@
-"""Looking for a tracker in the box of a secret ballot: whether the vote is there, and whether it still counts."""
+"""Tracker lookup in a secret ballot: whether a vote is in the ballot box, and whether it still counts."""
 
 from __future__ import annotations
 
@@ -12,16 +12,17 @@ if TYPE_CHECKING:
     from services.reporting.reading import Reading
 
 SHORTEST: Final = 8
-"""So many characters of a tracker's beginning are enough to ask with: 48 bits, one vote in any box."""
-_BEGINNING: Final = re.compile(rf"[A-Za-z0-9+/]{{{SHORTEST},43}}", re.ASCII)
+"""The minimum length of a tracker prefix in a search. Its 48 bits identify one vote in any ballot box."""
+_PREFIX_PATTERN: Final = re.compile(rf"[A-Za-z0-9+/]{{{SHORTEST},43}}", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
 class FoundVote:
     """
-    A vote in the box: ``counts``, ``replaced`` by a later one of the same member, or in a box that is ``void``.
+    A vote found by its tracker, without any details of the voter.
 
-    Nothing of its voter is repeated here; ``proof`` is the address of the proof that its entry stands in the log.
+    ``state`` is ``counts``, ``replaced`` (the member voted again) or ``void`` (the ballot was voided).
+    ``proof`` is the URL path of the inclusion proof for the vote's log entry.
     """
 
     tracker: str
@@ -33,27 +34,27 @@ class FoundVote:
 
 @dataclass(frozen=True, slots=True)
 class TrackerSearch:
-    """What the box holds under a tracker or its beginning; no vote when it is not there."""
+    """The result of searching a ballot box for a tracker or tracker prefix. ``votes`` is empty if nothing matches."""
 
     asked: str
     votes: list[FoundVote]
 
 
 def read_beginning(text: str) -> str | None:
-    """A tracker or its beginning of at least ``SHORTEST`` characters; None for other text, which no box can hold."""
-    # A form that was filled by hand may have lost a plus to the address.
-    asked = text.strip().replace(" ", "+")
-    return asked if _BEGINNING.fullmatch(asked) else None
+    """Return *text* as a tracker or tracker prefix, or ``None`` if it is too short or malformed."""
+    # URL decoding turns an unescaped plus sign into a space.
+    prefix = text.strip().replace(" ", "+")
+    return prefix if _PREFIX_PATTERN.fullmatch(prefix) else None
 
 
-def find_tracker(read: Reading, cycle: str, ballot: str, asked: str) -> TrackerSearch | None:
-    """The votes whose tracker begins with *asked*; None where the ballot is no secret one."""
+def find_tracker(read: Reading, cycle: str, ballot: str, prefix: str) -> TrackerSearch | None:
+    """Return the votes whose tracker starts with *prefix*, or ``None`` if there is no such secret ballot."""
     election = secret_election(read, cycle, ballot)
     votes = trackers_of(read, cycle, ballot)
     if election is None or votes is None:
         return None
     return TrackerSearch(
-        asked,
+        prefix,
         [
             FoundVote(
                 tracker=vote.tracker,
@@ -67,6 +68,6 @@ def find_tracker(read: Reading, cycle: str, ballot: str, asked: str) -> TrackerS
                 proof=f"/v1/proofs/{vote.position}",
             )
             for vote in votes
-            if vote.tracker.startswith(asked)
+            if vote.tracker.startswith(prefix)
         ],
     )

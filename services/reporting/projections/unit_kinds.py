@@ -1,7 +1,7 @@
 """
-What people call the kind of a unit (*Xã, Trường tiểu học*), from which day on.
+The read model of each unit's kind as displayed (*Xã, Trường tiểu học*), with the date from which it applies.
 
-A read model of its own: the published fingerprints of units hold for the tables they had.
+This is separate from the units read model so that the published fingerprints of the unit tables stay valid.
 """
 
 from __future__ import annotations
@@ -32,16 +32,18 @@ UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 1, 
 
 
 @UNIT_KINDS.on(u.UnitRegisteredV2, fills=False)
-def _registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
-    _said(entry, data, rows)
+def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
+    _put_unit_kind(entry, data, rows)
 
 
 @UNIT_KINDS.on(u.UnitRenamedV2, fills=False)
-def _renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
-    _said(entry, data, rows)
+def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+    _put_unit_kind(entry, data, rows)
 
 
-def _said(entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows) -> None:
+def _put_unit_kind(
+    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows
+) -> None:
     if data.kind_vi is not None:
         rows.put(
             unit_kinds,
@@ -53,5 +55,5 @@ def _said(entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, row
 
 
 def kinds_of_units(read: Reading) -> dict[str, str]:
-    """What the kind of each unit is called now, as far as somebody said it."""
+    """Return the current display name of each unit's kind, for the units that have one."""
     return {row["unit"]: row["kind_vi"] for row in read.rows(unit_kinds)}

@@ -1,4 +1,4 @@
-"""Questions to the registry: one unit with its history, names on a day, members of a cluster."""
+"""Queries on the units read model: a unit with its history, names on a given date, and a cluster's members."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class UnitName:
-    """A unit's names from a day on."""
+    """A unit's names, valid from a given date."""
 
     name_vi: str
     short_vi: str
@@ -38,7 +38,7 @@ class UnitName:
 
 @dataclass(frozen=True, slots=True)
 class UnitChange:
-    """One step of a unit's history; *others* are the units it concerns beside this one."""
+    """One change in a unit's history, such as a merger. *others* lists the other units involved."""
 
     change: str
     on: str
@@ -49,7 +49,7 @@ class UnitChange:
 
 @dataclass(frozen=True, slots=True)
 class Membership:
-    """A unit's belonging to a cluster; no last day while it lasts."""
+    """A unit's membership of a cluster. ``last_day`` is ``None`` while the membership is open-ended."""
 
     authority: str
     cluster: str
@@ -59,16 +59,14 @@ class Membership:
     position: int
 
     def holds(self, day: date) -> bool:
-        """Whether it is in force on *day*."""
-        text_of_day = day.isoformat()
-        return self.valid_from <= text_of_day and (
-            self.last_day is None or text_of_day <= self.last_day
-        )
+        """Return whether the membership is in effect on *day*."""
+        iso_day = day.isoformat()
+        return self.valid_from <= iso_day and (self.last_day is None or iso_day <= self.last_day)
 
 
 @dataclass(frozen=True, slots=True)
 class Unit:
-    """A department with its whole history."""
+    """A unit (an organisation that can join a cluster) with its names, changes, memberships and delegates."""
 
     unit: str
     authority: str
@@ -86,58 +84,58 @@ class Unit:
 
 
 class Names:
-    """What units, clusters and authorities are called; a code nobody registered is its own name."""
+    """A lookup of the display names of units, clusters and authorities. An unregistered code is returned unchanged."""
 
     def __init__(
-        self, of_units: dict[str, list[Row]], of_others: dict[str, tuple[str, str | None]]
+        self, unit_rows: dict[str, list[Row]], other_names: dict[str, tuple[str, str | None]]
     ) -> None:
-        self._units = of_units
-        self._others = of_others
+        self._units = unit_rows
+        self._others = other_names
 
-    def _on(self, code: str, day: date | None) -> Row | None:
+    def _name_row_on(self, code: str, day: date | None) -> Row | None:
         names = self._units.get(code)
         if not names:
             return None
         if day is None:
             return names[-1]
-        known = [name for name in names if name["valid_from"] <= day.isoformat()]
-        return known[-1] if known else names[0]
+        in_effect = [name for name in names if name["valid_from"] <= day.isoformat()]
+        return in_effect[-1] if in_effect else names[0]
 
     def full(self, code: str, day: date | None = None, *, english: bool = False) -> str:
-        """The full name, on *day* if given, else the newest."""
-        found = self._on(code, day)
-        if found is None:
+        """Return the full name on *day*, or the latest name if *day* is omitted."""
+        name_row = self._name_row_on(code, day)
+        if name_row is None:
             return self.other(code, english=english)
-        return str((english and found["name_en"]) or found["name_vi"])
+        return str((english and name_row["name_en"]) or name_row["name_vi"])
 
     def short(self, code: str, day: date | None = None) -> str:
-        """The short Vietnamese name, on *day* if given, else the newest."""
-        found = self._on(code, day)
-        return self.other(code) if found is None else str(found["short_vi"])
+        """Return the short Vietnamese name on *day*, or the latest name if *day* is omitted."""
+        name_row = self._name_row_on(code, day)
+        return self.other(code) if name_row is None else str(name_row["short_vi"])
 
     def other(self, code: str, *, english: bool = False) -> str:
-        """The name of an authority or a cluster."""
+        """Return the name of an authority or a cluster."""
         vietnamese, in_english = self._others.get(code, (code, None))
         return (english and in_english) or vietnamese
 
 
 def names(read: Reading) -> Names:
-    """All names, read once for a page."""
-    of_units: dict[str, list[Row]] = {}
+    """Load the names of all units, clusters and authorities, so that a page reads them only once."""
+    unit_rows: dict[str, list[Row]] = {}
     for row in read.rows(unit_names):
-        of_units.setdefault(row["unit"], []).append(row)
+        unit_rows.setdefault(row["unit"], []).append(row)
     others = {r["cluster"]: (r["name_vi"], r["name_en"]) for r in read.rows(clusters)}
     others |= {r["authority"]: (r["name_vi"], r["name_en"]) for r in read.rows(authorities)}
-    return Names(of_units, others)
+    return Names(unit_rows, others)
 
 
 def unit(read: Reading, code: str) -> Unit | None:
-    """A unit with its history, ``None`` when no such unit was ever registered."""
+    """Return a unit with its history, or ``None`` if it was never registered."""
     row = read.one(units, unit=code)
-    return None if row is None else _unit(read, row, kinds_of_units(read))
+    return None if row is None else _build_unit(read, row, kinds_of_units(read))
 
 
-def _unit(read: Reading, row: Row, kinds: Mapping[str, str]) -> Unit:
+def _build_unit(read: Reading, row: Row, kinds: Mapping[str, str]) -> Unit:
     code = row["unit"]
     columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
     return Unit(
@@ -154,39 +152,41 @@ def _unit(read: Reading, row: Row, kinds: Mapping[str, str]) -> Unit:
             UnitChange(c["change"], c["on"], c["basis"], c["others"], c["position"])
             for c in read.rows(unit_changes, unit=code)
         ],
-        memberships=_memberships(read, unit=code),
-        delegates=[dict(one) for one in read.rows(delegates, unit=code)],
+        memberships=_read_memberships(read, unit=code),
+        delegates=[dict(delegate) for delegate in read.rows(delegates, unit=code)],
         kind_vi=kinds.get(code),
     )
 
 
 def all_units(read: Reading) -> list[Unit]:
-    """Every unit ever registered, in order of code."""
+    """Return every unit ever registered, sorted by code."""
     kinds = kinds_of_units(read)
-    return [_unit(read, row, kinds) for row in read.rows(units)]
+    return [_build_unit(read, row, kinds) for row in read.rows(units)]
 
 
 def members(read: Reading, authority: str, cluster: str, day: date) -> list[str]:
-    """The units of a cluster on *day* that exist then, in order of code."""
+    """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
     ended = {row["unit"]: row["ended"] for row in read.rows(units)}
     return sorted(
         m.unit
-        for m in _memberships(read, authority=authority, cluster=cluster)
+        for m in _read_memberships(read, authority=authority, cluster=cluster)
         if m.holds(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
     )
 
 
 def all_clusters(read: Reading) -> list[dict[str, Any]]:
-    """Every cluster with its names and memberships."""
+    """Return every cluster with its names and memberships."""
     return [
         {
             **row,
-            "memberships": _memberships(read, authority=row["authority"], cluster=row["cluster"]),
+            "memberships": _read_memberships(
+                read, authority=row["authority"], cluster=row["cluster"]
+            ),
         }
         for row in read.rows(clusters)
     ]
 
 
-def _memberships(read: Reading, **equals: str) -> list[Membership]:
+def _read_memberships(read: Reading, **equals: str) -> list[Membership]:
     columns = ("authority", "cluster", "unit", "valid_from", "last_day", "position")
     return [Membership(*(row[c] for c in columns)) for row in read.rows(memberships, **equals)]

@@ -1,4 +1,4 @@
-"""Units and their history: names through time, predecessors and successors, memberships, delegates."""
+"""The units read model: names over time, predecessors and successors, cluster memberships and delegates."""
 
 from __future__ import annotations
 
@@ -44,8 +44,8 @@ units = read_model(
     code("kind"),
     text("province", "tỉnh", "province"),
     day("valid_from"),
-    day("ended", "ngày kết thúc", "day it ended"),
-    document("into", "đơn vị tiếp nhận", "units it went into"),
+    day("ended", "ngày kết thúc", "date on which the unit ceased to exist"),
+    document("into", "đơn vị tiếp nhận", "successor units"),
     document("predecessors", "đơn vị tiền thân", "predecessors"),
     position(),
 )
@@ -64,7 +64,7 @@ unit_names = read_model(
 unit_changes = read_model(
     "unit_changes",
     "Thay đổi của đơn vị: sáp nhập, chia tách",
-    "What became of units: mergers, splits",
+    "Changes to units: mergers, splits",
     code("unit", key=True),
     position(key=True),
     code("change", "loại thay đổi", "kind of change"),
@@ -91,14 +91,14 @@ delegates = read_model(
     code("unit", key=True),
     code("delegate", "người đại diện, mã", "delegate's code", key=True),
     text("role_vi", "vai trò", "role"),
-    digest("commitment", "cam kết thay cho họ tên", "commitment that stands for the name"),
+    digest("commitment", "cam kết thay cho họ tên", "commitment stored instead of the name"),
     day("valid_from"),
     day("valid_to", "có giá trị đến ngày", "valid to"),
     position(),
     position(
         "erased_at",
         "mục ghi đã xóa dữ liệu cá nhân",
-        "entry that says the personal data was erased",
+        "log position of the erasure of the personal data",
     ),
 )
 
@@ -118,7 +118,9 @@ UNITS = Projection(
 
 
 @UNITS.on(u.AuthorityEstablished)
-def _established(entry: ProjectedEntry, data: u.AuthorityEstablished, rows: Rows) -> None:
+def _on_authority_established(
+    entry: ProjectedEntry, data: u.AuthorityEstablished, rows: Rows
+) -> None:
     rows.put(
         authorities,
         authority=data.authority,
@@ -129,7 +131,7 @@ def _established(entry: ProjectedEntry, data: u.AuthorityEstablished, rows: Rows
 
 
 @UNITS.on(u.ClusterFormed)
-def _formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows) -> None:
+def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows) -> None:
     rows.put(
         clusters,
         authority=entry.subject,
@@ -143,7 +145,7 @@ def _formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows) -> None:
 
 
 @UNITS.on(u.UnitRegisteredV2)
-def _registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
+def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
     rows.put(
         units,
         unit=data.unit,
@@ -155,46 +157,46 @@ def _registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> 
         predecessors=[],
         position=entry.position,
     )
-    _name(entry, data, rows)
-    _change(entry, rows, data.unit, "registered", data.valid_from, data.basis)
+    _put_unit_name(entry, data, rows)
+    _put_unit_change(entry, rows, data.unit, "registered", data.valid_from, data.basis)
 
 
 @UNITS.on(u.UnitRenamedV2)
-def _renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
-    _name(entry, data, rows)
-    _change(entry, rows, data.unit, "renamed", data.valid_from, data.basis)
+def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+    _put_unit_name(entry, data, rows)
+    _put_unit_change(entry, rows, data.unit, "renamed", data.valid_from, data.basis)
 
 
 @UNITS.on(u.UnitMerged)
-def _merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> None:
+def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> None:
     for merged in data.units:
         rows.change(units, merged, ended=as_text(data.on), into=[data.into])
-        _change(entry, rows, merged, "merged", data.on, data.basis, (data.into,))
-    _inherit(rows, data.into, data.units)
-    _change(entry, rows, data.into, "took-over", data.on, data.basis, data.units)
+        _put_unit_change(entry, rows, merged, "merged", data.on, data.basis, (data.into,))
+    _add_predecessors(rows, data.into, data.units)
+    _put_unit_change(entry, rows, data.into, "took-over", data.on, data.basis, data.units)
 
 
 @UNITS.on(u.UnitSplit)
-def _split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None:
+def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None:
     parent: dict[str, Any] = {"into": list(data.into)}
     if not data.continues:
         parent["ended"] = as_text(data.on)
     rows.change(units, data.unit, **parent)
-    _change(entry, rows, data.unit, "split", data.on, data.basis, data.into)
+    _put_unit_change(entry, rows, data.unit, "split", data.on, data.basis, data.into)
     for part in data.into:
-        _inherit(rows, part, (data.unit,))
-        _change(entry, rows, part, "split-from", data.on, data.basis, (data.unit,))
+        _add_predecessors(rows, part, (data.unit,))
+        _put_unit_change(entry, rows, part, "split-from", data.on, data.basis, (data.unit,))
 
 
 @UNITS.on(u.UnitDissolved)
-def _dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows) -> None:
+def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows) -> None:
     into = [data.receiving] if data.receiving else []
     rows.change(units, data.unit, ended=as_text(data.on), into=into)
-    _change(entry, rows, data.unit, "dissolved", data.on, data.basis, tuple(into))
+    _put_unit_change(entry, rows, data.unit, "dissolved", data.on, data.basis, tuple(into))
 
 
 @UNITS.on(u.MembershipStarted)
-def _joined(entry: ProjectedEntry, data: u.MembershipStarted, rows: Rows) -> None:
+def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, rows: Rows) -> None:
     rows.put(
         memberships,
         authority=entry.subject,
@@ -207,16 +209,16 @@ def _joined(entry: ProjectedEntry, data: u.MembershipStarted, rows: Rows) -> Non
 
 
 @UNITS.on(u.MembershipEnded)
-def _left(entry: ProjectedEntry, data: u.MembershipEnded, rows: Rows) -> None:
-    open_ones = rows.where(
+def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: Rows) -> None:
+    open_memberships = rows.where(
         memberships, authority=entry.subject, cluster=data.cluster, unit=data.unit, last_day=None
     )
-    for row in open_ones:
+    for row in open_memberships:
         rows.put(memberships, **{**row, "last_day": as_text(data.last_day)})
 
 
 @UNITS.on(u.DelegateAppointed)
-def _appointed(entry: ProjectedEntry, data: u.DelegateAppointed, rows: Rows) -> None:
+def _on_delegate_appointed(entry: ProjectedEntry, data: u.DelegateAppointed, rows: Rows) -> None:
     rows.put(
         delegates,
         unit=data.unit,
@@ -230,14 +232,16 @@ def _appointed(entry: ProjectedEntry, data: u.DelegateAppointed, rows: Rows) -> 
 
 
 @UNITS.on(u.PersonalDataErased)
-def _erased(entry: ProjectedEntry, data: u.PersonalDataErased, rows: Rows) -> None:
+def _on_personal_data_erased(entry: ProjectedEntry, data: u.PersonalDataErased, rows: Rows) -> None:
     if data.cycle is not None:
         return
     for row in rows.where(delegates, unit=data.unit, commitment=data.commitment):
         rows.put(delegates, **{**row, "erased_at": entry.position})
 
 
-def _name(entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows) -> None:
+def _put_unit_name(
+    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows
+) -> None:
     rows.put(
         unit_names,
         unit=data.unit,
@@ -250,13 +254,13 @@ def _name(entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, row
     )
 
 
-def _inherit(rows: Rows, heir: str, from_units: tuple[str, ...]) -> None:
+def _add_predecessors(rows: Rows, heir: str, from_units: tuple[str, ...]) -> None:
     row = rows.get(units, heir)
     before = list(row["predecessors"] or []) if row else []
     rows.change(units, heir, predecessors=[*before, *from_units])
 
 
-def _change(
+def _put_unit_change(
     entry: ProjectedEntry,
     rows: Rows,
     unit: str,

@@ -1,4 +1,4 @@
-"""Facts of the timeline put into words: sentences with names, days, numbers and titles as people write them."""
+"""Rendering of timeline entries as sentences, with localised names, dates, numbers and titles."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from thidua.words.terms import Terms
 
-_KINDS: Final = {
+_LABEL_GROUPS: Final = {
     "office": ("office",),
     "about": ("office",),
     "kind": ("report kind", "ground"),
@@ -31,71 +31,75 @@ _KINDS: Final = {
     "result": ("appraisal",),
     "rule": ("rule",),
 }
-"""By member of an event's data the kinds of codes that it may hold."""
-_NOT_GROUPED: Final = frozenset(
+"""The label groups in ``WORDS`` that may apply to each field of an event's data."""
+_FIELDS_WITHOUT_SEPARATORS: Final = frozenset(
     {"year", "for_year", "version", "ranking", "position", "count", "round"}
 )
-_DECIMALS: Final = frozenset({"points", "value"})
-_TITLES: Final = frozenset({"title", "titles", "award", "to", "about"})
-_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d")
-_MOMENT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
+_DECIMAL_FIELDS: Final = frozenset({"points", "value"})
+_TITLE_FIELDS: Final = frozenset({"title", "titles", "award", "to", "about"})
+_DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
+_TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
 
 
 def sentence(
     row: Row,
-    called: Names,
+    names: Names,
     titles: Mapping[str, str],
     ballots: Mapping[str, str],
     targets: Mapping[str, str],
     terms: Terms,
     language: str,
 ) -> str:
-    """A recorded entry of the timeline as a sentence in ``vi`` or ``en``; *titles*, *ballots* and *targets* by their codes."""
-    known = EVENTS.get(row["type"])
-    if known is None:
+    """
+    Describe a recorded entry in one sentence, in ``vi`` or ``en``.
+
+    *titles*, *ballots* and *targets* map codes to display names.
+    """
+    templates = EVENTS.get(row["type"])
+    if templates is None:
         return str(row["type"])
     day = parse_instant(row["rx"]).date()
-    shown = {
-        name: _shown(name, value, called, titles, terms, language, day)
+    formatted = {
+        name: _format_fact(name, value, names, titles, terms, language, day)
         for name, value in (row["facts"] or {}).items()
     }
-    if called_so := ballots.get(shown.get("ballot", "")):
-        shown["ballot"] = f"“{called_so}”"
-    if target := targets.get(shown.get("target", "")):
-        shown["target"] = target
-    template = known.en if language == "en" else terms.say(known.vi)
-    return template.format_map({**shown, "who": publisher(row["source"], called, language, day)})
+    if ballot_name := ballots.get(formatted.get("ballot", "")):
+        formatted["ballot"] = f"“{ballot_name}”"
+    if target := targets.get(formatted.get("target", "")):
+        formatted["target"] = target
+    template = templates.en if language == "en" else terms.say(templates.vi)
+    return template.format_map({**formatted, "who": publisher(row["source"], names, language, day)})
 
 
-def refusal_sentence(row: Row, called: Names, terms: Terms, language: str) -> str:
-    """A refused entry of the timeline as a sentence in ``vi`` or ``en``."""
-    who = publisher(row["source"], called, language) if row["source"] else row["kid"]
-    known = row["code"] in Code.__members__
-    refusal = CATALOGUE[Code(row["code"])] if known else None
+def refusal_sentence(row: Row, names: Names, terms: Terms, language: str) -> str:
+    """Describe a refused entry in one sentence, in ``vi`` or ``en``."""
+    publisher_name = publisher(row["source"], names, language) if row["source"] else row["kid"]
+    is_known_code = row["code"] in Code.__members__
+    refusal = CATALOGUE[Code(row["code"])] if is_known_code else None
     name = event_name(row["type"], language)
     if language == "en":
         title = refusal.title_en if refusal else row["code"]
-        return f"An event “{name}” of {who} was refused: {title}"
+        return f"An event “{name}” of {publisher_name} was refused: {title}"
     title = terms.say(refusal.title_vi) if refusal else row["code"]
-    return f"Sự kiện “{terms.say(name)}” của {who} bị từ chối: {title}"
+    return f"Sự kiện “{terms.say(name)}” của {publisher_name} bị từ chối: {title}"
 
 
-def publisher(source: str, called: Names, language: str, day: date | None = None) -> str:
-    """The name of who stands behind a ``source``."""
+def publisher(source: str, names: Names, language: str, day: date | None = None) -> str:
+    """Return the display name of the publisher that an event's ``source`` identifies."""
     _, _, rest = source.partition("/")
     kind, _, code = rest.partition("/")
     if kind == "services":
         word = WORDS["service"].get(code)
         return code if word is None else word.en if language == "en" else word.vi
     if language == "en":
-        return called.full(code, day, english=True)
-    return called.short(code, day) if kind == "units" else called.other(code)
+        return names.full(code, day, english=True)
+    return names.short(code, day) if kind == "units" else names.other(code)
 
 
-def _shown(
+def _format_fact(
     name: str,
     value: Any,
-    called: Names,
+    names: Names,
     titles: Mapping[str, str],
     terms: Terms,
     language: str,
@@ -104,42 +108,42 @@ def _shown(
     if value is None:
         return "—"
     if isinstance(value, list):
-        parts = [_shown(name, one, called, titles, terms, language, day) for one in value]
+        parts = [_format_fact(name, item, names, titles, terms, language, day) for item in value]
         return ", ".join(parts) or "—"
     if name == "period":
         return terms.period(value)
     if isinstance(value, int):
-        return _number(name, value, terms, language)
-    for kind in _KINDS.get(name, ()):
+        return _format_integer(name, value, terms, language)
+    for kind in _LABEL_GROUPS.get(name, ()):
         if value in WORDS[kind]:
             return terms.say(WORDS[kind][value].inside(language))
-    if name in _TITLES and value in titles:
+    if name in _TITLE_FIELDS and value in titles:
         return titles[value]
-    if name in _DECIMALS:
+    if name in _DECIMAL_FIELDS:
         number = Decimal(str(value).removesuffix(".0"))
         return f"{number:,}" if language == "en" else display_number(number)
-    if (moment := _moment(value, language)) is not None:
+    if (moment := _format_if_date(value, language)) is not None:
         return moment
     if name == "owner":
-        return publisher(value, called, language, day)
-    return called.full(value, day, english=True) if language == "en" else called.short(value, day)
+        return publisher(value, names, language, day)
+    return names.full(value, day, english=True) if language == "en" else names.short(value, day)
 
 
-def _number(name: str, value: int, terms: Terms, language: str) -> str:
+def _format_integer(name: str, value: int, terms: Terms, language: str) -> str:
     if name == "for_year":
         return terms.span(value) if language == "en" else terms.year(value)
-    if name in _NOT_GROUPED:
+    if name in _FIELDS_WITHOUT_SEPARATORS:
         return f"{value}"
     return f"{value:,}" if language == "en" else display_number(value)
 
 
-def _moment(value: str, language: str) -> str | None:
-    # A reason somebody wrote may look like a day and be none.
+def _format_if_date(value: str, language: str) -> str | None:
+    # Free text can look like a date without being a valid one.
     with suppress(ValueError, OverflowError):
-        if _DAY.fullmatch(value):
+        if _DATE_PATTERN.fullmatch(value):
             day = date.fromisoformat(value)
             return value if language == "en" else display_date(day)
-        if _MOMENT.fullmatch(value):
+        if _TIMESTAMP_PATTERN.fullmatch(value):
             moment = parse_instant(value)
             return value if language == "en" else display_moment(moment)
     return None
