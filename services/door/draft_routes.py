@@ -95,7 +95,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         """List a unit's drafts that await signature. Drafts are kept for 90 days and are not backed up."""
         key = await authenticate(request, authorization)
         response.headers["cache-control"] = "no-store"
-        stored = await drafts.of(key.owner)
+        stored = await drafts.pending(key.owner)
         without_values = {"fields": None, "before": None}
         return Waiting(
             drafts=[with_key_status(item).model_copy(update=without_values) for item in stored]
@@ -163,7 +163,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
     ) -> Response:
         """Delete a draft that should no longer be signed."""
         key = await authenticate(request, authorization)
-        await drafts.take_out(key.owner, await drafts.find(key.owner, name))
+        await drafts.delete(key.owner, await drafts.find(key.owner, name))
         return Response(status_code=NO_CONTENT)
 
     return routes

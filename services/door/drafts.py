@@ -95,7 +95,7 @@ class Drafts:
         self._client: Any = client
         self._names = names
 
-    async def of(self, owner: str) -> list[Draft]:
+    async def pending(self, owner: str) -> list[Draft]:
         """Return the pending drafts of *owner*, newest first, and delete those that have been signed."""
         async with self._client.pipeline(transaction=False) as pipe:
             for slot in self._slot_keys(owner):
@@ -107,13 +107,13 @@ class Drafts:
             signed = await pipe.execute()
         for draft, is_signed in zip(stored, signed, strict=True):
             if is_signed:
-                await self.take_out(owner, draft)
+                await self.delete(owner, draft)
         waiting = [draft for draft, done in zip(stored, signed, strict=True) if not done]
         return sorted(waiting, key=lambda draft: draft.at, reverse=True)
 
     async def find(self, owner: str, name: str) -> Draft:
         """Return a draft by id, or raise :class:`NotAdmittedError` if it has been signed or does not exist."""
-        draft = next((item for item in await self.of(owner) if item.id == name), None)
+        draft = next((item for item in await self.pending(owner) if item.id == name), None)
         if draft is None:
             await self._require_unsigned(owner, name)
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
@@ -122,7 +122,7 @@ class Drafts:
     async def put(self, owner: str, name: str, submitted: HandedOver, by: str, at: str) -> Draft:
         """Save a new version of a draft submitted by the key *by*, or raise :class:`NotAdmittedError`."""
         await self._require_unsigned(owner, name)
-        last = next((item for item in await self.of(owner) if item.id == name), None)
+        last = next((item for item in await self.pending(owner) if item.id == name), None)
         if last is not None and last.version != submitted.after:
             raise _conflict_error(last.by)
         before = None
@@ -151,7 +151,7 @@ class Drafts:
             case _:
                 return draft
 
-    async def take_out(self, owner: str, draft: Draft) -> None:
+    async def delete(self, owner: str, draft: Draft) -> None:
         """Delete a draft unless it has been changed since it was read."""
         await self._put(owner, draft.id, draft.version, "")
 

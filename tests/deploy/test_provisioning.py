@@ -327,9 +327,9 @@ async def test_the_door_keeps_drafts_and_forgets_them(guarded: dict[str, Any]) -
         drafts = Drafts(client, Names())
         given = HandedOver(task="pledge-signed.00000000", title="Ký giao ước", fields=())
         draft = await drafts.put("/units/LCA", "an-id", given, "LCA/1", "2026-01-02T03:04:05.000Z")
-        assert await drafts.of("/units/LCA") == [draft]
-        await drafts.take_out("/units/LCA", draft)
-        assert await drafts.of("/units/LCA") == []
+        assert await drafts.pending("/units/LCA") == [draft]
+        await drafts.delete("/units/LCA", draft)
+        assert await drafts.pending("/units/LCA") == []
 
 
 async def test_a_deciding_service_notes_where_entries_stand_and_a_door_only_reads_it(

@@ -93,8 +93,8 @@ class TurningDoor(DoorClient):
         super().__init__(urls[0])
         self._doors = itertools.cycle([DoorClient(url) for url in urls])
 
-    def _ask(self, method: str, path: str, **options: Any) -> Reply:
-        return next(self._doors)._ask(method, path, **options)
+    def _request(self, method: str, path: str, **options: Any) -> Reply:
+        return next(self._doors)._request(method, path, **options)
 
 
 def outcome(reply: Reply) -> str:

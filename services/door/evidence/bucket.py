@@ -60,7 +60,7 @@ class BucketStore:
         self._create(path, lambda: self._files.pipe_file(path, use.text(), mode="create"))
 
     def uses(self) -> list[Use]:
-        """Return all usage records, or raise :class:`StoreAwayError` if the bucket does not exist."""
+        """Return all usage records, or raise :class:`StoreUnavailableError` if the bucket does not exist."""
         bucket = self._root.partition("/")[0]
         with _translate_errors():
             # Listing a missing bucket returns an empty list instead of an error.
@@ -96,7 +96,7 @@ class BucketStore:
 
 @contextmanager
 def _translate_errors() -> Iterator[None]:
-    """Convert connection and S3 errors raised in the block to :class:`StoreAwayError`."""
+    """Convert connection and S3 errors raised in the block to :class:`StoreUnavailableError`."""
     try:
         yield
     except (FileExistsError, FileNotFoundError):

@@ -178,11 +178,11 @@ class DoorClient:
         headers = {"content-type": JOSE, "prefer": f"wait={wait}"}
         if arrival is not None:
             headers["thidua-arrival"] = format_instant(arrival)
-        return self._ask("POST", "/v1/events", content=jws, headers=headers)
+        return self._request("POST", "/v1/events", content=jws, headers=headers)
 
     def rehearse(self, jws: str) -> Reply:
         """Submit an event as a dry run and return the response; nothing is recorded."""
-        return self._ask(
+        return self._request(
             "POST",
             "/v1/events",
             content=jws,
@@ -195,7 +195,7 @@ class DoorClient:
         if len(tokens) == 1:
             return [self.send(tokens[0], wait=wait)]
         headers = {"content-type": "application/json", "prefer": f"wait={wait}"}
-        reply = self._ask("POST", "/v1/events", content=json.dumps(tokens), headers=headers)
+        reply = self._request("POST", "/v1/events", content=json.dumps(tokens), headers=headers)
         results = reply.document.get("results")
         if not isinstance(results, list) or len(results) != len(tokens):
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
@@ -206,7 +206,7 @@ class DoorClient:
 
     def head(self, kid: str, service: str) -> ChainHead:
         """Fetch the latest sequence number and hash in the chain of events that a key sent to a service."""
-        reply = self._ask("GET", f"/v1/keys/{kid}/head", params={"service": service})
+        reply = self._request("GET", f"/v1/keys/{kid}/head", params={"service": service})
         if reply.status != _OK:
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
         document = reply.document
@@ -217,7 +217,7 @@ class DoorClient:
 
     def receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt by the event's hash."""
-        return self._ask("GET", f"/v1/receipts/{event_hash}")
+        return self._request("GET", f"/v1/receipts/{event_hash}")
 
     def signed_receipt(self, event_hash: str) -> str:
         """Fetch an event's signed receipt as a JWS; raise ``NoReceiptError`` if there is none."""
@@ -234,13 +234,13 @@ class DoorClient:
 
     def status(self) -> dict[str, Any]:
         """Fetch the log's current position and the progress of its consumers."""
-        return self._ask("GET", "/v1/status").document
+        return self._request("GET", "/v1/status").document
 
     def close(self) -> None:
         """Close the connection."""
         self._http.close()
 
-    def _ask(self, method: str, path: str, **options: Any) -> Reply:
+    def _request(self, method: str, path: str, **options: Any) -> Reply:
         try:
             response = self._http.request(method, path, **options)
             document = response.json()

@@ -34,7 +34,7 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Rút báo cáo gửi lần sau thì báo cáo gửi trước đó lại có hiệu lực.",
-            "When a later report is withdrawn, the one it had replaced stands again.",
+            "When a later report is withdrawn, the report that it replaced becomes current again.",
         ),
         Change(
             "Điều kiện xét của mỗi danh hiệu được ghi thành một sự kiện riêng, nên cụm lớn nhất cũng xét được.",
@@ -53,11 +53,11 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         Change(
             "Khi đơn vị giữ vai trò Cụm trưởng, Cụm phó đã sáp nhập hoặc rời cụm, đơn vị tiếp nhận hoặc đơn vị được cơ "
             "quan chủ trì giao sẽ điều hành tiếp.",
-            "Once the units of chair and deputy have merged or left, their heir goes on, or whom the authority names.",
+            "Once the units of chair and deputy have merged or left, their successor or a unit named by the authority takes over.",
         ),
         Change(
             "Đơn vị tiếp nhận gửi hồ sơ và nhận kết quả của đơn vị đã sáp nhập.",
-            "The heir of a merged unit sends its dossier and is told the result.",
+            "The successor of a merged unit submits its dossier and is notified of the result.",
         ),
         Change(
             "Đơn vị đã rời cụm vẫn gửi được hồ sơ cho danh hiệu mà cụm đã đề nghị.",
@@ -65,7 +65,7 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Vòng bỏ phiếu tiếp theo không tính đơn vị không còn được bầu hoặc không còn được xét.",
-            "A further round is held without those who can no longer be chosen.",
+            "A further round of voting excludes units that can no longer be chosen.",
         ),
         Change(
             "Đơn vị bằng phiếu và đồng hạng có cùng thứ tự trong danh sách đề nghị.",
@@ -73,19 +73,19 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Đơn vị đã ký giao ước được xét danh hiệu dù đơn vị khác chưa ký; đến ngày cuối, giao ước được gửi với các chữ ký đã có.",
-            "Who signed the pledge is considered though others have not; on the last day it is sent with the signatures there are.",
+            "A unit that signed the pledge is eligible even if others have not; on the last day it can be sent with the signatures so far.",
         ),
         Change(
             "Đơn vị không gửi bảng tự chấm điểm đến hết đợt kiểm tra chéo thì không được xếp hạng, và các đơn vị khác không phải chờ.",
-            "Who sent no scores of its own until the cross-check was over is not ranked, and keeps nobody waiting.",
+            "A unit that sent no score sheet by the end of the cross-check is not ranked and does not delay the others.",
         ),
         Change(
             "Người thay chủ trì không hủy cuộc bỏ phiếu do đơn vị khác mở khi đã đủ số phiếu.",
-            "Who takes over may not void a ballot that another unit opened once the votes are in.",
+            "An officer who takes over may not void a ballot that another unit opened once the votes are in.",
         ),
         Change(
             "Thời hạn tính theo ngày làm việc chưa hết khi chưa công bố lịch nghỉ của năm đó.",
-            "A limit in working days has not passed while the holidays of its year are not published.",
+            "A limit in working days does not expire until the holidays of its year are published.",
         ),
         Change(
             "Số liệu báo cáo và chỉ tiêu giao ước có đến 15 chữ số.",
@@ -93,68 +93,68 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Quy chế không ghi được hai Cụm trưởng hoặc hai Cụm phó.",
-            "A rulebook names no second chair or deputy.",
+            "A rulebook cannot provide for a second chair or deputy.",
         ),
         Change(
             "Ngày ghi trong sự kiện phải thuộc năm thi đua hoặc năm liền trước; kết quả chỉ tiêu không thay kết quả mới hơn.",
-            "Days said of a cycle lie in its year or the one before at the earliest; a result replaces no newer one.",
+            "Dates in a cycle's events cannot be earlier than the previous year; a target result cannot replace a newer one.",
         ),
         Change(
             "Sau khi xếp hạng vẫn sửa được quy định của năm ở những phần mà bảng xếp hạng không dựa vào.",
-            "After the ranking the year's regulation may be amended in what the ranking does not rest on.",
+            "After the ranking, the parts of the year's regulation that it does not depend on may still be amended.",
         ),
         Change(
             "Khi bằng điểm, báo cáo gửi cùng ngày được coi là như nhau, không xét giờ phút.",
-            "In a tie of points, reports of one day are equal, whatever their hour.",
+            "In a tie of points, reports submitted on the same day are equal, regardless of the time.",
         ),
         Change(
             "Sau khi đồng hồ máy chủ chạy sai nhiều ngày, cơ quan lập sổ báo giờ đúng và sự kiện lại được tính đúng giờ đến.",
-            "After the server's clock was days ahead, the authority that founded the log says the right time, "
-            "and arrivals go by it again.",
+            "After the server's clock was days ahead, the authority that initialised the log publishes the correct time, "
+            "and arrival times follow it again.",
         ),
         Change(
             "Thông báo từ chối vì không đúng vai trò nêu đơn vị đang giữ vai trò đó.",
-            "A refusal for want of a role names the unit that holds it.",
+            "A refusal for a missing role names the unit that has that role.",
         ),
         Change(
             "Cơ quan chủ trì cũng lưu được tài liệu của mình trong kho, ví dụ quyết định.",
-            "The authority keeps files of its own in the evidence store, too, such as its decisions.",
+            "The authority keeps files of its own, such as its decisions, in the evidence store.",
         ),
         Change(
             "Cơ quan chủ trì quy định thành phần hồ sơ của mỗi năm.",
-            "The authority says which papers the dossiers of a year need.",
+            "The authority specifies the documents required in each year's dossiers.",
         ),
         Change(
             "Đơn vị đã có khóa tự đăng ký khóa cho từng người của mình, để ký hoặc chỉ để soạn.",
-            "Who has a key registers further ones for its own people, to sign or only to prepare.",
+            "A key owner can register further keys for its staff, for signing or only for preparing drafts.",
         ),
         Change(
             "Đơn vị hoặc cơ quan chủ trì ghi tiêu đề văn bản của đơn vị.",
-            "A unit or the authority says what stands over the unit's papers.",
+            "A unit's letterhead can be set by the unit or the authority.",
         ),
         Change(
             "Bản đã ký của đăng ký, báo cáo, bảng điểm, kiểm tra chéo và xếp hạng được gắn với sự kiện của văn bản.",
-            "Signed papers of registrations, reports, scores, cross-checks and rankings are attached to their events.",
+            "Signed copies of registrations, reports, scores, cross-checks and rankings can be attached to their events.",
         ),
         Change(
             "Kho tài liệu nêu chữ ký số trong tệp còn nguyên vẹn hay không.",
-            "The evidence store says whether the digital signatures inside a file are intact.",
+            "The evidence store reports whether the digital signatures in a file are intact.",
         ),
         Change(
             "Sổ ghi điển hình tiên tiến, việc học tập điển hình và kết quả kiểm tra phong trào thi đua.",
-            "Good examples, who took them over, and inspections of the movement are recorded.",
+            "Good examples, their adoption by other units, and inspections of the movement are recorded.",
         ),
         Change(
             "Đơn vị được xếp loại cuối năm theo điểm hoặc theo quyết định có nêu lý do, khi cụm có quy định các mức.",
-            "Units are put into classes at the end of the year, by points or by a reasoned decision, where a cluster has any.",
+            "If a cluster defines performance classes, units are classified at year end by points or by a reasoned decision.",
         ),
         Change(
             "Đơn vị đề nghị khen thưởng đột xuất, theo chuyên đề; cơ quan chủ trì quyết định ngay, không qua bỏ phiếu.",
-            "Units propose sudden and thematic commendations, which the authority decides without a ballot.",
+            "Units propose ad hoc and thematic commendations, which the authority decides without a ballot.",
         ),
         Change(
             "Tiêu chí mang số như trong bảng điểm của cụm (1, 2.1a, C.100); bảng điểm có đến 16 nhóm và 50.000 điểm.",
-            "Criteria have the numbers that people give them, such as 1 or C.100; a table has up to 16 groups and 50,000 points.",
+            "Criteria can use free-form numbering, such as 1 or C.100; a table has up to 16 groups and 50,000 points.",
         ),
         Change(
             "Danh hiệu mà cụm, khối không bỏ phiếu thì hội nghị thống nhất đề nghị.",
@@ -162,19 +162,19 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Cơ quan chủ trì quy định cách tổ chức của từng cụm, khối: tên gọi, số cấp phó, cách chọn lãnh đạo, tháng bắt đầu năm.",
-            "The authority says how a cluster is organised: its names, deputies and officers, and when its year begins.",
+            "The authority sets a cluster's organisation: its terminology, number of deputies, choice of officers and first month.",
         ),
         Change(
             "Quy chế có thêm cách phân định khi bằng điểm, bằng phiếu, như điểm thưởng, thời gian chưa làm Cụm trưởng, bốc thăm.",
-            "A rulebook has further steps for ties, such as bonus points, who was chair longest ago, and lots.",
+            "A rulebook has more tie-break rules, such as bonus points, the longest time since being chair, and drawing lots.",
         ),
         Change(
             "Đơn vị và danh hiệu được ghi loại bằng lời của từng nơi; danh hiệu nêu cơ quan quyết định tặng.",
-            "Units and titles are of whatever kind people call them, and a title says who confers it.",
+            "The kind of a unit or title can be free text, and a title can name the authority that confers it.",
         ),
         Change(
             "Họ tên người ký giao ước và người được nêu trong điển hình tiên tiến cũng được ghi là đã xóa.",
-            "The names of who signed a pledge or stands in a good example can be said to be erased, too.",
+            "The names of pledge signers and of people in good examples can also be recorded as erased.",
         ),
         Change(
             "Giao ước có thể ký cho nhiều năm; mỗi năm báo cáo kết quả riêng.",
@@ -186,7 +186,7 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
         ),
         Change(
             "Phiếu gửi công khai cho cuộc bỏ phiếu kín không được lưu vào sổ, kể cả khi trùng mã sự kiện.",
-            "A plain vote in a secret ballot stays out of the log, also when its id was used before.",
+            "A plaintext vote in a secret ballot is never stored in the log, even if its event id was already used.",
         ),
     ),
 }
