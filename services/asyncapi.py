@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 Json = dict[str, Any]
 
-KEPT: Final = Path(__file__).with_suffix(".json")
+DOCUMENT_PATH: Final = Path(__file__).with_suffix(".json")
 NAMES: Final = Names()
 ORIGIN: Final = "sandbox/border-2020"
 RX_MS: Final = 1_584_669_600_123
@@ -389,4 +389,4 @@ def _object(properties: Json) -> Json:
 
 
 if __name__ == "__main__":
-    KEPT.write_text(document_text(), encoding="utf-8")
+    DOCUMENT_PATH.write_text(document_text(), encoding="utf-8")

@@ -50,7 +50,7 @@ def process_of(path: str) -> Process | None:
     return "web"
 
 
-def for_proxy() -> str:
+def nginx_map() -> str:
     """Render the routing table as the body of an nginx ``map`` from paths to processes."""
     lines = ["# Written by `make golden` out of services/routing.py."]
     for path, process in ROUTES:
@@ -60,4 +60,4 @@ def for_proxy() -> str:
 
 
 if __name__ == "__main__":
-    PROXY.write_text(for_proxy(), encoding="utf-8")
+    PROXY.write_text(nginx_map(), encoding="utf-8")

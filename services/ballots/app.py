@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 from pydantic import Field
 
 from services.ballots.domain import JUDGE
-from services.ballots.page.finding import find_running, find_setup, find_vote
-from services.ballots.page.site import at_once, page_routes
+from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
+from services.ballots.page.site import page_routes, respond_immediately
 from thidua.deciding.log_index import moment
 from thidua.service.app import ServiceSettings, deciding_app
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from faststream.asgi.types import ASGIApp
 
     from services.ballots.domain.state import Cycle
-    from services.ballots.page.site import Answering
+    from services.ballots.page.site import ResponseRunner
     from thidua.deciding.log_index import Knowledge
     from thidua.service.loop import Judging
 
@@ -33,7 +33,7 @@ class BallotsSettings(ServiceSettings):
 
 def voting_page(
     get_knowledge: Callable[[], Knowledge[Cycle]],
-    respond: Answering = at_once,
+    respond: ResponseRunner = respond_immediately,
     *,
     origin: str,
     sandbox: bool,
@@ -54,7 +54,10 @@ def voting_page(
         return None if lookup is None else lookup.document()
 
     def running_documents() -> list[dict[str, Any]]:
-        return [running_ballot.document() for running_ballot in find_running(get_knowledge().fold)]
+        return [
+            running_ballot.document()
+            for running_ballot in find_running_ballots(get_knowledge().fold)
+        ]
 
     return page_routes(setup_document, vote_document, running_documents, door_url, respond)
 

@@ -43,7 +43,7 @@ class NotAdmittedError(RejectError):
         self.event = event
 
 
-class Admissible(NamedTuple):
+class AuthenticatedEvent(NamedTuple):
     """An authenticated event, with the fields needed to add it to a service's inbox."""
 
     hash: str
@@ -74,7 +74,7 @@ It accepts exactly the same input as validating the JSON text, at half the cost 
 """
 
 
-def parsed(token: bytes | str) -> ParsedJws:
+def parse_token(token: bytes | str) -> ParsedJws:
     """Parse a compact JWS, raising :class:`NotAdmittedError` if the token is not a signed event."""
     try:
         return parse_jws(token)
@@ -82,7 +82,9 @@ def parsed(token: bytes | str) -> ParsedJws:
         raise _malformed_error(error) from None
 
 
-def admissible(jws: ParsedJws, token: bytes, key: Key | None, origin: str) -> Admissible:
+def authenticate_event(
+    jws: ParsedJws, token: bytes, key: Key | None, origin: str
+) -> AuthenticatedEvent:
     """
     Authenticate an event and return it if it may be added to a service's inbox.
 
@@ -93,19 +95,19 @@ def admissible(jws: ParsedJws, token: bytes, key: Key | None, origin: str) -> Ad
     return _authorize(jws, token, _verify_signature(jws, key), origin)
 
 
-def each_admissible(
+def authenticate_events(
     parsed_tokens: Mapping[int, ParsedJws],
     tokens: Sequence[bytes],
     keys: Mapping[str, Key | None],
     origin: str,
-) -> dict[int, Admissible | NotAdmittedError]:
+) -> dict[int, AuthenticatedEvent | NotAdmittedError]:
     """
     Authenticate a batch of tokens and return each one's event or error, keyed by its index.
 
     All signatures are verified first and all payloads are read afterwards, because alternating between the
     two would evict the CPU caches.
     """
-    results: dict[int, Admissible | NotAdmittedError] = {}
+    results: dict[int, AuthenticatedEvent | NotAdmittedError] = {}
     verified_keys: dict[int, Key] = {}
     for index, jws in parsed_tokens.items():
         try:
@@ -141,7 +143,7 @@ def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
     return key
 
 
-def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissible:
+def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> AuthenticatedEvent:
     """Check that the event is addressed to this log and that the key's owner may send it, then return the event."""
     envelope = _parse_envelope(jws)
     if envelope.aud != origin:
@@ -162,7 +164,7 @@ def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissibl
     if service is None:
         facts = {"given": envelope.type, "path": "/type"}
         raise NotAdmittedError(Code.TYPE_UNKNOWN_SERVICE, facts, event=jws.hash)
-    return Admissible(
+    return AuthenticatedEvent(
         jws.hash,
         jws.kid,
         token,
@@ -176,7 +178,9 @@ def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Admissibl
     )
 
 
-def arrival_of(header: str | None, event: Admissible, *, sandbox: bool, clock_ms: int) -> int:
+def sandbox_arrival_ms(
+    header: str | None, event: AuthenticatedEvent, *, sandbox: bool, clock_ms: int
+) -> int:
     """
     Return an event's arrival time in a sandbox log, in milliseconds.
 

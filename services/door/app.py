@@ -17,10 +17,10 @@ from services.door.door import Door
 from services.door.draft_routes import draft_routes
 from services.door.drafts import Drafts
 from services.door.evidence.routes import evidence_routes
-from services.door.limits import Rates
+from services.door.limits import RateLimiter
 from services.door.log_reader import PAGE
-from services.door.redis_streams import Draining
-from services.door.routes import answer_faults, openapi_of, routes
+from services.door.redis_streams import PublisherStreams
+from services.door.routes import build_openapi, install_error_handlers, routes
 from services.door.settings import DoorSettings
 from thidua.log import Names
 from thidua.log.clock_watch import keep_watch
@@ -63,7 +63,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         event_log,
         origin=settings.origin,
         sandbox=settings.is_sandbox,
-        rates=Rates(settings.rate_events, settings.rate_bytes),
+        rates=RateLimiter(settings.rate_events, settings.rate_bytes),
         proofs=settings.proofs,
         most_waiting=settings.max_waiting,
         key=settings.key,
@@ -83,7 +83,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         lambda: door.reading.answered_to,
         most=PAGE,
     )
-    draining = Draining(broker, client, names, door)
+    draining = PublisherStreams(broker, client, names, door)
 
     async def refresh_publishers() -> None:
         while True:
@@ -136,12 +136,12 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     app.include_router(evidence_routes(door, settings))
     app.state.draining = draining
 
-    answer_faults(app, door.metrics)
+    install_error_handlers(app, door.metrics)
     app.include_router(routes(door, settings))
     app.include_router(draft_routes(door, Drafts(client, names), settings))
 
     # FastAPI's documented way to customise the OpenAPI document.
-    app.openapi = partial(openapi_of, app)  # type: ignore[method-assign]
+    app.openapi = partial(build_openapi, app)  # type: ignore[method-assign]
 
     @app.get("/v1/door/openapi.json", include_in_schema=False)
     async def openapi_document() -> JSONResponse:

@@ -15,24 +15,24 @@ import structlog
 from redis.exceptions import RedisError
 
 from services.door.admission import (
-    Admissible,
+    AuthenticatedEvent,
     NotAdmittedError,
-    arrival_of,
-    each_admissible,
-    parsed,
+    authenticate_events,
+    parse_token,
+    sandbox_arrival_ms,
 )
-from services.door.limits import Client, Proofs, Rates
+from services.door.limits import Client, ClientAuthentication, RateLimiter
 from services.door.log_reader import LogReader
 from services.door.metrics import DoorMetrics
 from services.door.responses import (
     RETRY_SECONDS,
     Answer,
-    busy,
-    in_detail,
-    judged,
-    pending,
-    problem_of,
-    rehearsed,
+    busy_error,
+    dry_run_response,
+    error_response,
+    logged_event_response,
+    pending_response,
+    with_validation_errors,
 )
 from thidua.clock import format_ms
 from thidua.deciding.batch import dry_run
@@ -66,8 +66,8 @@ class Door:
         *,
         origin: str,
         sandbox: bool,
-        rates: Rates | None = None,
-        proofs: Proofs | None = None,
+        rates: RateLimiter | None = None,
+        proofs: ClientAuthentication | None = None,
         most_waiting: int = 0,
         key: SigningKey | None = None,
         metrics: DoorMetrics | None = None,
@@ -78,37 +78,37 @@ class Door:
         self.sandbox = sandbox
         self.reading = LogReader(event_log, origin=origin, sandbox=sandbox, key=key)
         self.receipts = self.reading.receipts
-        self.rates = rates or Rates()
-        self.proofs = proofs or Proofs()
+        self.rates = rates or RateLimiter()
+        self.proofs = proofs or ClientAuthentication()
         self.most_waiting = most_waiting
         self.metrics = metrics or DoorMetrics()
         self.tracing = tracing
 
-    async def check(self, tokens: Sequence[bytes]) -> list[Admissible | NotAdmittedError]:
+    async def check(self, tokens: Sequence[bytes]) -> list[AuthenticatedEvent | NotAdmittedError]:
         """Authenticate each token and return its event or the reason for rejecting it."""
-        results: dict[int, Admissible | NotAdmittedError] = {}
+        results: dict[int, AuthenticatedEvent | NotAdmittedError] = {}
         parsed_tokens: dict[int, ParsedJws] = {}
         for index, token in enumerate(tokens):
             try:
-                parsed_tokens[index] = parsed(token)
+                parsed_tokens[index] = parse_token(token)
             except NotAdmittedError as error:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
         if any(self.receipts.key(kid) is None for kid in kids):
             await self.reading.catch_up()
         keys = {kid: self.receipts.key(kid) for kid in kids}
-        results |= each_admissible(parsed_tokens, tokens, keys, self.origin)
+        results |= authenticate_events(parsed_tokens, tokens, keys, self.origin)
         return _in_order(results)
 
     async def check_with_client(
         self, tokens: Sequence[bytes], client: Client, arrival: str | None
-    ) -> list[tuple[Admissible, int] | NotAdmittedError]:
+    ) -> list[tuple[AuthenticatedEvent, int] | NotAdmittedError]:
         """
         Authenticate each token and apply the client's credential checks and rate limits.
 
         Return, for each token, its event and arrival time or the reason for rejecting it.
         """
-        results: list[tuple[Admissible, int] | NotAdmittedError] = []
+        results: list[tuple[AuthenticatedEvent, int] | NotAdmittedError] = []
         for event in await self.check(tokens):
             try:
                 results.append(
@@ -122,19 +122,19 @@ class Door:
             client.visit.verified(results)
         return results
 
-    def _check_client(self, event: Admissible, client: Client, arrival: str | None) -> int:
+    def _check_client(self, event: AuthenticatedEvent, client: Client, arrival: str | None) -> int:
         """Check the client's credentials and rate limit for an event, and return the event's arrival time."""
         self.proofs.check(event.publisher, client, event.hash)
         self.rates.charge(event.publisher, len(event.jws), event.hash)
         return self.arrival(event, arrival)
 
-    def arrival(self, event: Admissible, header: str | None = None) -> int:
+    def arrival(self, event: AuthenticatedEvent, header: str | None = None) -> int:
         """Return an event's arrival time in a sandbox log. A production log sets the time when it stores the event."""
         clock_ms = self.receipts.clock_ms
-        return arrival_of(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
+        return sandbox_arrival_ms(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
 
     async def admit(
-        self, events: Sequence[tuple[Admissible, int]], drain: Drain | None = None
+        self, events: Sequence[tuple[AuthenticatedEvent, int]], drain: Drain | None = None
     ) -> list[NotAdmittedError | None] | None:
         """
         Store events with their arrival times in the inboxes, and return each event's error (``None`` if it was stored).
@@ -161,7 +161,7 @@ class Door:
 
     async def _add_to_inboxes(
         self,
-        events: Sequence[tuple[Admissible, int]],
+        events: Sequence[tuple[AuthenticatedEvent, int]],
         kind: Literal["jws", "dry"],
         drain: Drain | None = None,
     ) -> Sequence[str | int] | None:
@@ -176,7 +176,7 @@ class Door:
                 )
         except (RedisError, OSError) as error:
             log.warning("redis_away", error=type(error).__name__)
-            raise busy() from None
+            raise busy_error() from None
         match answer:
             case Admitted(places=places):
                 return places
@@ -184,10 +184,10 @@ class Door:
                 return None
             case ClockJumped(apart_ms=apart_ms):
                 log.error("clock_jumped", apart_ms=apart_ms)
-                raise busy()
+                raise busy_error()
             case InboxFull(service=service, waiting=waiting):
                 log.warning("inbox_full", service=service, waiting=waiting)
-                raise busy()
+                raise busy_error()
             case GateClosed():
                 raise NotAdmittedError(Code.GATE_CLOSED, {"seconds": RETRY_SECONDS})
 
@@ -201,7 +201,7 @@ class Door:
     ) -> list[Answer]:
         """Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll."""
         results: dict[int, Answer] = {}
-        sent: dict[int, tuple[Admissible, int]] = {}
+        sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
         for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
             if isinstance(checked, NotAdmittedError):
                 results[index] = self._reject(checked)
@@ -225,12 +225,14 @@ class Door:
             logged |= await self.reading.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
             response = self.reading.response_for(event.hash, logged.get(event.hash))
-            results[index] = in_detail(response or pending(event.hash), event.jws)
+            results[index] = with_validation_errors(
+                response or pending_response(event.hash), event.jws
+            )
         return _in_order(results)
 
     def _reject(self, error: NotAdmittedError) -> Answer:
         self.metrics.count_rejected(error.code)
-        return problem_of(error)
+        return error_response(error)
 
     async def dry_run_events(
         self,
@@ -247,28 +249,30 @@ class Door:
         current state. The result is ``BUSY`` if that service does not respond.
         """
         results: dict[int, Answer] = {}
-        sent: dict[int, tuple[Admissible, int]] = {}
+        sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
         for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
             if isinstance(checked, NotAdmittedError):
-                results[index] = problem_of(checked)
+                results[index] = error_response(checked)
             else:
                 sent[index] = checked
         logged = await self.reading.find_logged([event for event, _ in sent.values()])
-        new_events: list[tuple[int, Admissible, int]] = []
+        new_events: list[tuple[int, AuthenticatedEvent, int]] = []
         for index, (event, rx_ms) in sent.items():
             entry = logged.get(event.hash)
             if entry is None:
                 new_events.append((index, event, rx_ms))
             else:
-                results[index] = judged(event.hash, entry, self.receipts.terms_of(entry))
-        runs: dict[int, tuple[str, Admissible]] = {}
+                results[index] = logged_event_response(
+                    event.hash, entry, self.receipts.terms_of(entry)
+                )
+        runs: dict[int, tuple[str, AuthenticatedEvent]] = {}
         if new_events:
             places = await self._add_to_inboxes(
                 [(event, rx_ms) for _, event, rx_ms in new_events], "dry"
             )
             for (index, event, rx_ms), place in zip(new_events, places or (), strict=True):
                 if isinstance(place, int):
-                    results[index] = problem_of(_clock_backward_error(place, event, rx_ms))
+                    results[index] = error_response(_clock_backward_error(place, event, rx_ms))
                 else:
                     runs[index] = dry_run(event.service, place), event
         await self.receipts.wait([run for run, _ in runs.values()], wait)
@@ -276,29 +280,31 @@ class Door:
             results[index] = await self._dry_run_response(run, event)
         return [(status, {**body, "dry_run": True}) for status, body in _in_order(results)]
 
-    async def _dry_run_response(self, run: str, event: Admissible) -> Answer:
+    async def _dry_run_response(self, run: str, event: AuthenticatedEvent) -> Answer:
         result = self.receipts.answer(run)
         self.receipts.forget_answer(run)
         # A restored log reuses inbox ids, so check that the result is for this event.
         if result is None or result.trial is None or result.trial["hash"] != event.hash:
-            return problem_of(busy(event.hash))
+            return error_response(busy_error(event.hash))
         match result.trial["outcome"]:
             case "known":
                 await self.reading.catch_up()
                 return await self._current_result(event.hash)
             case "answered":
-                return problem_of(
+                return error_response(
                     NotAdmittedError(Code(result.code), result.facts, event=event.hash)
                 )
             case _:
                 terms = self.receipts.terms(event.subject)
-                return in_detail(rehearsed(event.hash, result, terms), event.jws)
+                return with_validation_errors(
+                    dry_run_response(event.hash, result, terms), event.jws
+                )
 
     async def _current_result(self, event_hash: str) -> Answer:
-        return await self.reading.result(event_hash) or pending(event_hash)
+        return await self.reading.result(event_hash) or pending_response(event_hash)
 
 
-def _clock_backward_error(seen_ms: int, event: Admissible, rx_ms: int) -> NotAdmittedError:
+def _clock_backward_error(seen_ms: int, event: AuthenticatedEvent, rx_ms: int) -> NotAdmittedError:
     facts: dict[str, object] = {
         "given": format_ms(rx_ms),
         "expected": f">= {format_ms(seen_ms)}",

@@ -9,10 +9,10 @@ from fastapi import APIRouter, Header, Path, Request, Response
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from services.door.admission import NotAdmittedError
-from services.door.drafts import ID, Draft, Drafts, HandedOver
-from services.door.openapi import problems, reference
+from services.door.drafts import DRAFT_ID_PATTERN, Draft, Drafts, HandedOver
+from services.door.openapi import problem_responses, schema_ref
 from services.door.requests import read_body
-from services.door.statements import heard_from
+from services.door.statements import verify_statement
 from thidua.client.evidence import RequestStatement
 from thidua.clock import WallClock, format_instant
 from thidua.refusals import Code
@@ -39,7 +39,9 @@ _COMMON_ERRORS: Final = (
 )
 """The error codes that any draft request can return."""
 
-DraftId = Annotated[str, Path(pattern=ID, examples=["5f0c3f0e-6a3e-4b8e-9f57-0d6f3f8a2b11"])]
+DraftId = Annotated[
+    str, Path(pattern=DRAFT_ID_PATTERN, examples=["5f0c3f0e-6a3e-4b8e-9f57-0d6f3f8a2b11"])
+]
 Authorization = Annotated[
     str | None,
     Header(
@@ -64,7 +66,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
 
     async def authenticate(request: Request, header: str | None, body: bytes = b"") -> Key:
         """Return the key that signed this exact request, or raise :class:`NotAdmittedError`."""
-        statement, key = await heard_from(door, clock, header, RequestStatement)
+        statement, key = await verify_statement(door, clock, header, RequestStatement)
         signed = (statement.request, statement.hash)
         actual = (f"{request.method} {request.url.path}", hashlib.sha256(body).hexdigest())
         for path, given, expected in zip(("request", "hash"), signed, actual, strict=True):
@@ -87,7 +89,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         summary="Bản soạn chờ ký / drafts awaiting signature",
         response_model=Waiting,
         response_model_exclude_none=True,
-        responses=problems(*_COMMON_ERRORS),
+        responses=problem_responses(*_COMMON_ERRORS),
     )
     async def waiting(
         request: Request, response: Response, authorization: Authorization = None
@@ -106,7 +108,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         summary="Một bản soạn / a draft",
         response_model=Draft,
         response_model_exclude_none=True,
-        responses=problems(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
+        responses=problem_responses(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
     )
     async def whole(
         request: Request, response: Response, name: DraftId, authorization: Authorization = None
@@ -124,10 +126,10 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         openapi_extra={
             "requestBody": {
                 "required": True,
-                "content": {"application/json": {"schema": reference(HandedOver)}},
+                "content": {"application/json": {"schema": schema_ref(HandedOver)}},
             }
         },
-        responses=problems(
+        responses=problem_responses(
             *_COMMON_ERRORS,
             Code.DRAFT_CHANGED,
             Code.DRAFT_SIGNED,
@@ -156,7 +158,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         "/{name}",
         summary="Bỏ một bản soạn / remove a draft",
         status_code=NO_CONTENT,
-        responses=problems(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
+        responses=problem_responses(*_COMMON_ERRORS, Code.NOT_FOUND, Code.DRAFT_SIGNED),
     )
     async def take_out(
         request: Request, name: DraftId, authorization: Authorization = None

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from thidua.log import Names
 
-MOST: Final = 20
+MAX_DRAFTS: Final = 20
 """The maximum number of drafts per unit or authority."""
 MAX_TOTAL_BYTES: Final = 1_000_000
 """
@@ -32,8 +32,8 @@ The maximum total size in bytes of one owner's drafts, including their previous 
 
 At this limit, a full cluster uses a tenth of Redis's default memory.
 """
-DAYS: Final = 90
-ID: Final = r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$"
+RETENTION_DAYS: Final = 90
+DRAFT_ID_PATTERN: Final = r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$"
 _PUT_SCRIPT: Final = Script("drafts.lua", "services.door")
 _SHARD_LENGTH: Final = 3
 _EXAMPLE: Final = {
@@ -147,7 +147,7 @@ class Drafts:
             case b"changed":
                 raise _conflict_error(by)
             case b"full":
-                raise NotAdmittedError(Code.DRAFTS_FULL, {"expected": MOST})
+                raise NotAdmittedError(Code.DRAFTS_FULL, {"expected": MAX_DRAFTS})
             case _:
                 return draft
 
@@ -156,7 +156,7 @@ class Drafts:
         await self._put(owner, draft.id, draft.version, "")
 
     async def _put(self, owner: str, name: str, after: int, text: str) -> Any:
-        arguments = (name, after, text, MAX_TOTAL_BYTES, DAYS * 24 * 3600)
+        arguments = (name, after, text, MAX_TOTAL_BYTES, RETENTION_DAYS * 24 * 3600)
         return await _PUT_SCRIPT(self._client, self._slot_keys(owner), arguments)
 
     async def _require_unsigned(self, owner: str, name: str) -> None:
@@ -164,7 +164,7 @@ class Drafts:
             raise NotAdmittedError(Code.DRAFT_SIGNED)
 
     def _slot_keys(self, owner: str) -> Sequence[str]:
-        return [self._names.draft(owner.strip("/"), slot) for slot in range(MOST)]
+        return [self._names.draft(owner.strip("/"), slot) for slot in range(MAX_DRAFTS)]
 
     def _event_id_location(self, owner: str, name: str) -> tuple[str, str]:
         """Return the Redis hash and field that record the id of the event that a draft becomes."""

@@ -26,14 +26,14 @@ _PREFIX_LENGTH: Final = 22
 """The number of hash characters that the index stores: 132 bits, too many for anyone to find a collision."""
 
 
-class Placed(NamedTuple):
+class IndexedEvent(NamedTuple):
     """The hash and publisher of an event in the log. The publisher is empty for a service's event."""
 
     hash: str
     publisher: str
 
 
-class Places:
+class EventIndex:
     """The index of event positions in one log, read and written by all gateway replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
@@ -41,7 +41,7 @@ class Places:
         self._names = names
         self._indexed_position = 0
 
-    async def add(self, after: int, events: Sequence[Placed]) -> int:
+    async def add(self, after: int, events: Sequence[IndexedEvent]) -> int:
         """
         Index the entries that follow position *after*, and return the last indexed position.
 

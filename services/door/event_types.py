@@ -42,12 +42,12 @@ class EventTypes(BaseModel):
     event_types: list[EventSummary]
 
 
-def address(wire_type: str) -> str:
+def event_type_path(wire_type: str) -> str:
     """Return the URL path that describes an event type, or the path of the list if the type is unknown."""
     return f"/v1/event-types/{wire_type}" if wire_type in CONTRACTS else "/v1/event-types"
 
 
-def summary(wire_type: str) -> dict[str, Any]:
+def summarize_event_type(wire_type: str) -> dict[str, Any]:
     """Return an event type's name, description, allowed publisher roles and kind of subject."""
     contract = CONTRACTS[wire_type]
     description = inspect.cleandoc(contract.data.__doc__ or "").split("\n\n")[0]
@@ -58,15 +58,15 @@ def summary(wire_type: str) -> dict[str, Any]:
         "published_by": [str(role) for role in contract.data.ROLES],
         "scope": str(contract.scope),
         "since_judge_version": contract.data.SINCE,
-        "address": address(wire_type),
+        "address": event_type_path(wire_type),
     }
 
 
 @cache
-def described(wire_type: str) -> dict[str, Any]:
+def describe_event_type(wire_type: str) -> dict[str, Any]:
     """Return an event type's summary together with the JSON schema of its ``data`` and an example."""
     schema = CONTRACTS[wire_type].data.model_json_schema()
-    return {**summary(wire_type), "schema": schema, "example": _examples()[wire_type]}
+    return {**summarize_event_type(wire_type), "schema": schema, "example": _examples()[wire_type]}
 
 
 @cache

@@ -17,7 +17,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 
 if TYPE_CHECKING:
-    from services.door.traces import Visit
+    from services.door.traces import RequestTrace
 
 BURST_SECONDS: Final = 10
 """The burst size of the rate limiter, in seconds' worth of the average rate."""
@@ -32,7 +32,7 @@ class Client(NamedTuple):
 
     token: str | None = None
     subject: str | None = None
-    visit: Visit | None = None
+    visit: RequestTrace | None = None
 
 
 @dataclass(slots=True)
@@ -44,7 +44,7 @@ class _Bucket:
 
 
 @dataclass(slots=True)
-class Rates:
+class RateLimiter:
     """
     A rate limiter for the average events and bytes per second of each publisher. 0 means no limit.
 
@@ -89,7 +89,7 @@ def _seconds_until_allowed(level: float, rate: int, cost: int) -> float:
 
 
 @dataclass(frozen=True, slots=True)
-class Proofs:
+class ClientAuthentication:
     """
     The credentials that publishers must present in addition to their signatures.
 
@@ -134,7 +134,7 @@ def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
     return tokens
 
 
-def bearer(header: str | None) -> str | None:
+def parse_bearer_token(header: str | None) -> str | None:
     """Return the token in an ``Authorization: Bearer`` header (RFC 6750), if any."""
     scheme, _, token = (header or "").partition(" ")
     return token.strip() if scheme.lower() == "bearer" else None

@@ -7,9 +7,15 @@ import json
 from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
-from services.door.event_index import Placed, Places
-from services.door.recent_events import LATEST, Receipts, UnloggedAnswer
-from services.door.responses import Answer, judged, pending, problem_of, receipt
+from services.door.event_index import EventIndex, IndexedEvent
+from services.door.recent_events import LATEST, RecentEvents, UnloggedAnswer
+from services.door.responses import (
+    Answer,
+    error_response,
+    logged_event_response,
+    pending_response,
+    receipt,
+)
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES
@@ -21,7 +27,7 @@ from thidua.service.indexing import entries_under, standing
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from services.door.admission import Admissible
+    from services.door.admission import AuthenticatedEvent
     from thidua.log import Entry
     from thidua.log.entry_index import EntryIndex
     from thidua.log.redis_log import RedisLog
@@ -45,8 +51,8 @@ class LogReader:
         self.log = event_log
         self.origin = origin
         self.sandbox = sandbox
-        self.receipts = Receipts()
-        self.places = Places(event_log.client, event_log.names)
+        self.receipts = RecentEvents()
+        self.places = EventIndex(event_log.client, event_log.names)
         self.answered_to = "0-0"
         self._key = key
         self._lock = asyncio.Lock()
@@ -97,7 +103,7 @@ class LogReader:
         """Apply the next entries and add their positions to the index."""
         await self._index(entries[0].position - 1, [self.receipts.take(entry) for entry in entries])
 
-    async def _index(self, after: int, events: Sequence[Placed]) -> None:
+    async def _index(self, after: int, events: Sequence[IndexedEvent]) -> None:
         """Index the entries after position *after*, and any earlier entries that are missing from the index."""
         while (indexed := await self.places.add(after, events)) < self.receipts.position:
             missing = await self.log.read(indexed, min(PAGE, self.receipts.position - indexed))
@@ -113,7 +119,7 @@ class LogReader:
             self.receipts.store_answer(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
-    async def find_logged(self, events: Iterable[Admissible]) -> dict[str, Entry]:
+    async def find_logged(self, events: Iterable[AuthenticatedEvent]) -> dict[str, Entry]:
         """
         Return the log entries of those *events* that are already in the log, keyed by hash.
 
@@ -149,11 +155,11 @@ class LogReader:
     def response_for(self, event_hash: str, entry: Entry | None) -> Answer | None:
         """Return the HTTP response for an event, given its log entry if it has one, or ``None`` if it is unknown."""
         if entry is not None:
-            return judged(event_hash, entry, self.receipts.terms_of(entry))
+            return logged_event_response(event_hash, entry, self.receipts.terms_of(entry))
         answer = self.receipts.answer(event_hash)
         if answer is None:
-            return pending(event_hash) if self.receipts.is_pending(event_hash) else None
-        return problem_of(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
+            return pending_response(event_hash) if self.receipts.is_pending(event_hash) else None
+        return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
 
     async def signed_receipt(self, event_hash: str) -> str | None:
         """

@@ -205,7 +205,7 @@ _RETRY_AFTER_HEADER: Final = {
 }
 
 
-def problems(*codes: Code) -> dict[int | str, dict[str, Any]]:
+def problem_responses(*codes: Code) -> dict[int | str, dict[str, Any]]:
     """Return the OpenAPI responses for the given error codes, keyed by HTTP status."""
     responses: dict[int | str, dict[str, Any]] = {}
     for code in codes:
@@ -215,7 +215,7 @@ def problems(*codes: Code) -> dict[int | str, dict[str, Any]]:
             messages.status,
             {
                 "description": "",
-                "content": {PROBLEM: {"schema": reference(Problem), "examples": {}}},
+                "content": {PROBLEM: {"schema": schema_ref(Problem), "examples": {}}},
             },
         )
         response["description"] += f"{'; ' if response['description'] else ''}{messages.title_vi}"
@@ -228,13 +228,13 @@ def problems(*codes: Code) -> dict[int | str, dict[str, Any]]:
     return responses
 
 
-def reference(model: type[BaseModel]) -> dict[str, str]:
+def schema_ref(model: type[BaseModel]) -> dict[str, str]:
     """Return the OpenAPI ``$ref`` to a model's schema."""
     return {"$ref": f"#/components/schemas/{model.__name__}"}
 
 
 def _any_of(*models: type[BaseModel]) -> dict[str, Any]:
-    return {"anyOf": [reference(model) for model in models]}
+    return {"anyOf": [schema_ref(model) for model in models]}
 
 
 EVENTS_BODY: Final = {
@@ -259,7 +259,7 @@ EVENTS_BODY: Final = {
     "security": [{}, {"bearer": []}],
 }
 
-EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
+EVENTS_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
     200: {
         "description": "Đã ghi, hoặc kết quả của từng sự kiện / recorded, or one result for each event",
         "content": {
@@ -308,12 +308,12 @@ EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         "description": "Bị từ chối, có trong nhật ký / refused; the refusal is stored in the log",
         "content": {
             PROBLEM: {
-                "schema": reference(Problem),
+                "schema": schema_ref(Problem),
                 "examples": {"DEADLINE_PASSED": {"value": _REFUSED_EXAMPLE}},
             }
         },
     },
-    **problems(
+    **problem_responses(
         *(
             code
             for code, words in CATALOGUE.items()
@@ -323,7 +323,7 @@ EVENTS_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
     ),
 }
 
-RECEIPT_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
+RECEIPT_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
     200: {
         "description": "Biên nhận; sự kiện được ghi hoặc bị từ chối / the receipt of a recorded or refused event",
         "content": {
@@ -347,12 +347,12 @@ RECEIPT_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
     202: {
         "description": "Đã nhận, chưa xét / stored, not judged yet",
         "content": {
-            "application/json": {"schema": reference(Pending), "example": _PENDING_EXAMPLE}
+            "application/json": {"schema": schema_ref(Pending), "example": _PENDING_EXAMPLE}
         },
         "headers": _RETRY_AFTER_HEADER,
     },
     304: {"description": "Không đổi / not modified", "headers": _ETAG_HEADER},
-    **problems(
+    **problem_responses(
         Code.RECEIPT_UNKNOWN,
         Code.RECEIPT_UNSIGNED,
         Code.ENVELOPE_INVALID,
@@ -365,7 +365,7 @@ RECEIPT_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
     ),
 }
 
-PAGE_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
+PAGE_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
     200: {
         "model": Page,
         "description": "Một trang biên nhận / a page of receipts",
@@ -384,5 +384,5 @@ PAGE_ANSWERS: Final[dict[int | str, dict[str, Any]]] = {
         },
     },
     304: {"description": "Không đổi / not modified", "headers": _ETAG_HEADER},
-    **problems(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
+    **problem_responses(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
 }

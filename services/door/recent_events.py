@@ -7,7 +7,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from services.door.event_index import Placed
+from services.door.event_index import IndexedEvent
 from thidua.clock import to_ms
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts.envelope import type_of
@@ -42,7 +42,7 @@ class UnloggedAnswer:
     trial: dict[str, Any] | None = None
 
 
-class Receipts:
+class RecentEvents:
     """
     The gateway's in-memory state: keys by id, positions of recent events, and requests waiting for an outcome.
 
@@ -75,7 +75,7 @@ class Receipts:
             self._chain_lengths[service, kid] = int(text.partition(" ")[0])
         self.position, self.clock_ms = latest[-1].position, clock_ms
 
-    def take(self, entry: Entry) -> Placed:
+    def take(self, entry: Entry) -> IndexedEvent:
         """Apply the next log entry and return its event hash and publisher."""
         event_hash, kid, payload = _read_event(entry)
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
@@ -89,12 +89,12 @@ class Receipts:
         self._stored.pop(event_hash, None)
         self.position = entry.position
         self._wake(event_hash)
-        return Placed(event_hash, self._publisher(kid))
+        return IndexedEvent(event_hash, self._publisher(kid))
 
-    def identify(self, entry: Entry) -> Placed:
+    def identify(self, entry: Entry) -> IndexedEvent:
         """Return the event hash and publisher of an entry that has already been applied."""
         event_hash, kid, _ = _read_event(entry)
-        return Placed(event_hash, self._publisher(kid))
+        return IndexedEvent(event_hash, self._publisher(kid))
 
     def store_answer(self, event_hash: str, response: UnloggedAnswer) -> None:
         """Store a service's response to an event that was not written to the log."""

@@ -10,8 +10,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
-from services.door.admission import Admissible, NotAdmittedError, admissible, parsed
-from services.door.responses import explained
+from services.door.admission import (
+    AuthenticatedEvent,
+    NotAdmittedError,
+    authenticate_event,
+    parse_token,
+)
+from services.door.responses import problem_details
 from services.door.traces import admitting
 from thidua.errors import RetryError
 from thidua.log import Drain, Receipt, UnloggedAnswer
@@ -28,17 +33,17 @@ if TYPE_CHECKING:
     from redis.asyncio import Redis
 
     from services.door.door import Door
-    from services.door.traces import Arriving
+    from services.door.traces import ArrivingEvents
     from thidua.log import Names
     from thidua.service.stream_reader import RawEntry
 
 log = structlog.get_logger(__name__)
 
-MOST: Final = 32
+MAX_BATCH: Final = 32
 """The maximum number of entries read from one stream at a time, so that other requests are served in between."""
-MOST_BYTES: Final = 16 * 1024 * 1024
+MAX_STREAM_BYTES: Final = 16 * 1024 * 1024
 """The maximum memory for one stream's unread entries. A larger stream is emptied, because all publishers share Redis."""
-MOST_PENDING: Final = 1000
+MAX_INBOX_BACKLOG: Final = 1000
 """The inbox length above which publisher streams are paused, so that HTTP requests do not queue behind them."""
 MAX_RECEIPTS: Final = 1000
 """The number of receipts kept for each publisher."""
@@ -56,13 +61,13 @@ class StreamPausedError(RetryError):
 class _Batch:
     """One batch of stream entries: events to admit with their traces, errors for invalid ones, and receipts to resend."""
 
-    events: list[tuple[Admissible, int]] = field(default_factory=list)
+    events: list[tuple[AuthenticatedEvent, int]] = field(default_factory=list)
     traces: list[str] = field(default_factory=list)
     answers: list[UnloggedAnswer] = field(default_factory=list)
     receipts: list[tuple[Receipt, int]] = field(default_factory=list)
 
 
-class Draining:
+class PublisherStreams:
     """
     The stream readers for units that may publish directly to Redis.
 
@@ -123,7 +128,7 @@ class Draining:
             return self._offsets[publisher]
 
         stream = self._names.incoming(publisher)
-        return Follower(self._broker, stream, handle, position, most=MOST)
+        return Follower(self._broker, stream, handle, position, most=MAX_BATCH)
 
     async def _drain(self, publisher: str, entries: list[RawEntry]) -> None:
         after = self._offsets[publisher]
@@ -133,7 +138,7 @@ class Draining:
             return
         batch = await self._classify(publisher, [fields for _, fields in fresh])
         for service in {event.service for event, _ in batch.events}:
-            if await self._door.log.pending(service) > MOST_PENDING:
+            if await self._door.log.pending(service) > MAX_INBOX_BACKLOG:
                 raise StreamPausedError(publisher, f"the inbox of {service} is full")
         drain = Drain(publisher, after, fresh[-1][0], batch.answers, batch.receipts)
         try:
@@ -152,10 +157,10 @@ class Draining:
                 if rejection is not None
             ]
         )
-        if len(entries) == MOST:
+        if len(entries) == MAX_BATCH:
             await self._enforce_size_limit(publisher)
 
-    def _traced(self, batch: _Batch) -> AbstractContextManager[Arriving]:
+    def _traced(self, batch: _Batch) -> AbstractContextManager[ArrivingEvents]:
         tracing = self._door.tracing
         if tracing is None:
             return nullcontext(batch.events)
@@ -170,14 +175,14 @@ class Draining:
             # Let HTTP requests run between two entries.
             await asyncio.sleep(0)
             try:
-                jws = parsed(token)
+                jws = parse_token(token)
                 if may_catch_up and self._door.receipts.key(jws.kid) is None:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
                     # lookup for each.
                     may_catch_up = False
                     await self._door.reading.catch_up()
                 key = self._door.receipts.key(jws.kid)
-                event = admissible(jws, token, key, self._door.origin)
+                event = authenticate_event(jws, token, key, self._door.origin)
                 _check_stream_owner(publisher, event, "" if key is None else key.owner)
             except NotAdmittedError as error:
                 self._door.metrics.count_rejected(error.code)
@@ -198,7 +203,7 @@ class Draining:
         """Empty a stream that exceeds its memory limit, and notify the publisher that those events were dropped."""
         stream = self._names.incoming(publisher)
         used_bytes = await self._client.memory_usage(stream, samples=8)
-        if (used_bytes or 0) > MOST_BYTES:
+        if (used_bytes or 0) > MAX_STREAM_BYTES:
             dropped = await self._client.xtrim(stream, maxlen=0, approximate=False)
             log.warning("publisher_cut", publisher=publisher, entries=dropped, held=used_bytes)
             facts: dict[str, object] = {"seconds": RETRY_SECONDS}
@@ -213,7 +218,7 @@ class Draining:
             await self._client.xadd(stream, fields, maxlen=MAX_RECEIPTS, approximate=True)
 
 
-def _check_stream_owner(publisher: str, event: Admissible, owner: str) -> None:
+def _check_stream_owner(publisher: str, event: AuthenticatedEvent, owner: str) -> None:
     """Raise :class:`NotAdmittedError` unless the owner of the stream signed the event."""
     expected = Fact.UNIT_SOURCE(publisher)
     if owner != expected:
@@ -222,5 +227,5 @@ def _check_stream_owner(publisher: str, event: Admissible, owner: str) -> None:
 
 
 def _rejection_answer(publisher: str, error: NotAdmittedError) -> UnloggedAnswer:
-    document = explained(error)
+    document = problem_details(error)
     return UnloggedAnswer(publisher, error.event or "", json.dumps(document, ensure_ascii=False))

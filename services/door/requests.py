@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 from starlette.requests import ClientDisconnect
 
-from services.door.admission import NotAdmittedError, parsed
-from services.door.limits import Client, bearer
+from services.door.admission import NotAdmittedError, parse_token
+from services.door.limits import Client, parse_bearer_token
 from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -102,12 +102,12 @@ def read_wait(prefer: str | None) -> float:
 def read_client(request: Request, subject_header: str) -> Client:
     """Return the client credentials in a request's headers."""
     subject = request.headers.get(subject_header) if subject_header else None
-    return Client(bearer(request.headers.get("authorization")), subject)
+    return Client(parse_bearer_token(request.headers.get("authorization")), subject)
 
 
-def check_same(key: str, token: bytes) -> None:
+def check_idempotency_key(key: str, token: bytes) -> None:
     """Raise :class:`NotAdmittedError` unless the idempotency *key* is the event's id or hash."""
-    jws = parsed(token)
+    jws = parse_token(token)
     try:
         event_id = parse_payload(jws.payload).get("id")
     except MalformedError:

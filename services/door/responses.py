@@ -7,7 +7,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
-from services.door.event_types import address
+from services.door.event_types import event_type_path
 from thidua.client.receipts import entry_hash, tracker_in
 from thidua.client.validation import form_faults
 from thidua.clock import format_ms
@@ -25,15 +25,15 @@ Answer = tuple[int, dict[str, Any]]
 """An HTTP status code and its JSON body."""
 
 
-def problem_of(error: NotAdmittedError) -> Answer:
+def error_response(error: NotAdmittedError) -> Answer:
     """Return the HTTP status and problem details for a rejected event or request."""
-    document = explained(error)
+    document = problem_details(error)
     if error.event is not None:
         document["hash"] = error.event
     return int(document["status"]), {**document, "outcome": "answered"}
 
 
-def explained(error: NotAdmittedError) -> dict[str, Any]:
+def problem_details(error: NotAdmittedError) -> dict[str, Any]:
     """Return the problem details for a rejected event, whether it arrived over HTTP or through Redis."""
     document = problem(error.code, error.facts, event=error.event)
     if error.faults:
@@ -41,17 +41,17 @@ def explained(error: NotAdmittedError) -> dict[str, Any]:
     return document
 
 
-def pending(event_hash: str) -> Answer:
+def pending_response(event_hash: str) -> Answer:
     """Return the 202 response, with the receipt URL, for an event that is stored but not yet decided."""
     return 202, {"hash": event_hash, "status": "pending", "receipt": f"/v1/receipts/{event_hash}"}
 
 
-def busy(event: str | None = None) -> NotAdmittedError:
+def busy_error(event: str | None = None) -> NotAdmittedError:
     """Return the error that reports that events cannot be stored or decided at the moment."""
     return NotAdmittedError(Code.BUSY, {"seconds": RETRY_SECONDS}, event=event)
 
 
-def judged(event_hash: str, entry: Entry, terms: Terms) -> Answer:
+def logged_event_response(event_hash: str, entry: Entry, terms: Terms) -> Answer:
     """Return the HTTP response for an event that is in the log, worded with its cluster's *terms*."""
     body = receipt(event_hash, entry, terms)
     # All logged refusals share one HTTP status; the code in the body identifies the reason.
@@ -80,7 +80,7 @@ def receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
     return body
 
 
-def in_detail(answer: Answer, jws: bytes) -> Answer:
+def with_validation_errors(answer: Answer, jws: bytes) -> Answer:
     """
     Add every validation error, with limits and allowed values, to the response if *jws* failed schema validation.
 
@@ -93,10 +93,10 @@ def in_detail(answer: Answer, jws: bytes) -> Answer:
     payload = json.loads(parse_jws(jws).payload)
     event = {name: payload[name] for name in ("id", "type", "subject", "data") if name in payload}
     errors = [error.document() for error in form_faults(event)]
-    return status, {**document, "event_type": address(payload["type"]), "faults": errors}
+    return status, {**document, "event_type": event_type_path(payload["type"]), "faults": errors}
 
 
-def rehearsed(event_hash: str, result: UnloggedAnswer, terms: Terms) -> Answer:
+def dry_run_response(event_hash: str, result: UnloggedAnswer, terms: Terms) -> Answer:
     """Return the response to a dry run: the receipt that the event would get, without a log position."""
     trial = result.trial or {}
     fields = {"hash": event_hash, **{name: trial[name] for name in ("outcome", "rx", "by")}}

@@ -16,16 +16,21 @@ from starlette.exceptions import HTTPException
 
 from services.door.admission import NotAdmittedError
 from services.door.drafts import HandedOver
-from services.door.event_types import EventType, EventTypes, described, summary
+from services.door.event_types import (
+    EventType,
+    EventTypes,
+    describe_event_type,
+    summarize_event_type,
+)
 from services.door.openapi import (
     CODE,
-    EVENTS_ANSWERS,
     EVENTS_BODY,
+    EVENTS_RESPONSES,
     JOSE,
     KID,
-    PAGE_ANSWERS,
+    PAGE_RESPONSES,
     PROBLEM,
-    RECEIPT_ANSWERS,
+    RECEIPT_RESPONSES,
     Batch,
     Catalogue,
     Heads,
@@ -33,17 +38,17 @@ from services.door.openapi import (
     Problem,
     RecordedReceipt,
     Status,
-    problems,
+    problem_responses,
 )
 from services.door.requests import (
-    check_same,
+    check_idempotency_key,
     read_body,
     read_client,
     read_tokens,
     read_wait,
 )
-from services.door.responses import RETRY_SECONDS, problem_of
-from services.door.traces import Visit
+from services.door.responses import RETRY_SECONDS, error_response
+from services.door.traces import RequestTrace
 from thidua.contracts import CONTRACTS
 from thidua.errors import LogTrimmedError
 from thidua.refusals import CATALOGUE, Code, problem
@@ -75,7 +80,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         "/v1/events",
         summary="Gửi sự kiện đã ký / publish signed events",
         openapi_extra=EVENTS_BODY,
-        responses=EVENTS_ANSWERS,
+        responses=EVENTS_RESPONSES,
     )
     async def publish(
         request: Request,
@@ -103,7 +108,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         `dry_run=true` returns the response that the event would get now and records nothing.
         """
         tracing = door.tracing
-        with nullcontext() if tracing is None else Visit(tracing, traceparent) as visit:
+        with nullcontext() if tracing is None else RequestTrace(tracing, traceparent) as visit:
             body = await read_body(request, settings.max_body, settings.body_seconds)
             if visit is not None:
                 visit.received()
@@ -111,7 +116,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
             client = read_client(request, settings.client_subject_header)._replace(visit=visit)
             wait = min(read_wait(prefer), settings.wait_most)
             if idempotency_key is not None and not batch:
-                check_same(idempotency_key, tokens[0])
+                check_idempotency_key(idempotency_key, tokens[0])
             if dry_run:
                 wait = wait or min(DRY_RUN_SECONDS, settings.wait_most)
             submit = door.dry_run_events if dry_run else door.submit
@@ -130,7 +135,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     @router.get(
         "/v1/receipts/{event_hash}",
         summary="Biên nhận / a receipt",
-        responses=RECEIPT_ANSWERS,
+        responses=RECEIPT_RESPONSES,
     )
     async def receipt_of(
         event_hash: str,
@@ -157,7 +162,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     @router.get(
         "/v1/publishers/{code}/receipts",
         summary="Biên nhận của một đơn vị / a publisher's receipts",
-        responses=PAGE_ANSWERS,
+        responses=PAGE_RESPONSES,
     )
     async def receipts_of(
         code: Annotated[str, Path(pattern=CODE, examples=["LCA"])],
@@ -185,7 +190,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         summary="Đầu chuỗi của khóa / a key's chain heads",
         response_model=Heads,
         # NOT_FOUND also for a name with a line break, which matches no route.
-        responses=problems(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
+        responses=problem_responses(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
     )
     async def head_of(
         kid: Annotated[str, Path(pattern=KID, examples=["LCA/2021-1"])],
@@ -198,7 +203,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         "/v1/status",
         summary="Tình trạng / status",
         response_model=Status,
-        responses=problems(Code.BUSY),
+        responses=problem_responses(Code.BUSY),
     )
     async def status() -> dict[str, Any]:
         """Return the log's last position, the state of its write gate, and each consumer's progress."""
@@ -211,13 +216,13 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     )
     async def event_types() -> dict[str, Any]:
         """List every event type with its name and the roles that may publish it."""
-        return {"event_types": [summary(wire_type) for wire_type in CONTRACTS]}
+        return {"event_types": [summarize_event_type(wire_type) for wire_type in CONTRACTS]}
 
     @router.get(
         "/v1/event-types/{wire_type}",
         summary="Một loại sự kiện, kèm mẫu / one event type, with its schema and an example",
         response_model=EventType,
-        responses=problems(Code.NOT_FOUND),
+        responses=problem_responses(Code.NOT_FOUND),
     )
     async def event_type(
         wire_type: Annotated[str, Path(examples=["thidua.units.report-submitted.v1"])],
@@ -225,7 +230,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         """Return the JSON schema of an event type's `data` and a complete example event."""
         if wire_type not in CONTRACTS:
             return json_response(404, problem(Code.NOT_FOUND, {"given": wire_type[:64]}))
-        return json_response(200, described(wire_type))
+        return json_response(200, describe_event_type(wire_type))
 
     @router.get(
         "/v1/refusals",
@@ -239,7 +244,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     @router.get(
         "/v1/refusals/{code}",
         summary="Một mã từ chối / one refusal code",
-        responses={200: {"model": Problem}, **problems(Code.NOT_FOUND)},
+        responses={200: {"model": Problem}, **problem_responses(Code.NOT_FOUND)},
     )
     async def refusal(code: Annotated[str, Path(examples=["DEADLINE_PASSED"])]) -> Response:
         """Return the messages for one refusal code."""
@@ -250,13 +255,13 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
     return router
 
 
-def answer_faults(app: FastAPI, metrics: DoorMetrics) -> None:
+def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:
     """Install exception handlers that return problem details and count the errors caused by publishers."""
 
     @app.exception_handler(NotAdmittedError)
     async def not_admitted(_request: Request, error: NotAdmittedError) -> Response:
         metrics.count_rejected(error.code)
-        return json_response(*problem_of(error))
+        return json_response(*error_response(error))
 
     @app.exception_handler(LogTrimmedError)
     @app.exception_handler(RedisError)
@@ -283,7 +288,7 @@ def answer_faults(app: FastAPI, metrics: DoorMetrics) -> None:
         return json_response(404, problem(Code.NOT_FOUND, {"given": request.url.path[:64]}))
 
 
-def openapi_of(app: FastAPI) -> dict[str, Any]:
+def build_openapi(app: FastAPI) -> dict[str, Any]:
     """Return the OpenAPI document, listing exactly the responses that each route can return."""
     if app.openapi_schema:
         return app.openapi_schema

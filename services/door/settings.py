@@ -7,7 +7,7 @@ from typing import Annotated
 from pydantic import Field, SecretStr
 
 from services.door.evidence.settings import EvidenceSettings
-from services.door.limits import Proofs, read_tokens
+from services.door.limits import ClientAuthentication, read_tokens
 
 
 class DoorSettings(EvidenceSettings):
@@ -38,7 +38,7 @@ class DoorSettings(EvidenceSettings):
     """Space-separated origins whose scripts may submit events and read the responses (CORS)."""
 
     @property
-    def proofs(self) -> Proofs:
+    def proofs(self) -> ClientAuthentication:
         """The credentials required of clients. Raises :class:`SettingsError` if the token list is malformed."""
         tokens = "" if self.publisher_tokens is None else self.publisher_tokens.get_secret_value()
-        return Proofs(read_tokens(tokens), subjects=bool(self.client_subject_header))
+        return ClientAuthentication(read_tokens(tokens), subjects=bool(self.client_subject_header))

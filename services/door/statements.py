@@ -26,7 +26,7 @@ _SKEW_SECONDS: Final = 300
 """The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""
 
 
-async def heard_from(
+async def verify_statement(
     door: Door, clock: WallClock, header: str | None, kind: type[S]
 ) -> tuple[S, Key]:
     """

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, Self
 
 from opentelemetry.trace import SpanKind
 
-from services.door.admission import Admissible, NotAdmittedError
+from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import VoteCast, VoteCorrected, WrittenOpinionReceived
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from thidua.service.tracing import Tracing
 
-VOTES: Final = wire_names(
+VOTE_TYPES: Final = wire_names(
     VoteCast,
     VoteCorrected,
     WrittenOpinionReceived,
@@ -36,11 +36,11 @@ The vote event types, which always start a new trace at the gateway.
 
 The sending system may know who the voter was, and continuing its trace would reveal that.
 """
-Arriving = Sequence[tuple[Admissible, int]]
+ArrivingEvents = Sequence[tuple[AuthenticatedEvent, int]]
 """A sequence of authenticated events, each with its arrival time."""
 
 
-class Visit:
+class RequestTrace:
     """
     The trace of one request to the gateway. Its spans are created once the request's events are known.
 
@@ -62,10 +62,14 @@ class Visit:
         """Record the time at which the request body was fully received."""
         self._received = self._tracing.now()
 
-    def verified(self, results: Sequence[tuple[Admissible, int] | NotAdmittedError]) -> None:
+    def verified(
+        self, results: Sequence[tuple[AuthenticatedEvent, int] | NotAdmittedError]
+    ) -> None:
         """Record the receive and verify spans, with a span event for each rejected event."""
         now = self._tracing.now()
-        has_vote = any(isinstance(result, tuple) and result[0].type in VOTES for result in results)
+        has_vote = any(
+            isinstance(result, tuple) and result[0].type in VOTE_TYPES for result in results
+        )
         span = self._request_span(None if has_vote else self._traceparent)
         self._tracing.begin("receive", span, self._began).end(self._received)
         verify = self._tracing.begin("verify", span, self._received, {"thidua.batch": len(results)})
@@ -74,7 +78,7 @@ class Visit:
                 verify.add_event("turned_away", {CODE: str(result.code)}, now)
         verify.end(now)
 
-    def admitting(self, events: Arriving) -> AbstractContextManager[Arriving]:
+    def admitting(self, events: ArrivingEvents) -> AbstractContextManager[ArrivingEvents]:
         """Return a context manager that traces *events* while they are added to their inboxes."""
         return admitting(
             self._tracing, events, [self._request_span(self._traceparent)] * len(events)
@@ -112,8 +116,8 @@ class Visit:
 
 @contextmanager
 def admitting(
-    tracing: Tracing, events: Arriving, under: Sequence[Span | str | None]
-) -> Iterator[Arriving]:
+    tracing: Tracing, events: ArrivingEvents, under: Sequence[Span | str | None]
+) -> Iterator[ArrivingEvents]:
     """
     Open an ``admit`` span for each event and yield the events with their trace context attached.
 
@@ -123,7 +127,7 @@ def admitting(
     spans = [
         tracing.begin(
             "admit",
-            None if event.type in VOTES and isinstance(after, str) else after,
+            None if event.type in VOTE_TYPES and isinstance(after, str) else after,
             began,
             about(event.id, event.type, event.subject, event.service),
             SpanKind.PRODUCER,

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.door.recent_events import Receipts
+from services.door.recent_events import RecentEvents
 from services.reporting.checking import rebuilding
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played, sealed
-from tests.door.house import THREE
+from tests.door.stack import THREE
 from tests.reporting.secret_ballot import counted, entries
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verifying import Task, verify
@@ -53,7 +53,7 @@ def test_a_year_in_another_spelling_verifies(year: Any, tmp_path: Path) -> None:
 
 
 def test_the_door_knows_keys_that_were_registered_in_another_spelling(year: Any) -> None:
-    door = Receipts()
+    door = RecentEvents()
     for position, raw in year[1]:
         door.take(read_entry(position, raw))
     assert door.publishers() >= {"SOA", "SOB", "SOC"}

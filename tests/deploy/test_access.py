@@ -29,8 +29,8 @@ from services.tools.operations.provision import (
 from services.tools.operations.redis_access import NotGrantedError, NotKeptError, app
 from services.tools.operations.redis_connection import NoUrlError, RedisAwayError
 from tests.deploy.rights import known_rights
-from tests.door.direct import appointed, let_in, recorded
-from tests.door.house import APPS, AUTHORITY, REAL, House, alive
+from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
+from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app
 from thidua.cli.app import main
 from thidua.client.door_client import Publisher
 from thidua.clock import parse_rfc3339, to_ms
@@ -366,20 +366,20 @@ async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_
             transport = httpx.ASGITransport(app=app)
             http = httpx.AsyncClient(transport=transport, base_url="http://door", timeout=60)
             await stack.enter_async_context(http)
-            house = House(server, founding, http, client, app)
+            house = DoorStack(server, founding, http, client, app)
             pem = SecretStr(founding.services["units"].to_pem().decode())
             settings = ServiceSettings(origin=REAL, redis_url=url_of("units"), signing_key=pem)
-            await stack.enter_async_context(alive(APPS["units"](settings)))
-            await stack.enter_async_context(alive(app))
+            await stack.enter_async_context(running_app(APPS["units"](settings)))
+            await stack.enter_async_context(running_app(app))
             root = Publisher(REAL, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
             house.publishers[AUTHORITY] = root
             await house.heads_from_log()
-            await let_in(house, "SOA")
+            await grant_direct_access(house, "SOA")
             rule = publisher_rule("SOA", digest_of("SOA")).split()
             await client.execute_command("ACL", "SETUSER", f"{PUBLISHER}SOA", *rule)
-            jws = appointed(house, "SOA")
+            jws = sign_appointment(house, "SOA")
             with as_user(server, "SOA", "SOA") as unit:
                 unit.xadd(NAMES.incoming("SOA"), {"e": "rác"})
                 unit.xadd(NAMES.incoming("SOA"), {"e": jws})
-                await recorded(house, "SOA", jws)
+                await wait_until_recorded(house, "SOA", jws)
                 assert len(unit.xrange(NAMES.receipts("SOA"))) == 2

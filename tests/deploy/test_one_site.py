@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import httpx
 import pytest
 
-from services.routing import PROXY, ROUTES, for_proxy, process_of
+from services.routing import PROXY, ROUTES, nginx_map, process_of
 from services.tools.scenarios.forwarder import PortTakenError, one_site
 from tests.deploy.proxies import PORTS, House, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK
@@ -153,7 +153,7 @@ def test_a_port_that_is_taken_is_named() -> None:
 
 
 def test_the_proxy_has_the_table_as_it_is() -> None:
-    assert PROXY.read_text(encoding="utf-8") == for_proxy(), "make golden"
+    assert PROXY.read_text(encoding="utf-8") == nginx_map(), "make golden"
 
 
 def test_a_path_is_no_prefix_of_another_word() -> None:

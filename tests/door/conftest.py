@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 import pytest_asyncio
 
-from tests.door.house import APPS, REAL, House, a_house, settle_a_year
+from tests.door.stack import APPS, REAL, DoorStack, play_until_cross_check, running_stack
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -13,16 +13,18 @@ if TYPE_CHECKING:
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def year(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
+async def year(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorStack]:
     """Yield a sandbox in the middle of a year: units registered, scores submitted and the cross-check planned."""
     folder = tmp_path_factory.mktemp("year")
-    async with a_house(folder, origin="sandbox/three-2023", judges=tuple(APPS)) as house:
-        await settle_a_year(house)
+    async with running_stack(folder, origin="sandbox/three-2023", judges=tuple(APPS)) as house:
+        await play_until_cross_check(house)
         yield house
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
+async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorStack]:
     """Yield a production-mode log with the gateway and the units service running."""
-    async with a_house(tmp_path_factory.mktemp("real"), origin=REAL, judges=("units",)) as house:
+    async with running_stack(
+        tmp_path_factory.mktemp("real"), origin=REAL, judges=("units",)
+    ) as house:
         yield house

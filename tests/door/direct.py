@@ -5,29 +5,29 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any, Final
 
-from tests.door.house import AUTHORITY, KEY_REGISTERED, NAMES, UNIT_REGISTERED
+from tests.door.stack import AUTHORITY, KEY_REGISTERED, NAMES, UNIT_REGISTERED
 from thidua.signing import Algorithm, parse_jws
 from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
-    from tests.door.house import House
+    from tests.door.stack import DoorStack
     from thidua.refusals import Code
 
 GRANTED: Final = "thidua.units.access-granted.v1"
 APPOINTED: Final = "thidua.units.delegate-appointed.v1"
 
 
-async def let_in(house: House, code: str) -> None:
+async def grant_direct_access(house: DoorStack, code: str) -> None:
     """Register a unit and its key, and grant it direct Redis access."""
     unit = {"unit": code, "name_vi": f"Sở {code}", "short_vi": code, "kind": "other"}
     unit |= {"province": code, "valid_from": "2015-01-01", "basis": "QĐ 2"}
     house.publishers[code] = house.publisher(code, Algorithm.ES256)
-    await say(house, UNIT_REGISTERED, unit)
-    await say(house, KEY_REGISTERED, house.registration(house.publishers[code]))
-    await say(house, GRANTED, {"unit": code, "basis": "QĐ 3"})
+    await submit_as_authority(house, UNIT_REGISTERED, unit)
+    await submit_as_authority(house, KEY_REGISTERED, house.registration(house.publishers[code]))
+    await submit_as_authority(house, GRANTED, {"unit": code, "basis": "QĐ 3"})
 
 
-async def say(house: House, wire_type: str, data: dict[str, Any]) -> None:
+async def submit_as_authority(house: DoorStack, wire_type: str, data: dict[str, Any]) -> None:
     """Submit an event as the authority and assert that it is recorded."""
     response = await house.send(
         AUTHORITY, house.sign(AUTHORITY, wire_type, data, subject=AUTHORITY)
@@ -35,7 +35,7 @@ async def say(house: House, wire_type: str, data: dict[str, Any]) -> None:
     assert response.json()["outcome"] == "recorded", response.text
 
 
-def appointed(house: House, publisher: str) -> str:
+def sign_appointment(house: DoorStack, publisher: str) -> str:
     """Sign a valid ``delegate-appointed`` event as the next one in the publisher's chain."""
     signer = house.publishers[publisher]
     seq = signer.heads["units"].seq + 1 if "units" in signer.heads else 1
@@ -44,22 +44,24 @@ def appointed(house: House, publisher: str) -> str:
     return house.sign(publisher, APPOINTED, data, subject=AUTHORITY)
 
 
-async def add(house: House, publisher: str, token: str | bytes, entry_id: str = "*") -> None:
+async def add(house: DoorStack, publisher: str, token: str | bytes, entry_id: str = "*") -> None:
     await house.redis.xadd(NAMES.incoming(publisher), {"e": token}, id=entry_id)
 
 
-async def told(house: House, publisher: str, after: bytes | str = "-") -> list[dict[bytes, bytes]]:
+async def read_receipts(
+    house: DoorStack, publisher: str, after: bytes | str = "-"
+) -> list[dict[bytes, bytes]]:
     """Return the entries of a publisher's receipt stream."""
     entries = await house.redis.xrange(NAMES.receipts(publisher), min=after)
     return [fields for _, fields in entries]
 
 
-async def recorded(house: House, publisher: str, jws: str) -> None:
+async def wait_until_recorded(house: DoorStack, publisher: str, jws: str) -> None:
     """Wait until the event's ``recorded`` receipt is in the publisher's stream, then advance the publisher's chain."""
     event_hash = parse_jws(jws).hash.encode()
 
     async def has_receipt() -> bool:
-        receipts = await told(house, publisher)
+        receipts = await read_receipts(house, publisher)
         return any(
             receipt[b"hash"] == event_hash and receipt.get(b"outcome") == b"recorded"
             for receipt in receipts
@@ -69,14 +71,14 @@ async def recorded(house: House, publisher: str, jws: str) -> None:
     house.moved(publisher, jws)
 
 
-async def answered(house: House, publisher: str, code: Code) -> dict[str, Any]:
+async def wait_for_problem(house: DoorStack, publisher: str, code: Code) -> dict[str, Any]:
     """Wait for problem details with this code in a publisher's receipt stream and return them."""
     matches: list[dict[str, Any]] = []
 
     async def has_problem() -> bool:
         answers = [
             json.loads(receipt[b"answer"])
-            for receipt in await told(house, publisher)
+            for receipt in await read_receipts(house, publisher)
             if b"answer" in receipt
         ]
         matches[:] = [answer for answer in answers if answer["code"] == code]

@@ -10,7 +10,7 @@ from pydantic import SecretStr
 
 from services.door.app import create_app
 from services.door.settings import DoorSettings
-from tests.door.house import REAL
+from tests.door.stack import REAL
 
 GOLDEN: Final = Path(__file__).with_name("openapi.json")
 

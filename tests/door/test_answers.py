@@ -10,14 +10,14 @@ from typing import Any, Final
 import pytest
 import pytest_asyncio
 
-from tests.door.house import (
+from tests.door.stack import (
     AUTHORITY,
     KEY_REGISTERED,
     UNIT_REGISTERED,
     WAIT,
-    House,
-    deciding,
+    DoorStack,
     payload_of,
+    running_service,
 )
 from thidua.client.receipts import entry_hash
 from thidua.client.validation import form_faults
@@ -33,14 +33,14 @@ LAUNCHED: Final = "thidua.pledges.movement-launched.v1"
 
 
 @pytest_asyncio.fixture(autouse=True, loop_scope="module")
-async def settled(house: House) -> None:
+async def settled(house: DoorStack) -> None:
     """What an earlier test did not wait for is judged, and the publishers go on from there."""
     await until(lambda: judged(house), "units has judged everything")
     await house.heads_from_log()
 
 
 async def test_a_batch_is_answered_event_by_event_and_each_good_one_is_recorded(
-    house: House,
+    house: DoorStack,
 ) -> None:
     good = []
     for _ in range(3):
@@ -66,7 +66,9 @@ async def test_a_batch_is_answered_event_by_event_and_each_good_one_is_recorded(
     assert [told[n]["code"] for n in (1, 3)] == ["JWS_MALFORMED", "KEY_UNKNOWN"]
 
 
-async def test_a_batch_that_is_not_waited_for_says_where_each_receipt_will_be(house: House) -> None:
+async def test_a_batch_that_is_not_waited_for_says_where_each_receipt_will_be(
+    house: DoorStack,
+) -> None:
     event = house.new_unit()
 
     answer = await house.post(json.dumps([event]), wait=None)
@@ -79,7 +81,7 @@ async def test_a_batch_that_is_not_waited_for_says_where_each_receipt_will_be(ho
 
 @pytest.mark.parametrize("body", ["[]", "[1]", '["a"', '[["a"]]', "[" * 5000, '"\\ud800"'])
 async def test_a_body_that_is_no_list_of_events_is_one_named_problem(
-    house: House, body: str
+    house: DoorStack, body: str
 ) -> None:
     answer = await house.post(body)
 
@@ -104,7 +106,7 @@ async def test_a_body_that_is_no_list_of_events_is_one_named_problem(
     ],
 )
 async def test_who_sends_something_else_than_signed_events_is_told_what_came(
-    house: House, body: bytes, given: str
+    house: DoorStack, body: bytes, given: str
 ) -> None:
     told = (await house.post(body)).json()
 
@@ -114,7 +116,7 @@ async def test_who_sends_something_else_than_signed_events_is_told_what_came(
 
 @pytest.mark.parametrize("around", [b"\xef\xbb\xbf%b", b"\n  %b\r\n", b"\xef\xbb\xbf [%b ]\n"])
 async def test_a_byte_order_mark_and_white_space_around_events_harm_nobody(
-    house: House, around: bytes
+    house: DoorStack, around: bytes
 ) -> None:
     event = house.new_unit()
     batch = b"[" in around
@@ -127,7 +129,7 @@ async def test_a_byte_order_mark_and_white_space_around_events_harm_nobody(
 
 
 @pytest.mark.parametrize("coding", ["gzip", "deflate", "br, gzip"])
-async def test_a_compressed_body_is_not_unpacked(house: House, coding: str) -> None:
+async def test_a_compressed_body_is_not_unpacked(house: DoorStack, coding: str) -> None:
     body = gzip.compress(b"0" * 10_000_000)
 
     told = (await house.post(body, content_encoding=coding)).json()
@@ -136,7 +138,7 @@ async def test_a_compressed_body_is_not_unpacked(house: House, coding: str) -> N
     assert (told["path"], told["given"]) == ("Content-Encoding", coding)
 
 
-async def test_a_body_over_the_limit_is_refused_before_it_is_read_whole(house: House) -> None:
+async def test_a_body_over_the_limit_is_refused_before_it_is_read_whole(house: DoorStack) -> None:
     async def endless() -> Any:
         while True:
             yield b"a" * 65_536
@@ -146,7 +148,7 @@ async def test_a_body_over_the_limit_is_refused_before_it_is_read_whole(house: H
     assert (answer.status_code, answer.json()["code"]) == (413, "TOO_LARGE")
 
 
-async def test_the_same_event_again_has_the_same_receipt_and_one_entry(house: House) -> None:
+async def test_the_same_event_again_has_the_same_receipt_and_one_entry(house: DoorStack) -> None:
     event = house.new_unit()
 
     first = await house.send(AUTHORITY, event)
@@ -160,7 +162,9 @@ async def test_the_same_event_again_has_the_same_receipt_and_one_entry(house: Ho
     assert sum(parse_jws(e.jws or b"").hash == wanted for e in await house.entries()) == 1
 
 
-async def test_events_posted_twice_before_they_are_judged_are_recorded_once(house: House) -> None:
+async def test_events_posted_twice_before_they_are_judged_are_recorded_once(
+    house: DoorStack,
+) -> None:
     event = house.new_unit()
 
     answers = await asyncio.gather(*(house.post(event) for _ in range(8)))
@@ -170,7 +174,7 @@ async def test_events_posted_twice_before_they_are_judged_are_recorded_once(hous
     await house.goes_on()
 
 
-async def test_a_refused_event_sent_again_has_the_same_refusal(house: House) -> None:
+async def test_a_refused_event_sent_again_has_the_same_refusal(house: DoorStack) -> None:
     twice = payload_of(await recorded_unit(house))["data"]
     event = house.sign(AUTHORITY, UNIT_REGISTERED, twice, subject=AUTHORITY)
 
@@ -184,7 +188,7 @@ async def test_a_refused_event_sent_again_has_the_same_refusal(house: House) -> 
 
 
 @pytest.mark.parametrize("key", ["id", "hash"])
-async def test_an_idempotency_key_is_the_events_own_id_or_hash(house: House, key: str) -> None:
+async def test_an_idempotency_key_is_the_events_own_id_or_hash(house: DoorStack, key: str) -> None:
     event = house.new_unit()
     given = payload_of(event)["id"] if key == "id" else parse_jws(event).hash
 
@@ -196,7 +200,7 @@ async def test_an_idempotency_key_is_the_events_own_id_or_hash(house: House, key
 
 
 async def test_an_idempotency_key_of_another_event_is_answered_and_nothing_is_stored(
-    house: House,
+    house: DoorStack,
 ) -> None:
     event = house.new_unit()
     tail = await house.log.tail()
@@ -210,7 +214,7 @@ async def test_an_idempotency_key_of_another_event_is_answered_and_nothing_is_st
     assert await house.log.tail() == tail + 1
 
 
-async def test_too_many_events_at_once_are_to_be_split(house: House) -> None:
+async def test_too_many_events_at_once_are_to_be_split(house: DoorStack) -> None:
     answer = await house.post(json.dumps(["a"] * 600))
 
     told = answer.json()
@@ -221,7 +225,7 @@ async def test_too_many_events_at_once_are_to_be_split(house: House) -> None:
 
 
 async def test_a_refused_form_names_every_fault_with_what_is_allowed_and_where_the_type_is_described(
-    house: House,
+    house: DoorStack,
 ) -> None:
     data = {"unit": "SOA", "kind": "nam", "summary": "Báo cáo", "figures": {"khach": "12,5"}}
     event = {"type": REPORT, "subject": "BNV/KHOI-3/2024", "data": data}
@@ -242,7 +246,7 @@ async def test_a_refused_form_names_every_fault_with_what_is_allowed_and_where_t
     assert form_faults({name: described["example"][name] for name in event}) == []
 
 
-async def test_every_fault_of_an_envelope_is_named_at_once(house: House) -> None:
+async def test_every_fault_of_an_envelope_is_named_at_once(house: DoorStack) -> None:
     publisher = house.publishers[AUTHORITY]
     wrong = payload_of(house.new_unit()) | {"id": "", "time": "hôm nay"}
     token = sign(json.dumps(wrong).encode(), publisher.key, publisher.kid)
@@ -253,7 +257,7 @@ async def test_every_fault_of_an_envelope_is_named_at_once(house: House) -> None
     assert [fault["path"] for fault in told["faults"]] == ["/id", "/time"]
 
 
-async def test_who_does_not_wait_is_told_where_to_ask(house: House) -> None:
+async def test_who_does_not_wait_is_told_where_to_ask(house: DoorStack) -> None:
     event = house.new_unit()
 
     answer = await house.post(event, wait=None)
@@ -267,7 +271,7 @@ async def test_who_does_not_wait_is_told_where_to_ask(house: House) -> None:
 
 @pytest.mark.parametrize("prefer", ["wait=x", "respond-async", "wait", "wait=-1", "", "a=1,,b"])
 async def test_a_preference_that_is_not_understood_is_not_waited_for(
-    house: House, prefer: str
+    house: DoorStack, prefer: str
 ) -> None:
     event = house.new_unit()
 
@@ -278,7 +282,7 @@ async def test_a_preference_that_is_not_understood_is_not_waited_for(
 
 
 async def test_what_nobody_judges_in_time_is_pending_and_its_receipt_comes_later(
-    house: House,
+    house: DoorStack,
 ) -> None:
     data = {"title": "Thi đua 2024", "period": "2024", "basis": "QĐ 1"}
     event = house.sign(AUTHORITY, LAUNCHED, data, subject="BNV/KHOI-3/2024")
@@ -291,7 +295,7 @@ async def test_what_nobody_judges_in_time_is_pending_and_its_receipt_comes_later
     assert (waiting.status_code, waiting.json()) == (202, answer.json())
     assert waiting.headers["retry-after"] == answer.headers["retry-after"] == "2"
     await house.goes_on()
-    async with deciding(house, "pledges"):
+    async with running_service(house, "pledges"):
         waiting = await house.post(event)
         house.moved(AUTHORITY, event)
         later = await house.http.get(answer.headers["location"])
@@ -300,7 +304,7 @@ async def test_what_nobody_judges_in_time_is_pending_and_its_receipt_comes_later
     assert later.json()["outcome"] in ("recorded", "refused")
 
 
-async def test_an_answer_that_is_not_in_the_log_can_be_asked_for_later(house: House) -> None:
+async def test_an_answer_that_is_not_in_the_log_can_be_asked_for_later(house: DoorStack) -> None:
     publisher = house.publishers[AUTHORITY]
     ahead = payload_of(house.new_unit()) | {"seq": publisher.heads["units"].seq + 7}
     event = publisher.sign(ahead["type"], AUTHORITY, ahead["data"])
@@ -315,7 +319,7 @@ async def test_an_answer_that_is_not_in_the_log_can_be_asked_for_later(house: Ho
     assert asked.json() == answer.json()
 
 
-async def test_a_receipt_names_the_very_bytes_that_stand_in_the_log(house: House) -> None:
+async def test_a_receipt_names_the_very_bytes_that_stand_in_the_log(house: DoorStack) -> None:
     event = await recorded_unit(house)
 
     told = (await house.http.get(f"/v1/receipts/{parse_jws(event).hash}")).json()
@@ -327,13 +331,13 @@ async def test_a_receipt_names_the_very_bytes_that_stand_in_the_log(house: House
 
 
 @pytest.mark.parametrize("given", ["x", event_hash(b"never sent"), "%00", "é" * 100])
-async def test_a_receipt_of_what_was_never_sent_is_unknown(house: House, given: str) -> None:
+async def test_a_receipt_of_what_was_never_sent_is_unknown(house: DoorStack, given: str) -> None:
     answer = await house.http.get(f"/v1/receipts/{given}")
 
     assert (answer.status_code, answer.json()["code"]) == (404, "RECEIPT_UNKNOWN")
 
 
-async def test_a_keys_heads_are_found_under_its_name_with_slashes(house: House) -> None:
+async def test_a_keys_heads_are_found_under_its_name_with_slashes(house: DoorStack) -> None:
     signer = house.publisher("BNV", Algorithm.EDDSA, kid="BNV/phong/2026-1")
     signer.source = f"/authorities/{AUTHORITY}"
     new = house.sign(AUTHORITY, KEY_REGISTERED, house.registration(signer), subject=AUTHORITY)
@@ -353,13 +357,13 @@ async def test_a_keys_heads_are_found_under_its_name_with_slashes(house: House) 
     assert payload_of(event)["prev"] == EMPTY_HASH
 
 
-async def test_who_asks_only_for_one_service_that_is_none_is_told_so(house: House) -> None:
+async def test_who_asks_only_for_one_service_that_is_none_is_told_so(house: DoorStack) -> None:
     answer = await house.http.get("/v1/keys/BNV/root/head", params={"service": "archive"})
 
     assert 400 <= answer.status_code < 500
 
 
-async def test_the_status_counts_what_waits_in_each_inbox(house: House) -> None:
+async def test_the_status_counts_what_waits_in_each_inbox(house: DoorStack) -> None:
     status = (await house.http.get("/v1/status")).json()
 
     assert (status["origin"], status["sandbox"], status["gate"]) == (
@@ -370,14 +374,14 @@ async def test_the_status_counts_what_waits_in_each_inbox(house: House) -> None:
     assert set(status["inboxes"]) == {"units", "ballots", "pledges"}
 
 
-async def test_a_real_log_takes_no_arrival_from_anybody(house: House) -> None:
+async def test_a_real_log_takes_no_arrival_from_anybody(house: DoorStack) -> None:
     answer = await house.post(house.new_unit(), thidua_arrival="2020-01-01T00:00:00Z")
 
     assert (answer.status_code, answer.json()["path"]) == (400, "Thidua-Arrival")
 
 
 async def test_a_method_that_an_address_does_not_take_is_named_with_those_it_takes(
-    house: House,
+    house: DoorStack,
 ) -> None:
     answer = await house.http.request("PUT", "/v1/events", content=b"{}")
 
@@ -385,15 +389,15 @@ async def test_a_method_that_an_address_does_not_take_is_named_with_those_it_tak
     assert (answer.json()["given"], answer.json()["expected"]) == ("PUT", "POST")
 
 
-async def recorded_unit(house: House) -> str:
+async def recorded_unit(house: DoorStack) -> str:
     event = house.new_unit()
     assert (await house.send(AUTHORITY, event)).json()["outcome"] == "recorded"
     return event
 
 
-async def judged(house: House) -> bool:
+async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
-async def known(house: House, receipt: str) -> bool:
+async def known(house: DoorStack, receipt: str) -> bool:
     return (await house.http.get(receipt)).status_code == 200

@@ -11,13 +11,13 @@ from typing import Any, Final, Literal
 
 import pytest
 
-from tests.door.house import (
+from tests.door.stack import (
     AUTHORITY,
     CYCLE,
     KEY_REGISTERED,
     REPORT,
     WAIT,
-    House,
+    DoorStack,
     payload_of,
 )
 from thidua.client.door_client import Publisher
@@ -37,7 +37,7 @@ ENGLISH: Final = re.compile(
     r"\b(the|other|another|should|value|text|bytes|input|required|not)\b", re.IGNORECASE
 )
 
-Make = Callable[[House], Awaitable[str]]
+Make = Callable[[DoorStack], Awaitable[str]]
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ def row(name: str, code: Code, in_log: Any = "no", publisher: str = "SOC", **say
     return keep
 
 
-def raw(house: House, payload: bytes, *, publisher: str = "SOC", **header: Any) -> str:
+def raw(house: DoorStack, payload: bytes, *, publisher: str = "SOC", **header: Any) -> str:
     """Bytes signed as they are, under a header of our own."""
     signer = house.publishers[publisher]
     members = {"alg": signer.key.alg, "kid": signer.kid, "typ": TYP, **header}
@@ -76,7 +76,7 @@ def raw(house: House, payload: bytes, *, publisher: str = "SOC", **header: Any) 
     return f"{signing_input}.{encode_base64url(signer.key.sign(signing_input.encode()))}"
 
 
-def payload(house: House, **changed: Any) -> dict[str, Any]:
+def payload(house: DoorStack, **changed: Any) -> dict[str, Any]:
     return payload_of(house.signed("SOC", **changed))
 
 
@@ -84,70 +84,70 @@ def payload(house: House, **changed: Any) -> dict[str, Any]:
 
 
 @row("no JWS", Code.JWS_MALFORMED, expected="three parts and two dots", given="0 dots")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return "xin-chao"
 
 
 @row("an empty text", Code.JWS_MALFORMED, expected="three parts and two dots")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return ""
 
 
 @row("padding in base64url", Code.JWS_MALFORMED, path="signature")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC") + "="
 
 
 @row("oversize", Code.TOO_LARGE, expected="at most 64000 bytes", given="64001 bytes")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return "a" * 64_001
 
 
 @row("duplicate members", Code.DUPLICATE_MEMBER, path="subject")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     text = json.dumps(payload(house))
     return raw(house, f'{text[:-1]}, "subject": "{CYCLE}"}}'.encode())
 
 
 @row("no JSON", Code.JSON_INVALID, expected="JSON")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, b"{'id': 1}")
 
 
 @row("not UTF-8", Code.JSON_INVALID, expected="UTF-8")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, '{"id": "Hòa"}'.encode("latin-1"))
 
 
 @row("a decimal number", Code.JSON_INVALID, path="/data/points")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, json.dumps(payload(house, data={"points": 1.5})).encode())
 
 
 @row("a lone surrogate", Code.JSON_INVALID)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     text = json.dumps(payload(house, data={"note": "half"}))
     return raw(house, text.replace("half", "\\ud800").encode())
 
 
 @row("nested 10,000 deep", Code.NESTING_TOO_DEEP, expected="at most 64 levels")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     text = json.dumps(payload(house, data=None))
     return raw(house, f'{text[:-1]}, "data": {"[" * 10_000}{"]" * 10_000}}}'.encode())
 
 
 @row("a header with one member more", Code.HEADER_INVALID, expected="exactly alg, kid, typ")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, json.dumps(payload(house)).encode(), crit=["b64"])
 
 
 @row("alg none", Code.HEADER_INVALID, path="header/alg", given="'none'")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, json.dumps(payload(house)).encode(), alg="none")
 
 
 @row("another typ", Code.HEADER_INVALID, path="header/typ", expected=TYP)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, json.dumps(payload(house)).encode(), typ="JWT")
 
 
@@ -155,13 +155,13 @@ async def _(house: House) -> str:
 
 
 @row("an unknown key", Code.KEY_UNKNOWN, retryable=True)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     stranger = house.publisher("SOC", Algorithm.ES256, kid="SOC/chua-dang-ky")
     return stranger.sign(REPORT, CYCLE, {"unit": "SOC", "kind": "yearly"}, time=house.now)
 
 
 @row("a revoked key", Code.KEY_EXPIRED, publisher="SOE")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     old = await second_key(house, "SOE/cu")
     revoked = {"kid": old.kid, "reason": "Thay máy chủ"}
     told = await authority(house, "thidua.units.key-revoked.v1", revoked)
@@ -170,7 +170,7 @@ async def _(house: House) -> str:
 
 
 @row("a key that only prepares", Code.KEY_PREPARES, publisher="SOE", given=REPORT)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     clerk = house.publisher("SOE", Algorithm.ES256, kid="SOE/van-thu")
     asked = {**house.registration(clerk), "use": "prepare"}
     told = await authority(house, "thidua.units.key-registered.v2", asked)
@@ -179,7 +179,7 @@ async def _(house: House) -> str:
 
 
 @row("a bad signature", Code.SIGNATURE_INVALID, retryable=False)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     signing_input, _, _ = house.signed("SOC").rpartition(".")
     _, _, other = house.signed("SOC", id="another").rpartition(".")
     return f"{signing_input}.{other}"
@@ -190,7 +190,7 @@ async def _(house: House) -> str:
     Code.SIGNATURE_INVALID,
     expected="alg RS256, as the key is registered",
 )
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return raw(house, json.dumps(payload(house)).encode(), alg="EdDSA")
 
 
@@ -201,7 +201,7 @@ async def _(house: House) -> str:
     given="so.khac.vn/p0",
     expected="sandbox/three-2023",
 )
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", aud="so.khac.vn/p0")
 
 
@@ -212,34 +212,34 @@ async def _(house: House) -> str:
     given="/units/SOA",
     expected="/units/SOC",
 )
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", source="/units/SOA")
 
 
 @row("a service's own key", Code.SOURCE_WRONG, given="/services/units")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     key = house.founding.services["units"]
     body = json.dumps(payload(house, source="/services/units"))
     return sign(body.encode(), key, "services/units")
 
 
 @row("a type of no service", Code.TYPE_UNKNOWN_SERVICE, path="/type", given=FOREIGN)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", type=FOREIGN)
 
 
 @row("an envelope without its time", Code.ENVELOPE_INVALID, path="/time")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", time=None)
 
 
 @row("an envelope with one member more", Code.ENVELOPE_INVALID, path="/traceparent")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", traceparent="00-1")
 
 
 @row("seq as a text", Code.ENVELOPE_INVALID, path="/seq", given="str")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", seq="1")
 
 
@@ -247,17 +247,17 @@ async def _(house: House) -> str:
 
 
 @row("a gap in the chain", Code.CHAIN_EXPECTED, retryable=True)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", seq=house.publishers["SOC"].heads["units"].seq + 5)
 
 
 @row("another event before it", Code.CHAIN_EXPECTED, retryable=True)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", prev=event_hash(b"another"))
 
 
 @row("a fork", Code.CHAIN_FORK, retryable=False)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.signed("SOC", seq=1, prev=event_hash(b""))
 
 
@@ -265,43 +265,43 @@ async def _(house: House) -> str:
 
 
 @row("a member is missing", Code.SCHEMA_INVALID, "said", path="/data/kind")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", REPORT, {"unit": "SOC", "summary": SECRET})
 
 
 @row("a value of another kind", Code.SCHEMA_INVALID, "said", path="/data/unit")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", REPORT, {"unit": [SECRET], "kind": "yearly"})
 
 
 @row("data that is no object", Code.SCHEMA_INVALID, "said", path="/data")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", REPORT, SECRET)
 
 
 @row("a subject of the other kind", Code.SCHEMA_INVALID, "said", path="/subject")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOC", "kind": "yearly", "summary": SECRET}
     return house.sign("SOC", REPORT, data, subject=AUTHORITY)
 
 
 @row("a person's name where none may be", Code.SCHEMA_INVALID, "said", path="/data/nguoi_ky")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", REPORT, {"unit": "SOC", "kind": "yearly", "nguoi_ky": SECRET})
 
 
 @row("a person's name as a member's name", Code.SCHEMA_INVALID, "said", path="/data/*")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", REPORT, {"unit": "SOC", "kind": "yearly", SECRET: "ký thay"})
 
 
 @row("an unknown type under a known service", Code.TYPE_UNKNOWN, "said", path="/type")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     return house.sign("SOC", "thidua.units.report-burnt.v1", {"name": SECRET})
 
 
 @row("text that is not NFC", Code.TEXT_NOT_NFC, "said", path="/data/summary")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     summary = unicodedata.normalize("NFD", SECRET)
     return house.sign("SOC", REPORT, {"unit": "SOC", "kind": "yearly", "summary": summary})
 
@@ -310,13 +310,13 @@ async def _(house: House) -> str:
 
 
 @row("past the deadline", Code.DEADLINE_PASSED, "refused", "SOD", retryable=False)
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOD", "aims": [{"title": "co"}]}
     return house.sign("SOD", "thidua.units.participation-registered.v1", data)
 
 
 @row("a state that forbids it", Code.STATE_FORBIDS, "refused", "SOA")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     rulebook = next(
         payload_of((entry.jws or b"").decode())["data"]
         for entry in await house.entries()
@@ -326,44 +326,44 @@ async def _(house: House) -> str:
 
 
 @row("not a member", Code.NOT_MEMBER, "refused", "SOE")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOE", "aims": [{"title": "co"}]}
     return house.sign("SOE", "thidua.units.participation-registered.v1", data)
 
 
 @row("scoring one's own unit", Code.SELF_SCORING, "refused", "SOB")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOB", "team": "t2", "findings": []}
     return house.sign("SOB", "thidua.units.cross-check-recorded.v1", data)
 
 
 @row("a role that the publisher does not hold", Code.ROLE_REQUIRED, "refused")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOA", "kind": "yearly"}
     return house.sign("SOC", REPORT, data)
 
 
 @row("a cycle that was never opened", Code.CYCLE_UNKNOWN, "refused")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     data = {"unit": "SOC", "kind": "yearly"}
     return house.sign("SOC", REPORT, data, subject="BNV/KHOI-3/1999")
 
 
 @row("the same id with other content", Code.DUPLICATE_ID, "refused", "SOA")
-async def _(house: House) -> str:
+async def _(house: DoorStack) -> str:
     first = house.sign("SOA", REPORT, {"unit": "SOA", "kind": "half-year"})
     assert (await house.send("SOA", first)).status_code == 200
     data = {"unit": "SOA", "kind": "half-year", "summary": "Nội dung khác"}
     return house.sign("SOA", REPORT, data, event_id=payload_of(first)["id"])
 
 
-async def authority(house: House, wire_type: str, data: dict[str, Any]) -> dict[str, Any]:
+async def authority(house: DoorStack, wire_type: str, data: dict[str, Any]) -> dict[str, Any]:
     jws = house.sign(AUTHORITY, wire_type, data, subject=AUTHORITY)
     told: dict[str, Any] = (await house.send(AUTHORITY, jws)).json()
     return told
 
 
-async def second_key(house: House, kid: str) -> Publisher:
+async def second_key(house: DoorStack, kid: str) -> Publisher:
     publisher = house.publisher("SOE", Algorithm.ES256, kid=kid)
     told = await authority(house, KEY_REGISTERED, house.registration(publisher))
     assert told["outcome"] == "recorded", told
@@ -371,7 +371,7 @@ async def second_key(house: House, kid: str) -> Publisher:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
-async def test_bad_input_is_named_and_harms_nobody_else(year: House, row: Row) -> None:
+async def test_bad_input_is_named_and_harms_nobody_else(year: DoorStack, row: Row) -> None:
     await year.heads_from_log()
     bad = await row.make(year)
     other = "SOA" if row.publisher == "SOB" else "SOB"
@@ -408,7 +408,7 @@ async def test_bad_input_is_named_and_harms_nobody_else(year: House, row: Row) -
 
 @pytest.mark.parametrize("dry", ["", "?dry_run=true"])
 async def test_a_sandbox_plays_nothing_before_what_its_subject_has_seen(
-    year: House, dry: str
+    year: DoorStack, dry: str
 ) -> None:
     await year.heads_from_log()
     late = replace_me(year, "SOB")
@@ -422,7 +422,7 @@ async def test_a_sandbox_plays_nothing_before_what_its_subject_has_seen(
 
 
 async def test_who_dates_an_event_today_in_a_sandbox_of_long_ago_makes_nobody_late(
-    year: House,
+    year: DoorStack,
 ) -> None:
     await year.heads_from_log()
     today = year.publishers["SOB"].sign(REPORT, CYCLE, {"unit": "SOB", "kind": "half-year"})
@@ -436,7 +436,7 @@ async def test_who_dates_an_event_today_in_a_sandbox_of_long_ago_makes_nobody_la
     await year.goes_on()
 
 
-def replace_me(house: House, code: str) -> str:
+def replace_me(house: DoorStack, code: str) -> str:
     """A report that the unit may send as often as it likes."""
     return house.sign(code, REPORT, {"unit": code, "kind": "half-year"})
 
@@ -458,7 +458,7 @@ def assert_problem(problem: dict[str, Any], row: Row, status: int) -> None:
     assert {name: problem[name] for name in row.says} == row.says
 
 
-async def keys_with(house: House, text: str) -> set[str]:
+async def keys_with(house: DoorStack, text: str) -> set[str]:
     """Every key of the store, but for the erasable one, in which a text stands in whatever form."""
     forms = {unicodedata.normalize(form, text) for form in ("NFC", "NFD")}
     wanted = {form.encode() for form in forms} | {json.dumps(form)[1:-1].encode() for form in forms}

@@ -11,20 +11,20 @@ import pytest_asyncio
 import redis
 from redis.exceptions import ResponseError
 
-from services.door.redis_streams import MOST, MOST_BYTES, MOST_PENDING
+from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM_BYTES
 from services.tools.operations.redis_access import LAST_ID, Access, NotGrantedError, NotKeptError
 from tests.door.direct import (
     APPOINTED,
     GRANTED,
     add,
-    answered,
-    appointed,
-    let_in,
-    recorded,
-    say,
-    told,
+    grant_direct_access,
+    read_receipts,
+    sign_appointment,
+    submit_as_authority,
+    wait_for_problem,
+    wait_until_recorded,
 )
-from tests.door.house import NAMES, REAL, House, a_house, deciding
+from tests.door.stack import NAMES, REAL, DoorStack, running_service, running_stack
 from thidua.refusals import Code
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
@@ -41,16 +41,16 @@ DIGEST = "ab" * 32
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def direct(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
+async def direct(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorStack]:
     """A real log in which two units have keys and may publish straight into Redis."""
     folder = tmp_path_factory.mktemp("direct")
-    async with a_house(folder, origin=REAL, judges=("units",)) as house:
+    async with running_stack(folder, origin=REAL, judges=("units",)) as house:
         for code in (ONE, TWO):
-            await let_in(house, code)
+            await grant_direct_access(house, code)
         yield house
 
 
-async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: House) -> None:
+async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: DoorStack) -> None:
     await add(direct, TWO, "rác", LAST_ID.decode())
 
     async def drained() -> bool:
@@ -62,23 +62,25 @@ async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: House)
     # This server keeps no ACL file, and a right that does not last is said to be one.
     with pytest.raises(NotKeptError):
         await Access(direct.redis).grant(TWO, DIGEST)
-    jws = appointed(direct, TWO)
+    jws = sign_appointment(direct, TWO)
     await add(direct, TWO, jws)
-    await recorded(direct, TWO, jws)
+    await wait_until_recorded(direct, TWO, jws)
 
 
-async def test_an_authoritys_event_is_not_taken_from_a_units_stream(direct: House) -> None:
+async def test_an_authoritys_event_is_not_taken_from_a_units_stream(direct: DoorStack) -> None:
     jws = direct.new_unit()
     await add(direct, TWO, jws)
 
     async def said() -> bool:
-        return any(parse_jws(jws).hash.encode() == one[b"hash"] for one in await told(direct, TWO))
+        return any(
+            parse_jws(jws).hash.encode() == one[b"hash"] for one in await read_receipts(direct, TWO)
+        )
 
     await until(said, "no answer")
     assert await direct.entry_of(jws) is None
 
 
-async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: House) -> None:
+async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: DoorStack) -> None:
     over = threading.Event()
 
     def flood() -> None:
@@ -91,7 +93,7 @@ async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: House) -> 
 
     flooding = asyncio.create_task(asyncio.to_thread(flood))
     try:
-        await answered(direct, ONE, Code.BUSY)
+        await wait_for_problem(direct, ONE, Code.BUSY)
         for _ in range(5):
             await direct.goes_on()
     finally:
@@ -100,23 +102,23 @@ async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: House) -> 
 
     async def within() -> bool:
         held = await direct.redis.memory_usage(NAMES.incoming(ONE))
-        return (held or 0) < MOST_BYTES
+        return (held or 0) < MAX_STREAM_BYTES
 
     await until(within, "the flood stays")
-    jws = appointed(direct, ONE)
+    jws = sign_appointment(direct, ONE)
     await add(direct, ONE, jws)
-    await recorded(direct, ONE, jws)
+    await wait_until_recorded(direct, ONE, jws)
 
 
 async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_service_is_behind(
     tmp_path: Path,
 ) -> None:
-    async with a_house(tmp_path, origin=REAL) as house:
-        async with deciding(house, "units"):
-            await let_in(house, ONE)
+    async with running_stack(tmp_path, origin=REAL) as house:
+        async with running_service(house, "units"):
+            await grant_direct_access(house, ONE)
         signed = []
-        for _ in range(MOST_PENDING + 200):
-            signed.append(appointed(house, ONE))
+        for _ in range(MAX_INBOX_BACKLOG + 200):
+            signed.append(sign_appointment(house, ONE))
             house.moved(ONE, signed[-1])
         async with house.redis.pipeline(transaction=False) as many:
             for jws in signed:
@@ -124,7 +126,7 @@ async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_servic
             await many.execute()
 
         async def full() -> bool:
-            return await house.log.pending("units") > MOST_PENDING
+            return await house.log.pending("units") > MAX_INBOX_BACKLOG
 
         await until(full, "nothing was drained")
 
@@ -132,13 +134,13 @@ async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_servic
             return bool(house.app.state.draining.faults())
 
         await until(told_why, "nobody says why nothing is drained")
-        assert await house.log.pending("units") <= MOST_PENDING + MOST
-        assert await house.redis.xlen(NAMES.incoming(ONE)) >= 200 - MOST
-        async with deciding(house, "units"):
+        assert await house.log.pending("units") <= MAX_INBOX_BACKLOG + MAX_BATCH
+        assert await house.redis.xlen(NAMES.incoming(ONE)) >= 200 - MAX_BATCH
+        async with running_service(house, "units"):
             last = parse_jws(signed[-1]).hash.encode()
 
             async def recorded_all() -> bool:
-                return any(one[b"hash"] == last for one in await told(house, ONE))
+                return any(one[b"hash"] == last for one in await read_receipts(house, ONE))
 
             await until(recorded_all, "the last one was not recorded")
         recorded_ones = [entry for entry in await house.entries() if entry.is_recorded]
@@ -147,7 +149,7 @@ async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_servic
         ) == len(signed)
 
 
-async def test_receipts_are_the_latest_thousand(direct: House) -> None:
+async def test_receipts_are_the_latest_thousand(direct: DoorStack) -> None:
     async with direct.redis.pipeline(transaction=False) as many:
         for number in range(1500):
             many.xadd(NAMES.incoming(TWO), {"e": f"rác {number}"})
@@ -160,8 +162,10 @@ async def test_receipts_are_the_latest_thousand(direct: House) -> None:
     assert 1000 <= await direct.redis.xlen(NAMES.receipts(TWO)) <= 1100
 
 
-async def test_revoked_a_stream_is_drained_no_more_and_granted_again_it_is(direct: House) -> None:
-    await say(direct, REVOKED, {"unit": TWO, "reason": "Đổi hệ thống"})
+async def test_revoked_a_stream_is_drained_no_more_and_granted_again_it_is(
+    direct: DoorStack,
+) -> None:
+    await submit_as_authority(direct, REVOKED, {"unit": TWO, "reason": "Đổi hệ thống"})
     with pytest.raises(NotGrantedError):
         await Access(direct.redis).grant(TWO, DIGEST)
     draining = direct.app.state.draining
@@ -170,16 +174,16 @@ async def test_revoked_a_stream_is_drained_no_more_and_granted_again_it_is(direc
         return not draining.followers[TWO].subscriber.running
 
     await until(left, "it is still followed")
-    jws = appointed(direct, TWO)
+    jws = sign_appointment(direct, TWO)
     await add(direct, TWO, jws)
     await direct.goes_on()
     assert await direct.redis.xlen(NAMES.incoming(TWO)) == 1
     assert await direct.entry_of(jws) is None
-    await say(direct, GRANTED, {"unit": TWO, "basis": "QĐ 4"})
-    await recorded(direct, TWO, jws)
+    await submit_as_authority(direct, GRANTED, {"unit": TWO, "basis": "QĐ 4"})
+    await wait_until_recorded(direct, TWO, jws)
 
 
-async def test_a_unit_without_access_is_not_followed(direct: House) -> None:
+async def test_a_unit_without_access_is_not_followed(direct: DoorStack) -> None:
     await add(direct, "SOC", "rác")
     await direct.goes_on()
     assert set(direct.app.state.draining.followers) == {ONE, TWO}

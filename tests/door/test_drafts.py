@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 import pytest_asyncio
 
-from services.door.drafts import DAYS, MOST
-from tests.door.house import AUTHORITY, NAMES, REPORT, House
+from services.door.drafts import MAX_DRAFTS, RETENTION_DAYS
+from tests.door.stack import AUTHORITY, NAMES, REPORT, DoorStack
 from thidua.client.evidence import RequestStatement, say
 from thidua.client.key_request import KeyRequest
 from thidua.signing import Algorithm, SigningKey
@@ -36,7 +36,7 @@ FORM: Final = {
 class Person:
     """Somebody with a key of a unit, at the door."""
 
-    house: House
+    house: DoorStack
     kid: str
     key: SigningKey
 
@@ -66,23 +66,23 @@ class Person:
         return drafts
 
 
-def holder(house: House, publisher: Publisher) -> Person:
+def holder(house: DoorStack, publisher: Publisher) -> Person:
     return Person(house, publisher.kid, publisher.key)
 
 
 @pytest.fixture
-def head(year: House) -> Person:
+def head(year: DoorStack) -> Person:
     """Who signs for the unit SOA."""
     return holder(year, year.publishers["SOA"])
 
 
 @pytest_asyncio.fixture(loop_scope="module")
-async def clerk(year: House) -> Person:
+async def clerk(year: DoorStack) -> Person:
     """Who prepares for SOA, with a key that signs nothing."""
     return await registered(year, f"SOA/{uuid.uuid4().hex[:8]}")
 
 
-async def registered(year: House, kid: str) -> Person:
+async def registered(year: DoorStack, kid: str) -> Person:
     key = SigningKey.generate(Algorithm.ES256)
     asked = KeyRequest.of(
         key, origin=year.founding.origin, owner="/units/SOA", kid=kid, use="prepare"
@@ -91,7 +91,7 @@ async def registered(year: House, kid: str) -> Person:
     return Person(year, kid, key)
 
 
-async def says(year: House, who: str, wire_type: str, data: Any, subject: str) -> None:
+async def says(year: DoorStack, who: str, wire_type: str, data: Any, subject: str) -> None:
     answer = await year.send(who, year.sign(who, wire_type, data, subject=subject))
     assert answer.json()["outcome"] == "recorded", answer.text
 
@@ -144,7 +144,7 @@ async def test_a_draft_that_the_door_has_lost_is_handed_over_again_as_it_is(cler
 
 
 async def test_once_its_event_is_recorded_a_draft_is_gone_and_cannot_come_back(
-    year: House, head: Person, clerk: Person
+    year: DoorStack, head: Person, clerk: Person
 ) -> None:
     name = str(uuid.uuid4())
     await clerk.ask("PUT", name, FORM)
@@ -160,7 +160,7 @@ async def test_once_its_event_is_recorded_a_draft_is_gone_and_cannot_come_back(
 
 
 async def test_drafts_are_their_units_alone_and_a_revoked_key_reads_and_writes_none(
-    year: House, head: Person
+    year: DoorStack, head: Person
 ) -> None:
     leaver = await registered(year, "SOA/leaver")
     name = str(uuid.uuid4())
@@ -179,30 +179,30 @@ async def test_drafts_are_their_units_alone_and_a_revoked_key_reads_and_writes_n
     await head.ask("DELETE", name)
 
 
-async def test_a_unit_fills_its_own_places_and_no_more(year: House, head: Person) -> None:
+async def test_a_unit_fills_its_own_places_and_no_more(year: DoorStack, head: Person) -> None:
     other = holder(year, year.publishers["SOB"])
     large = {**FORM, "fields": [["summary", "x" * 59_000]]}
-    names = [str(uuid.uuid4()) for _ in range(MOST + 1)]
+    names = [str(uuid.uuid4()) for _ in range(MAX_DRAFTS + 1)]
     told = [(await other.ask("PUT", name, large)).status_code for name in names]
     assert told == [200] * 16 + [413] * 5, "a million bytes in all"
     for name in names[:16]:
         await other.ask("DELETE", name)
 
     told = [(await other.ask("PUT", name, FORM)).status_code for name in names]
-    assert told == [200] * MOST + [413]
+    assert told == [200] * MAX_DRAFTS + [413]
     full = await other.ask("PUT", names[-1], FORM)
     assert full.json()["code"] == "DRAFTS_FULL"
     assert (await head.ask("PUT", names[-1], FORM)).status_code == 200
     again = {**FORM, "after": 1}
     assert (await other.ask("PUT", names[0], again)).status_code == 200, "a full unit still edits"
     for place in await kept(year, "units/SOB"):
-        assert 0 < await year.redis.ttl(place) <= DAYS * 86_400
-    for name in names[:MOST]:
+        assert 0 < await year.redis.ttl(place) <= RETENTION_DAYS * 86_400
+    for name in names[:MAX_DRAFTS]:
         await other.ask("DELETE", name)
     await head.ask("DELETE", names[-1])
 
 
-async def test_a_statement_is_good_for_its_own_request_only(year: House, clerk: Person) -> None:
+async def test_a_statement_is_good_for_its_own_request_only(year: DoorStack, clerk: Person) -> None:
     name = str(uuid.uuid4())
     wrong = [
         ({"request": f"GET /v1/drafts/{name}"}, "REQUEST_INVALID"),
@@ -220,6 +220,6 @@ async def test_a_statement_is_good_for_its_own_request_only(year: House, clerk: 
     assert await clerk.sees() == []
 
 
-async def kept(year: House, owner: str) -> list[str]:
-    places = [NAMES.draft(owner, place) for place in range(MOST)]
+async def kept(year: DoorStack, owner: str) -> list[str]:
+    places = [NAMES.draft(owner, place) for place in range(MAX_DRAFTS)]
     return [place for place in places if await year.redis.exists(place)]

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.door.house import AUTHORITY, REAL, House, a_house, deciding
+from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
 from tests.door.test_bad_input import ROWS, SECRET, Row, keys_with, opened
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws
@@ -21,7 +21,7 @@ PLACE = {"position", "entry_hash"}
 MOMENT = {"rx", "received", "hash", "dry_run"}
 
 
-async def rehearse(house: House, body: str, **headers: str) -> Any:
+async def rehearse(house: DoorStack, body: str, **headers: str) -> Any:
     house.http.params = {"dry_run": "true"}
     try:
         return await house.post(body, **headers)
@@ -31,7 +31,7 @@ async def rehearse(house: House, body: str, **headers: str) -> Any:
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
 async def test_a_dry_run_is_refused_in_the_very_words_of_the_real_way(
-    year: House, row: Row
+    year: DoorStack, row: Row
 ) -> None:
     await year.heads_from_log()
     bad = await row.make(year)
@@ -49,7 +49,7 @@ async def test_a_dry_run_is_refused_in_the_very_words_of_the_real_way(
     await year.goes_on()
 
 
-async def test_a_good_event_would_be_recorded_and_is_not(year: House) -> None:
+async def test_a_good_event_would_be_recorded_and_is_not(year: DoorStack) -> None:
     await year.heads_from_log()
     event = year.new_unit()
     before = await year.log.tail(), await year.log.chains(), await year.log.heads()
@@ -70,7 +70,7 @@ async def test_a_good_event_would_be_recorded_and_is_not(year: House) -> None:
     assert (await year.send(AUTHORITY, event)).json()["outcome"] == "recorded"
 
 
-async def test_what_stands_in_the_log_is_told_by_its_receipt(year: House) -> None:
+async def test_what_stands_in_the_log_is_told_by_its_receipt(year: DoorStack) -> None:
     await year.heads_from_log()
     event = year.new_unit()
     real = await year.send(AUTHORITY, event)
@@ -80,7 +80,7 @@ async def test_what_stands_in_the_log_is_told_by_its_receipt(year: House) -> Non
     assert tried.json() == {**real.json(), "dry_run": True}
 
 
-async def test_each_event_of_a_batch_is_tried_on_the_state_as_it_is(year: House) -> None:
+async def test_each_event_of_a_batch_is_tried_on_the_state_as_it_is(year: DoorStack) -> None:
     await year.heads_from_log()
     first = year.new_unit()
     year.moved(AUTHORITY, first)
@@ -97,7 +97,7 @@ async def test_each_event_of_a_batch_is_tried_on_the_state_as_it_is(year: House)
     await year.goes_on()
 
 
-async def test_an_event_that_was_tried_leaves_no_value_in_any_store(year: House) -> None:
+async def test_an_event_that_was_tried_leaves_no_value_in_any_store(year: DoorStack) -> None:
     await year.heads_from_log()
     event = year.signed("SOC", data={"unit": "SOC", "kind": "yearly", "nguoi_ky": SECRET})
 
@@ -113,20 +113,20 @@ async def test_an_event_that_was_tried_leaves_no_value_in_any_store(year: House)
 async def test_while_a_service_is_away_its_dry_runs_are_busy_and_others_are_answered(
     tmp_path: Path,
 ) -> None:
-    async with a_house(tmp_path, origin=REAL) as house:
+    async with running_stack(tmp_path, origin=REAL) as house:
         event = house.new_unit()
 
         tried = await rehearse(house, event, prefer="wait=1")
 
         assert (tried.status_code, tried.json()["code"]) == (503, "BUSY")
         assert int(tried.headers["retry-after"]) > 0
-        async with deciding(house, "units"):
+        async with running_service(house, "units"):
             assert (await rehearse(house, event)).json()["outcome"] == "recorded"
             assert (await house.send(AUTHORITY, event)).json()["outcome"] == "recorded"
 
 
 async def test_a_dry_run_on_a_closed_log_is_answered_so(tmp_path: Path) -> None:
-    async with a_house(tmp_path, origin=REAL) as house:
+    async with running_stack(tmp_path, origin=REAL) as house:
         await house.log.open_gate("another run")
 
         tried = await rehearse(house, house.new_unit())

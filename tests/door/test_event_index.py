@@ -9,10 +9,10 @@ import pytest
 import pytest_asyncio
 
 from services.door import log_reader, recent_events
-from services.door.event_index import Placed, Places
+from services.door.event_index import EventIndex, IndexedEvent
 from services.door.log_reader import PAGE, LogReader
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
-from tests.door.house import AUTHORITY, NAMES, House
+from tests.door.stack import AUTHORITY, NAMES, DoorStack
 from thidua.client.receipts import hash_in
 from thidua.log import read_entry
 from thidua.log.entry_index import EntryIndex
@@ -98,9 +98,12 @@ async def test_a_publishers_entries_are_found_page_by_page_and_a_services_are_no
         after = page[-1]
 
     assert mine == list(range(1, len(signed.entries) + 1))
-    places = Places(client, NAMES)
+    places = EventIndex(client, NAMES)
     end = len(signed.entries)
-    assert await places.add(end, [Placed("B" * 43, ""), Placed("C" * 43, "LCA")]) == end + 2
+    assert (
+        await places.add(end, [IndexedEvent("B" * 43, ""), IndexedEvent("C" * 43, "LCA")])
+        == end + 2
+    )
     assert await places.positions_by_publisher("LCA", 0, 9) == [end + 2]
     assert set(await client.keys(NAMES.entries("*"))) == {
         NAMES.entries(one).encode() for one in (authority, "LCA")
@@ -162,7 +165,7 @@ async def test_a_door_that_has_read_more_than_there_is_any_more_does_not_wait_fo
 
 
 async def test_a_place_that_another_event_took_answers_for_nobody_and_keeps_nobody_out(
-    house: House,
+    house: DoorStack,
 ) -> None:
     event = house.new_unit()
     event_hash = parse_jws(event).hash
@@ -176,7 +179,7 @@ async def test_a_place_that_another_event_took_answers_for_nobody_and_keeps_nobo
 
 
 async def test_an_event_from_long_ago_has_the_same_answer_and_no_second_entry(
-    house: House, monkeypatch: pytest.MonkeyPatch
+    house: DoorStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(recent_events, "LATEST", 1)
     first = house.new_unit()
@@ -201,22 +204,22 @@ async def test_an_event_from_long_ago_has_the_same_answer_and_no_second_entry(
     assert await house.log.tail() == ends
 
 
-async def judged(house: House) -> bool:
+async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
 async def test_nobody_is_asked_about_the_next_event_of_a_chain(
-    house: House, monkeypatch: pytest.MonkeyPatch
+    house: DoorStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked: list[str] = []
-    find = Places.find
+    find = EventIndex.find
 
-    async def counted(places: Places, wanted: Any) -> dict[str, int]:
+    async def counted(places: EventIndex, wanted: Any) -> dict[str, int]:
         wanted = list(wanted)
         asked.extend(wanted)
         return await find(places, wanted)
 
-    monkeypatch.setattr(Places, "find", counted)
+    monkeypatch.setattr(EventIndex, "find", counted)
     event = house.new_unit()
 
     told = await house.send(AUTHORITY, event)

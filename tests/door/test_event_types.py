@@ -13,7 +13,7 @@ from services.door.app import create_app
 from services.door.event_types import EXAMPLES
 from services.door.settings import DoorSettings
 from tests.door.event_examples import document_text
-from tests.door.house import REAL
+from tests.door.stack import REAL
 from thidua.contracts import CONTRACTS
 from thidua.refusals import CATALOGUE, Stage
 

@@ -15,12 +15,12 @@ import pytest
 import uvicorn
 from typer.testing import CliRunner
 
-from tests.door.house import (
+from tests.door.stack import (
     AUTHORITY,
     CYCLE,
     KEY_REGISTERED,
     THREE,
-    House,
+    DoorStack,
 )
 from thidua.cli.app import app as command
 from thidua.contracts import pledges as p
@@ -104,7 +104,7 @@ def change(path: Path, to: Path, cells: dict[str, Any]) -> None:
 
 
 async def run(
-    house: House, url: str, folder: Path, publisher: Publisher, file: Path, *more: str
+    house: DoorStack, url: str, folder: Path, publisher: Publisher, file: Path, *more: str
 ) -> Result:
     """``thidua excel import`` as the unit's person on duty runs it."""
     key = folder / "soa.pem"
@@ -115,7 +115,7 @@ async def run(
     return await asyncio.to_thread(CliRunner().invoke, command, words)
 
 
-async def desk_of(house: House, kid: str) -> Publisher:
+async def desk_of(house: DoorStack, kid: str) -> Publisher:
     """A key of its own for the person at the workbook: one key, one writer."""
     desk = house.publisher("SOA", Algorithm.ES256, kid=kid)
     registered = house.sign(AUTHORITY, KEY_REGISTERED, house.registration(desk), subject=AUTHORITY)
@@ -124,7 +124,7 @@ async def desk_of(house: House, kid: str) -> Publisher:
 
 
 async def test_thirteen_errors_are_named_and_nothing_is_sent_then_two_hundred_are_recorded(
-    year: House, tmp_path: Path
+    year: DoorStack, tmp_path: Path
 ) -> None:
     # The guest member signs too: the pledge is concluded and takes results.
     signed = {"unit": "SOD", "version": 1, "signer_role": "Giám đốc"}
@@ -165,7 +165,7 @@ async def test_thirteen_errors_are_named_and_nothing_is_sent_then_two_hundred_ar
 
 
 async def test_a_refusal_stops_the_import_and_says_where_to_go_on(
-    year: House, tmp_path: Path
+    year: DoorStack, tmp_path: Path
 ) -> None:
     events = tmp_path / "su-kien.json"
     one = {

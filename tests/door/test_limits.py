@@ -11,9 +11,16 @@ from hypothesis import strategies as st
 from pydantic import SecretStr
 
 from services.door.admission import NotAdmittedError
-from services.door.limits import BURST_SECONDS, Client, Proofs, Rates, bearer, read_tokens
+from services.door.limits import (
+    BURST_SECONDS,
+    Client,
+    ClientAuthentication,
+    RateLimiter,
+    parse_bearer_token,
+    read_tokens,
+)
 from services.door.settings import DoorSettings
-from tests.door.house import AUTHORITY, REAL, House, a_house, deciding
+from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
 from thidua.errors import SettingsError
 from thidua.refusals import Code
 from thidua.signing import Algorithm
@@ -32,7 +39,7 @@ class Clock:
         return self.now
 
 
-def charged(rates: Rates, publisher: str = "SOA", size: int = 1) -> int:
+def charged(rates: RateLimiter, publisher: str = "SOA", size: int = 1) -> int:
     """0 when an event passes, else after how many seconds to come back."""
     try:
         rates.charge(publisher, size, "h")
@@ -43,7 +50,7 @@ def charged(rates: Rates, publisher: str = "SOA", size: int = 1) -> int:
 
 def test_a_publisher_sends_a_burst_and_then_as_much_as_its_rate() -> None:
     clock = Clock()
-    rates = Rates(events=2, clock=clock)
+    rates = RateLimiter(events=2, clock=clock)
 
     assert [charged(rates) for _ in range(2 * BURST_SECONDS)] == [0] * 2 * BURST_SECONDS
     assert charged(rates) == 1
@@ -52,7 +59,7 @@ def test_a_publisher_sends_a_burst_and_then_as_much_as_its_rate() -> None:
 
 
 def test_one_publishers_rate_is_not_anothers() -> None:
-    rates = Rates(events=1, clock=Clock())
+    rates = RateLimiter(events=1, clock=Clock())
     for _ in range(BURST_SECONDS):
         charged(rates)
 
@@ -62,7 +69,7 @@ def test_one_publishers_rate_is_not_anothers() -> None:
 
 def test_bytes_are_limited_too_and_a_large_event_waits_for_a_full_bucket() -> None:
     clock = Clock()
-    rates = Rates(bytes=10, clock=clock)
+    rates = RateLimiter(bytes=10, clock=clock)
 
     assert charged(rates, size=60_000) == 0
     assert charged(rates, size=60_000) == 60_000 / 10, "until it is paid back and the bucket full"
@@ -73,7 +80,7 @@ def test_bytes_are_limited_too_and_a_large_event_waits_for_a_full_bucket() -> No
 @given(st.lists(st.tuples(st.floats(0, 5), st.integers(1, 50)), max_size=60))
 def test_never_more_than_a_burst_and_the_rate_passes(steps: list[tuple[float, int]]) -> None:
     clock = Clock()
-    rates = Rates(bytes=20, clock=clock)
+    rates = RateLimiter(bytes=20, clock=clock)
     passed = 0
     for pause, size in steps:
         clock.now += pause
@@ -83,10 +90,10 @@ def test_never_more_than_a_burst_and_the_rate_passes(steps: list[tuple[float, in
 
 @given(st.integers(0, 100_000))
 def test_without_a_limit_everything_passes(size: int) -> None:
-    assert charged(Rates(clock=Clock()), size=size) == 0
+    assert charged(RateLimiter(clock=Clock()), size=size) == 0
 
 
-def proven(proofs: Proofs, client: Client, publisher: str = "SOA") -> bool:
+def proven(proofs: ClientAuthentication, client: Client, publisher: str = "SOA") -> bool:
     try:
         proofs.check(publisher, client, "h")
     except NotAdmittedError as error:
@@ -95,7 +102,9 @@ def proven(proofs: Proofs, client: Client, publisher: str = "SOA") -> bool:
 
 
 def test_a_publisher_with_a_token_must_show_one_of_its_own() -> None:
-    proofs = Proofs(read_tokens(f"# note\n\nSOA {TOKEN}\nSOA {TOKEN}-new\nSOB other-{TOKEN}\n"))
+    proofs = ClientAuthentication(
+        read_tokens(f"# note\n\nSOA {TOKEN}\nSOA {TOKEN}-new\nSOB other-{TOKEN}\n")
+    )
 
     assert proven(proofs, Client(TOKEN))
     assert proven(proofs, Client(f"{TOKEN}-new"))
@@ -124,12 +133,14 @@ def test_a_publisher_with_a_token_must_show_one_of_its_own() -> None:
 def test_a_certificate_speaks_for_the_one_publisher_in_its_common_name(
     subject: str | None, whose: bool
 ) -> None:
-    assert proven(Proofs(subjects=True), Client(subject=subject)) is whose
+    assert proven(ClientAuthentication(subjects=True), Client(subject=subject)) is whose
 
 
 @given(st.text())
 def test_no_subject_whatever_does_harm(subject: str) -> None:
-    assert not proven(Proofs(subjects=True), Client(subject=subject), "a code nobody has")
+    assert not proven(
+        ClientAuthentication(subjects=True), Client(subject=subject), "a code nobody has"
+    )
 
 
 @pytest.mark.parametrize("line", ["SOA", "SOA short", f"SOA {TOKEN} more"])
@@ -150,13 +161,13 @@ def test_a_signing_key_that_is_none_is_named() -> None:
     [("Bearer abc", "abc"), ("bearer  abc", "abc"), ("Basic abc", None), ("", None), (None, None)],
 )
 def test_a_bearer_token_is_read_from_its_header(header: str | None, token: str | None) -> None:
-    assert bearer(header) == token
+    assert parse_bearer_token(header) == token
 
 
 async def test_too_many_events_are_answered_429_and_never_refused_in_the_log(
     tmp_path: Path,
 ) -> None:
-    async with a_house(tmp_path, origin=REAL, judges=("units",), rate_events=1) as house:
+    async with running_stack(tmp_path, origin=REAL, judges=("units",), rate_events=1) as house:
         house.app.state.draining._door.rates.clock = Clock()
         events = [new_unit(house) for _ in range(BURST_SECONDS + 2)]
         stranger = house.publisher("SOX", Algorithm.EDDSA).sign(
@@ -177,7 +188,7 @@ async def test_too_many_events_are_answered_429_and_never_refused_in_the_log(
 async def test_a_token_or_certificate_is_asked_for_beside_the_signature(tmp_path: Path) -> None:
     tokens = SecretStr(f"{AUTHORITY} {TOKEN}")
     asked = {"publisher_tokens": tokens, "client_subject_header": "X-Client-Subject"}
-    async with a_house(tmp_path, origin=REAL, judges=("units",), **asked) as house:
+    async with running_stack(tmp_path, origin=REAL, judges=("units",), **asked) as house:
         event = house.new_unit()
         right = {"authorization": f"Bearer {TOKEN}", "x_client_subject": f"CN={AUTHORITY}"}
 
@@ -193,7 +204,7 @@ async def test_a_token_or_certificate_is_asked_for_beside_the_signature(tmp_path
 async def test_when_a_service_is_far_behind_the_door_is_busy_and_stores_nothing_more(
     tmp_path: Path,
 ) -> None:
-    async with a_house(tmp_path, origin=REAL, max_waiting=3) as house:
+    async with running_stack(tmp_path, origin=REAL, max_waiting=3) as house:
         events = [new_unit(house) for _ in range(4)]
 
         stored = [await house.post(event, wait=None) for event in events[:3]]
@@ -210,17 +221,17 @@ async def test_when_a_service_is_far_behind_the_door_is_busy_and_stores_nothing_
             assert int(answer.headers["retry-after"]) > 0
         assert other.status_code == 202, "another service's inbox has room"
         assert await house.log.pending("units") == 3
-        async with deciding(house, "units"):
+        async with running_service(house, "units"):
             await until(lambda: judged(house), "units has caught up")
             for event in events[2:]:
                 assert (await house.post(event)).json()["outcome"] == "recorded"
 
 
-async def judged(house: House) -> bool:
+async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
-def new_unit(house: House) -> str:
+def new_unit(house: DoorStack) -> str:
     event = house.new_unit()
     house.moved(AUTHORITY, event)
     return event

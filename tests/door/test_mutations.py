@@ -15,17 +15,17 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.door.admission import (
-    Admissible,
+    AuthenticatedEvent,
     NotAdmittedError,
-    admissible,
-    arrival_of,
-    each_admissible,
-    parsed,
+    authenticate_event,
+    authenticate_events,
+    parse_token,
+    sandbox_arrival_ms,
 )
-from services.door.requests import check_same, read_tokens, read_wait
-from services.door.responses import problem_of
+from services.door.requests import check_idempotency_key, read_tokens, read_wait
+from services.door.responses import error_response
 from services.tools.scenarios.format import read_scenario
-from tests.door.house import THREE
+from tests.door.stack import THREE
 from thidua.client.receipts import RECEIPT_TYP, parse_receipt
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError
 from thidua.deciding.batch import InboxItem, read_item
@@ -173,14 +173,14 @@ def token(chance: Random, typ: str, base: dict[str, Any]) -> bytes:
 def at_the_border(raw: bytes) -> str:
     """The code an event meets, or how far it comes; raises only when the border does."""
     try:
-        jws = parsed(raw)
-        check_same(jws.hash, raw)
+        jws = parse_token(raw)
+        check_idempotency_key(jws.hash, raw)
         same_as_another(raw)
-        event = admissible(jws, raw, KEY if jws.kid == KEY.kid else None, ORIGIN)
+        event = authenticate_event(jws, raw, KEY if jws.kid == KEY.kid else None, ORIGIN)
         said = Envelope.model_validate_json(jws.payload)
         assert event[4:7] == (said.subject, said.type, said.id)
         assert event.time.isoformat() == said.time.isoformat()
-        arrival_of(None, event, sandbox=True, clock_ms=0)
+        sandbox_arrival_ms(None, event, sandbox=True, clock_ms=0)
     except NotAdmittedError as error:
         return answered(error)
     match read_item(InboxItem("1-0", 1_700_000_000_000, raw)).read:
@@ -205,13 +205,13 @@ def at_the_border(raw: bytes) -> str:
 
 def same_as_another(raw: bytes) -> None:
     try:
-        check_same("another", raw)
+        check_idempotency_key("another", raw)
     except NotAdmittedError as error:
         answered(error)
 
 
 def answered(error: NotAdmittedError) -> str:
-    status, document = problem_of(error)
+    status, document = error_response(error)
     assert json.loads(json.dumps(document, ensure_ascii=False).encode())["code"] == error.code
     assert CATALOGUE[error.code].stage is Stage.ANSWERED
     assert 400 <= status < 500
@@ -247,12 +247,12 @@ def test_a_mutated_event_meets_a_code_of_the_catalogue_or_the_judge() -> None:
 
 
 def test_events_of_a_batch_are_answered_as_each_alone() -> None:
-    def told(one: Admissible | NotAdmittedError) -> object:
+    def told(one: AuthenticatedEvent | NotAdmittedError) -> object:
         return (one.code, one.facts, one.event) if isinstance(one, NotAdmittedError) else one
 
-    def alone(jws: ParsedJws, raw: bytes, key: Key | None) -> Admissible | NotAdmittedError:
+    def alone(jws: ParsedJws, raw: bytes, key: Key | None) -> AuthenticatedEvent | NotAdmittedError:
         try:
-            return admissible(jws, raw, key, ORIGIN)
+            return authenticate_event(jws, raw, key, ORIGIN)
         except NotAdmittedError as error:
             return error
 
@@ -261,14 +261,16 @@ def test_events_of_a_batch_are_answered_as_each_alone() -> None:
         read: dict[int, ParsedJws] = {}
         for at, raw in enumerate(tokens):
             with suppress(NotAdmittedError):
-                read[at] = parsed(raw)
+                read[at] = parse_token(raw)
         keys = {jws.kid: KEY if jws.kid == KEY.kid else None for jws in read.values()}
-        together = each_admissible(read, tokens, keys, ORIGIN)
+        together = authenticate_events(read, tokens, keys, ORIGIN)
         assert {at: told(one) for at, one in together.items()} == {
             at: told(alone(jws, tokens[at], keys[jws.kid])) for at, jws in read.items()
         }
         return (
-            "admitted" if any(isinstance(one, Admissible) for one in together.values()) else "none"
+            "admitted"
+            if any(isinstance(one, AuthenticatedEvent) for one in together.values())
+            else "none"
         )
 
     assert {"admitted", "none"} <= for_many_seeds(check, FEWER).keys()

@@ -24,8 +24,8 @@ from schemathesis.specs.openapi.checks import (
     unsupported_method,
 )
 
-from tests.door.house import AUTHORITY, House
 from tests.door.openapi_document import GOLDEN, document, document_text
+from tests.door.stack import AUTHORITY, DoorStack
 from thidua.refusals import CATALOGUE, Stage
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import PATIENCE, until
@@ -82,7 +82,7 @@ def test_every_answer_of_the_way_in_is_declared_with_its_status_and_an_example()
 @pytest.mark.system
 @pytest.mark.asyncio(loop_scope="module")
 async def test_no_request_that_the_document_allows_or_forbids_is_unanswered_or_breaks_the_door(
-    house: House,
+    house: DoorStack,
 ) -> None:
     await house.heads_from_log()
     port = free_port()

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest_asyncio
 from redis.exceptions import RedisError
 
-from tests.door.house import AUTHORITY, REAL, House, a_house
+from tests.door.stack import AUTHORITY, REAL, DoorStack, running_stack
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
 
@@ -20,13 +20,13 @@ if TYPE_CHECKING:
 
 
 @pytest_asyncio.fixture
-async def house(tmp_path: Path) -> AsyncIterator[House]:
-    async with a_house(tmp_path, origin=REAL, judges=("units",)) as house:
+async def house(tmp_path: Path) -> AsyncIterator[DoorStack]:
+    async with running_stack(tmp_path, origin=REAL, judges=("units",)) as house:
         yield house
 
 
 async def test_while_the_gate_is_closed_nothing_is_stored_and_the_answer_says_when_to_come_back(
-    house: House,
+    house: DoorStack,
 ) -> None:
     event = house.new_unit()
     await house.log.open_gate("another run")
@@ -43,7 +43,7 @@ async def test_while_the_gate_is_closed_nothing_is_stored_and_the_answer_says_wh
     assert (await house.send(AUTHORITY, event)).json()["outcome"] == "recorded"
 
 
-async def test_while_redis_is_away_every_route_answers_503(house: House) -> None:
+async def test_while_redis_is_away_every_route_answers_503(house: DoorStack) -> None:
     event = house.new_unit()
     house.server.kill()
 
@@ -65,7 +65,7 @@ async def test_while_redis_is_away_every_route_answers_503(house: House) -> None
 
 
 async def test_no_acknowledged_event_is_lost_when_redis_is_killed_while_they_are_posted(
-    house: House,
+    house: DoorStack,
 ) -> None:
     acknowledged: list[str] = []
     refusals: list[httpx.Response] = []
@@ -109,7 +109,7 @@ def assert_not_stored(answer: httpx.Response, code: str) -> None:
     assert answer.json()["retryable"] is True
 
 
-async def reopen(house: House) -> None:
+async def reopen(house: DoorStack) -> None:
     """What the archive does after comparing."""
 
     async def opened() -> bool:
@@ -122,7 +122,7 @@ async def reopen(house: House) -> None:
     await until(opened, "Redis is back")
 
 
-async def recorded(house: House, event: str) -> bool:
+async def recorded(house: DoorStack, event: str) -> bool:
     answer = await house.post(event)
     return answer.status_code == 200
 
@@ -131,7 +131,7 @@ async def any_of(answers: list[httpx.Response], code: str) -> bool:
     return any(answer.json()["code"] == code for answer in answers)
 
 
-async def all_recorded(house: House, hashes: list[str]) -> bool:
+async def all_recorded(house: DoorStack, hashes: list[str]) -> bool:
     try:
         entries = await house.entries()
     except RedisError:

@@ -11,12 +11,12 @@ from pydantic import SecretStr
 
 from services.door.app import create_app as door_app
 from services.door.settings import DoorSettings
-from tests.door.house import (
+from tests.door.stack import (
     AUTHORITY,
     KEY_REGISTERED,
     REPORT,
-    House,
-    alive,
+    DoorStack,
+    running_app,
 )
 from thidua.signing import event_hash, parse_jws
 from thidua.signing.keys import Algorithm
@@ -31,7 +31,7 @@ FAR_FUTURE = "9999999999999-0"
 
 
 @pytest_asyncio.fixture(autouse=True, loop_scope="module")
-async def two_units(house: House) -> None:
+async def two_units(house: DoorStack) -> None:
     """Two units with a key each, and access, granted when the first test asks."""
     for code in ("SOP", "SOQ"):
         if code not in house.publishers:
@@ -51,7 +51,7 @@ async def two_units(house: House) -> None:
 
 
 async def test_an_event_of_the_own_stream_is_judged_recorded_once_and_its_receipt_comes_back(
-    house: House,
+    house: DoorStack,
 ) -> None:
     event = report(house, "SOP")
 
@@ -67,7 +67,7 @@ async def test_an_event_of_the_own_stream_is_judged_recorded_once_and_its_receip
     assert (await house.post(event)).json()["position"] == int(receipt["position"])
 
 
-async def test_an_event_that_stands_in_the_log_is_told_its_receipt_again(house: House) -> None:
+async def test_an_event_that_stands_in_the_log_is_told_its_receipt_again(house: DoorStack) -> None:
     event = report(house, "SOP")
     posted = await house.send("SOP", event)
 
@@ -80,7 +80,7 @@ async def test_an_event_that_stands_in_the_log_is_told_its_receipt_again(house: 
 
 
 async def test_another_publishers_event_in_my_stream_is_answered_to_me_and_stays_out(
-    house: House,
+    house: DoorStack,
 ) -> None:
     foreign = report(house, "SOQ")
 
@@ -96,7 +96,7 @@ async def test_another_publishers_event_in_my_stream_is_answered_to_me_and_stays
     assert (await house.send("SOQ", foreign)).json().get("position")
 
 
-async def test_entry_ids_of_a_publishers_choice_do_not_move_its_arrival(house: House) -> None:
+async def test_entry_ids_of_a_publishers_choice_do_not_move_its_arrival(house: DoorStack) -> None:
     before = await house.redis.time()
 
     early, late = report(house, "SOQ"), None
@@ -119,7 +119,7 @@ async def test_entry_ids_of_a_publishers_choice_do_not_move_its_arrival(house: H
 
 
 async def test_a_publisher_that_trims_its_stream_to_nothing_loses_only_its_own(
-    house: House,
+    house: DoorStack,
 ) -> None:
     events = []
     for _ in range(3):
@@ -153,7 +153,9 @@ POISON: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("fields", POISON, ids=range(len(POISON)))
-async def test_poison_is_answered_and_holds_up_nobody(house: House, fields: dict[str, Any]) -> None:
+async def test_poison_is_answered_and_holds_up_nobody(
+    house: DoorStack, fields: dict[str, Any]
+) -> None:
     answers = len(await receipts_of(house, "SOP"))
 
     await house.redis.xadd(stream("SOP"), fields)
@@ -167,7 +169,7 @@ async def test_poison_is_answered_and_holds_up_nobody(house: House, fields: dict
 
 
 async def test_while_the_gate_is_closed_a_stream_is_left_as_it_is_and_taken_afterwards(
-    house: House,
+    house: DoorStack,
 ) -> None:
     run = (await house.log.gate()).run_id
     await house.log.open_gate("another run")
@@ -187,10 +189,10 @@ async def test_while_the_gate_is_closed_a_stream_is_left_as_it_is_and_taken_afte
     await house.goes_on()
 
 
-async def test_two_doors_take_each_entry_once_and_answer_it_once(house: House) -> None:
+async def test_two_doors_take_each_entry_once_and_answer_it_once(house: DoorStack) -> None:
     settings = DoorSettings(origin=house.founding.origin, redis_url=SecretStr(house.server.url))
     answers = len(await receipts_of(house, "SOP"))
-    async with alive(door_app(settings)):
+    async with running_app(door_app(settings)):
         for number in range(20):
             event = report(house, "SOP")
             await house.redis.xadd(stream("SOP"), {"e": f"poison {number}"})
@@ -205,7 +207,7 @@ async def test_two_doors_take_each_entry_once_and_answer_it_once(house: House) -
     await house.goes_on()
 
 
-async def test_a_gap_in_a_stream_is_answered_with_what_comes_next(house: House) -> None:
+async def test_a_gap_in_a_stream_is_answered_with_what_comes_next(house: DoorStack) -> None:
     signer: Publisher = house.publishers["SOQ"]
     event = house.signed("SOQ", seq=signer.heads["units"].seq + 9, prev=event_hash(b"x"))
 
@@ -218,7 +220,7 @@ async def test_a_gap_in_a_stream_is_answered_with_what_comes_next(house: House) 
     )
 
 
-def report(house: House, code: str) -> str:
+def report(house: DoorStack, code: str) -> str:
     """An event that the log takes in and refuses: nobody has opened its cycle."""
     return house.sign(code, REPORT, {"unit": code, "kind": "half-year"})
 
@@ -231,21 +233,21 @@ def stream(code: str) -> str:
     return f"{{p0}}:in:{code}"
 
 
-async def add(house: House, code: str, event: str, *, name: str = "*") -> None:
+async def add(house: DoorStack, code: str, event: str, *, name: str = "*") -> None:
     await house.redis.xadd(stream(code), {"e": event}, id=name)
 
 
-async def told(house: House, event: str) -> None:
+async def told(house: DoorStack, event: str) -> None:
     answer = await house.send(AUTHORITY, event)
     assert answer.json()["outcome"] == "recorded", answer.text
 
 
-async def receipts_of(house: House, code: str) -> list[dict[str, str]]:
+async def receipts_of(house: DoorStack, code: str) -> list[dict[str, str]]:
     entries = await house.redis.xrange(f"{{p0}}:receipts:{code}")
     return [{k.decode(): v.decode() for k, v in fields.items()} for _, fields in entries]
 
 
-async def receipt_of(house: House, code: str, event: str) -> dict[str, str]:
+async def receipt_of(house: DoorStack, code: str, event: str) -> dict[str, str]:
     """The receipt that comes back on the publisher's own stream of receipts."""
 
     async def found() -> bool:
@@ -255,25 +257,25 @@ async def receipt_of(house: House, code: str, event: str) -> dict[str, str]:
     return next(one for one in await receipts_of(house, code) if one["hash"] == hash_of(event))
 
 
-async def answer_of(house: House, code: str, event: str) -> dict[str, Any]:
+async def answer_of(house: DoorStack, code: str, event: str) -> dict[str, Any]:
     answer: dict[str, Any] = json.loads((await receipt_of(house, code, event))["answer"])
     return answer
 
 
-async def entries_of(house: House, event: str) -> list[int]:
+async def entries_of(house: DoorStack, event: str) -> list[int]:
     entries = await house.entries()
     return [one.position for one in entries if parse_jws(one.jws or b"").hash == hash_of(event)]
 
 
-async def drained(house: House, code: str) -> bool:
+async def drained(house: DoorStack, code: str) -> bool:
     return await house.redis.xlen(stream(code)) == 0
 
 
-async def judged(house: House) -> bool:
+async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
-async def followed(house: House, code: str) -> bool:
+async def followed(house: DoorStack, code: str) -> bool:
     return code in house.app.state.draining.followers
 
 

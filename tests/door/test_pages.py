@@ -8,7 +8,7 @@ from pydantic import SecretStr, ValidationError
 
 from services.door.app import create_app
 from services.door.settings import DoorSettings
-from tests.door.house import REAL
+from tests.door.stack import REAL
 
 PAGE = "https://bo-phieu.example.vn"
 

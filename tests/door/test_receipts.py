@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import pytest_asyncio
 
-from tests.door.house import AUTHORITY, KEY_REGISTERED, REAL, House, a_house
+from tests.door.stack import AUTHORITY, KEY_REGISTERED, REAL, DoorStack, running_stack
 from thidua.client.receipts import DOOR_KID, check_receipt, door_key, parse_receipt
 from thidua.errors import SignatureError
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
@@ -20,23 +20,23 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
 @pytest_asyncio.fixture(autouse=True, loop_scope="module")
-async def settled(house: House) -> None:
+async def settled(house: DoorStack) -> None:
     await until(lambda: judged(house), "units has judged everything")
     await house.heads_from_log()
 
 
-async def judged(house: House) -> bool:
+async def judged(house: DoorStack) -> bool:
     return await house.log.pending("units") == 0
 
 
-async def recorded(house: House) -> str:
+async def recorded(house: DoorStack) -> str:
     event = house.new_unit()
     assert (await house.send(AUTHORITY, event)).json()["outcome"] == "recorded"
     return event
 
 
 @pytest.mark.parametrize("asked", ["signed=true", "accept"])
-async def test_a_signed_receipt_is_checked_with_the_log_alone(house: House, asked: str) -> None:
+async def test_a_signed_receipt_is_checked_with_the_log_alone(house: DoorStack, asked: str) -> None:
     event = await recorded(house)
     headers = {"accept": "application/jose"} if asked == "accept" else {}
     query = "" if asked == "accept" else "?signed=true"
@@ -55,7 +55,7 @@ async def test_a_signed_receipt_is_checked_with_the_log_alone(house: House, aske
     }
 
 
-async def test_a_refusal_is_signed_with_its_code(house: House) -> None:
+async def test_a_refusal_is_signed_with_its_code(house: DoorStack) -> None:
     event = house.sign(
         AUTHORITY, "thidua.units.report-burnt.v1", {"name": "x"}, subject="BNV/KHOI-3/2023"
     )
@@ -67,7 +67,7 @@ async def test_a_refusal_is_signed_with_its_code(house: House) -> None:
     assert (receipt.outcome, receipt.code) == ("refused", "TYPE_UNKNOWN")
 
 
-async def test_what_is_not_in_the_log_has_no_signed_receipt(house: House) -> None:
+async def test_what_is_not_in_the_log_has_no_signed_receipt(house: DoorStack) -> None:
     unknown = await house.http.get(f"/v1/receipts/{'A' * 43}?signed=true")
     assert (unknown.status_code, unknown.json()["code"]) == (404, "RECEIPT_UNKNOWN")
 
@@ -85,7 +85,7 @@ async def test_a_door_without_a_key_or_with_one_the_log_does_not_know_signs_noth
     stranger = SigningKey.generate(Algorithm.EDDSA)
     for name, key in (("none", None), ("strange", stranger.to_pem().decode())):
         (tmp_path / name).mkdir()
-        async with a_house(
+        async with running_stack(
             tmp_path / name, origin=REAL, judges=("units",), signing_key=key
         ) as house:
             event = await recorded(house)
@@ -101,7 +101,7 @@ async def test_a_key_of_the_door_that_is_registered_later_signs_from_then_on(
     tmp_path: Path,
 ) -> None:
     key = SigningKey.generate(Algorithm.EDDSA)
-    async with a_house(
+    async with running_stack(
         tmp_path, origin=REAL, judges=("units",), signing_key=key.to_pem().decode()
     ) as house:
         kid = f"{DOOR_KID}/2"
@@ -122,7 +122,7 @@ async def test_a_key_of_the_door_that_is_registered_later_signs_from_then_on(
             check_receipt(answer.text, door_key(await house.entries()))
 
 
-async def test_who_has_a_receipt_is_not_sent_it_again(house: House) -> None:
+async def test_who_has_a_receipt_is_not_sent_it_again(house: DoorStack) -> None:
     path = f"/v1/receipts/{parse_jws(await recorded(house)).hash}"
     for asked in (path, f"{path}?signed=true", f"/v1/publishers/{AUTHORITY}/receipts"):
         first = await house.http.get(asked)
@@ -136,7 +136,7 @@ async def test_who_has_a_receipt_is_not_sent_it_again(house: House) -> None:
         assert (changed.status_code, changed.content) == (200, first.content)
 
 
-async def test_a_publishers_receipts_are_read_page_by_page_to_the_end(house: House) -> None:
+async def test_a_publishers_receipts_are_read_page_by_page_to_the_end(house: DoorStack) -> None:
     for _ in range(3):
         await recorded(house)
     refused = house.sign(AUTHORITY, "thidua.units.report-burnt.v1", {}, subject="BNV/KHOI-3/2023")
@@ -163,7 +163,7 @@ async def test_a_publishers_receipts_are_read_page_by_page_to_the_end(house: Hou
 
 
 async def test_a_publisher_that_has_said_nothing_has_an_empty_page_and_a_stranger_none(
-    house: House,
+    house: DoorStack,
 ) -> None:
     empty = await house.http.get(f"/v1/publishers/{AUTHORITY}/receipts?after=100000")
     stranger = await house.http.get("/v1/publishers/SOZ/receipts")
@@ -173,7 +173,7 @@ async def test_a_publisher_that_has_said_nothing_has_an_empty_page_and_a_strange
 
 
 @pytest.mark.parametrize("query", ["limit=0", "limit=x", "after=-1", "limit=201"])
-async def test_a_page_that_cannot_be_is_named(house: House, query: str) -> None:
+async def test_a_page_that_cannot_be_is_named(house: DoorStack, query: str) -> None:
     answer = await house.http.get(f"/v1/publishers/{AUTHORITY}/receipts?{query}")
 
     assert (answer.status_code, answer.json()["code"]) == (400, "REQUEST_INVALID")

@@ -12,7 +12,7 @@ import pytest
 import pytest_asyncio
 import uvicorn
 
-from tests.door.house import AUTHORITY, REAL, WAIT, House, a_house
+from tests.door.stack import AUTHORITY, REAL, WAIT, DoorStack, running_stack
 from thidua.refusals import Code
 from thidua.refusals import problem as known_problem
 from thidua.service.embedded_redis import LOOPBACK, free_port
@@ -33,14 +33,14 @@ class Hasty(HeadsInTime):
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[House]:
+async def house(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[DoorStack]:
     folder = tmp_path_factory.mktemp("slow")
-    async with a_house(folder, origin=REAL, judges=("units",), body_seconds=SECONDS) as house:
+    async with running_stack(folder, origin=REAL, judges=("units",), body_seconds=SECONDS) as house:
         yield house
 
 
 @asynccontextmanager
-async def listening(house: House) -> AsyncIterator[int]:
+async def listening(house: DoorStack) -> AsyncIterator[int]:
     port = free_port()
     config = uvicorn.Config(
         house.app, LOOPBACK, port, http=Hasty, ws="none", lifespan="off", log_config=None
@@ -74,13 +74,15 @@ async def said_to(port: int, *pieces: bytes) -> bytes:
 HEAD = b"POST /v1/events HTTP/1.1\r\nhost: door\r\ncontent-length: 100\r\n"
 
 
-async def test_who_says_nothing_or_half_a_head_is_let_go(house: House) -> None:
+async def test_who_says_nothing_or_half_a_head_is_let_go(house: DoorStack) -> None:
     async with listening(house) as port:
         for pieces in ((), (HEAD,), (b"GET /v1/sta", b"tus HT")):
             assert (await said_to(port, *pieces)).startswith(b"HTTP/1.1 408 ")
 
 
-async def test_who_is_let_go_is_told_why_in_the_words_of_every_other_fault(house: House) -> None:
+async def test_who_is_let_go_is_told_why_in_the_words_of_every_other_fault(
+    house: DoorStack,
+) -> None:
     async with listening(house) as port:
         told = {
             "REQUEST_TOO_SLOW": await said_to(port, HEAD),
@@ -110,7 +112,7 @@ NO_HTTP = [
 
 
 @pytest.mark.parametrize("pieces", NO_HTTP, ids=range(len(NO_HTTP)))
-async def test_what_is_no_http_has_one_named_answer(house: House, pieces: bytes) -> None:
+async def test_what_is_no_http_has_one_named_answer(house: DoorStack, pieces: bytes) -> None:
     async with listening(house) as port:
         told = await said_to(port, pieces)
 
@@ -118,7 +120,7 @@ async def test_what_is_no_http_has_one_named_answer(house: House, pieces: bytes)
     assert json.loads(told.partition(b"\r\n\r\n")[2])["code"] == "REQUEST_INVALID"
 
 
-async def test_who_announces_too_much_is_not_waited_for(house: House) -> None:
+async def test_who_announces_too_much_is_not_waited_for(house: DoorStack) -> None:
     async with listening(house) as port:
         told = await said_to(
             port, HEAD.replace(b"100", b"99999999999") + b"connection: close\r\n\r\nabc"
@@ -128,7 +130,7 @@ async def test_who_announces_too_much_is_not_waited_for(house: House) -> None:
     assert json.loads(told.partition(b"\r\n\r\n")[2])["code"] == "TOO_LARGE"
 
 
-async def test_who_dribbles_a_body_is_answered_and_nothing_is_stored(house: House) -> None:
+async def test_who_dribbles_a_body_is_answered_and_nothing_is_stored(house: DoorStack) -> None:
     async with listening(house) as port:
         told = await said_to(port, HEAD + b"\r\n", b"eyJ")
 
@@ -137,7 +139,7 @@ async def test_who_dribbles_a_body_is_answered_and_nothing_is_stored(house: Hous
     assert await house.log.pending("units") == 0
 
 
-async def test_a_second_request_on_a_connection_has_its_own_time(house: House) -> None:
+async def test_a_second_request_on_a_connection_has_its_own_time(house: DoorStack) -> None:
     whole = b"GET /v1/refusals/BUSY HTTP/1.1\r\nhost: door\r\n\r\n"
     async with listening(house) as port:
         reader, writer = await asyncio.open_connection(LOOPBACK, port)
@@ -152,7 +154,7 @@ async def test_a_second_request_on_a_connection_has_its_own_time(house: House) -
     assert second.startswith(b"HTTP/1.1 408 ")
 
 
-async def test_two_hundred_slow_clients_keep_nobody_waiting(house: House) -> None:
+async def test_two_hundred_slow_clients_keep_nobody_waiting(house: DoorStack) -> None:
     async with listening(house) as port:
         slow = [asyncio.create_task(said_to(port, HEAD + b"\r\n", b"e")) for _ in range(100)]
         slow += [asyncio.create_task(said_to(port, HEAD)) for _ in range(100)]

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING
 import pytest
 import pytest_asyncio
 
-from tests.door.house import (
+from tests.door.stack import (
     AUTHORITY,
     KEY_REGISTERED,
     REAL,
     UNIT_REGISTERED,
     WAIT,
-    House,
-    a_house,
+    DoorStack,
     payload_of,
+    running_stack,
 )
 from tests.system.collector import Collector, Span, a_collector
 from thidua.log import Names
@@ -48,7 +48,7 @@ GARBAGE = (
 class Traced:
     """A house whose door and units service send their spans to a collector."""
 
-    def __init__(self, house: House, collector: Collector) -> None:
+    def __init__(self, house: DoorStack, collector: Collector) -> None:
         self.house, self.collector = house, collector
 
     async def spans_of(self, event: str, *last: str) -> list[Span]:
@@ -76,7 +76,7 @@ async def traced(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Trac
         patched.setenv("THIDUA_OTLP_ENDPOINT", collector.url)
         patched.setenv("OTEL_BSP_SCHEDULE_DELAY", "50")
         folder = tmp_path_factory.mktemp("traced")
-        async with a_house(folder, origin=REAL, judges=("units",)) as house:
+        async with running_stack(folder, origin=REAL, judges=("units",)) as house:
             yield Traced(house, collector)
 
 
@@ -167,7 +167,7 @@ async def test_what_is_not_chosen_goes_its_way_without_a_trace(
     tmp_path: Path, traced: Traced
 ) -> None:
     seen = traced.collector.spans[:]
-    async with a_house(tmp_path, origin=REAL, trace_share=0.0) as house:
+    async with running_stack(tmp_path, origin=REAL, trace_share=0.0) as house:
         told = await house.post(house.new_unit(), wait=None, traceparent=SENT)
         assert told.status_code == 202
         [(_, fields)] = await house.redis.xrange(Names().inbox("units"))

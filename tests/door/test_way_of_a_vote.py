@@ -14,7 +14,7 @@ import pytest_asyncio
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
 from services.tools.scenarios.format import read_scenario
-from tests.door.house import APPS, THREE, House, a_house, said_by
+from tests.door.stack import APPS, THREE, DoorStack, events_for_line, running_stack
 from thidua.contracts.ballots import VoteCast
 
 if TYPE_CHECKING:
@@ -56,12 +56,12 @@ def _watched(stacks: Stacks) -> Iterator[None]:
         sys.setprofile(None)
 
 
-async def _second_vote(house: House) -> str:
+async def _second_vote(house: DoorStack) -> str:
     """Play the year up to its second vote, which is signed and not sent; the first one has built what is built once."""
     votes = 0
     for line in (line for line in read_scenario(THREE).lines if line.expect is None):
         house.now = line.arrival
-        for wire_type, data in said_by(house, line):
+        for wire_type, data in events_for_line(house, line):
             jws = house.sign(line.publisher, wire_type, data, subject=line.subject)
             votes += wire_type == VoteCast.TYPE
             if votes == 2:
@@ -74,7 +74,7 @@ async def _second_vote(house: House) -> str:
 async def stacks(tmp_path_factory: pytest.TempPathFactory) -> Stacks:
     found: Stacks = []
     folder = tmp_path_factory.mktemp("way")
-    async with a_house(folder, origin="sandbox/three-2023", judges=tuple(APPS)) as house:
+    async with running_stack(folder, origin="sandbox/three-2023", judges=tuple(APPS)) as house:
         vote = await _second_vote(house)
         with _watched(found):
             position = (await house.post(vote)).raise_for_status().json()["position"]

@@ -9,7 +9,7 @@ import pytest
 import pytest_asyncio
 
 from tests.door.direct import add
-from tests.door.house import AUTHORITY, NAMES, House
+from tests.door.stack import AUTHORITY, NAMES, DoorStack
 from tests.door.test_bad_input import ROWS, Row
 from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import parse_jws
@@ -38,7 +38,7 @@ OF_A_BALLOT: Final = {Code.VOTE_IN_PLAIN}
 
 
 @pytest_asyncio.fixture(autouse=True, loop_scope="module")
-async def granted(year: House) -> None:
+async def granted(year: DoorStack) -> None:
     """Every unit of the year may publish straight into Redis."""
     followers = year.app.state.draining.followers
     for code in sorted(year.publishers.keys() - {AUTHORITY} - followers.keys()):
@@ -62,7 +62,7 @@ async def test_every_code_about_an_event_is_provoked_through_each_way_in() -> No
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.name)
-async def test_a_stream_tells_what_a_request_is_told(year: House, row: Row) -> None:
+async def test_a_stream_tells_what_a_request_is_told(year: DoorStack, row: Row) -> None:
     await year.heads_from_log()
     bad = await row.make(year)
     told = await stream_tells(year, row.publisher, bad)
@@ -78,7 +78,7 @@ async def test_a_stream_tells_what_a_request_is_told(year: House, row: Row) -> N
         assert int(told["position"]) == problem["position"]
 
 
-async def stream_tells(house: House, publisher: str, event: str) -> dict[str, Any]:
+async def stream_tells(house: DoorStack, publisher: str, event: str) -> dict[str, Any]:
     """What comes back on a publisher's receipts after it has added an event to its own stream."""
     stream = NAMES.receipts(publisher)
     last = await house.redis.xrevrange(stream, count=1)

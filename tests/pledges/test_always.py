@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from services.pledges.domain import JUDGE
-from tests.pledges.telling import (
+from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
     UNITS,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from services.pledges.domain import JUDGE, Cycle
-from tests.pledges.telling import CHAIR, accept, assert_refused, opened_year
+from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year
 from thidua.contracts import pledges as p
 from thidua.deciding.offers import offers
 from thidua.refusals import Code

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.pledges.domain import JUDGE, Cycle
-from tests.pledges.telling import CHAIR, accept, assert_refused, opened_year
+from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import Offer, offers

@@ -9,7 +9,7 @@ from typing import Final
 import pytest
 
 from services.pledges.domain import Cycle
-from tests.pledges.telling import (
+from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
     NEXT,
@@ -25,7 +25,7 @@ from tests.pledges.telling import (
     signed,
 )
 from tests.units import year_2020 as year
-from tests.units.telling import joined
+from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.refusals import Code

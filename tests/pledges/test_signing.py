@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from tests.pledges.telling import (
+from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
     NEXT,
@@ -28,7 +28,7 @@ from tests.pledges.telling import (
     target,
 )
 from tests.units import year_2020 as year
-from tests.units.telling import joined
+from tests.units.scenarios import joined
 from thidua.clock import start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from services.pledges.domain import JUDGE
-from tests.pledges.telling import (
+from tests.pledges.scenarios import (
     BORDER,
     CHAIR,
     MINISTRY,

@@ -16,11 +16,11 @@ from tests.ballots.decisions import year_2020 as decided
 from tests.ballots.decisions.test_dossier import returned_before_new_year
 from tests.ballots.voting import test_hands as hands
 from tests.ballots.voting import test_ties as ties
-from tests.pledges import telling as pledges
+from tests.pledges import scenarios as pledges
 from tests.pledges import test_examples as examples
 from tests.pledges import test_over_years as over_years
 from tests.shared import test_loop as loop
-from tests.units import telling as scores
+from tests.units import scenarios as scores
 from tests.units import test_classes as classes
 from tests.units import test_keys as keys
 from tests.units import test_scores as files

@@ -7,9 +7,9 @@ from datetime import date
 from decimal import Decimal
 from typing import Final
 
-from services.ballots.domain.conference import divergences
+from services.ballots.domain.conference import find_divergences
 from tests.ballots.decisions.year_2020 import REWARDS, SHA256, completed, returned, submitted
-from tests.pledges.telling import draft, target
+from tests.pledges.scenarios import draft, target
 from tests.rules.any_vote import attendance, vote
 from tests.rules.disturbed_year import AWAY, CONFERENCE, Cluster
 from tests.units import year_2020 as year
@@ -174,7 +174,7 @@ def conference(cluster: Cluster) -> None:
     cluster.led(lambda: b.RankingApproved(conference=CONFERENCE, ranking=1))
     passed_over = tuple(
         b.Divergence(title=title, proposed=unit, passed_over=other)
-        for title, unit, other in sorted(divergences(cluster.voting))
+        for title, unit, other in sorted(find_divergences(cluster.voting))
     )
     minutes = b.MinutesIssued(conference=CONFERENCE, document=SHA256, divergences=passed_over)
     cluster.led(lambda: minutes)

@@ -8,14 +8,14 @@ from typing import Any
 
 from jsonschema import Draft202012Validator
 
-from services.asyncapi import KEPT, KEY, document_text
+from services.asyncapi import DOCUMENT_PATH, KEY, document_text
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import read_envelope
 from thidua.log import Names, read_entry
 from thidua.refusals import CATALOGUE
 from thidua.signing import parse_jws
 
-SAID: dict[str, Any] = json.loads(KEPT.read_bytes())
+SAID: dict[str, Any] = json.loads(DOCUMENT_PATH.read_bytes())
 ADDRESSES = {
     channel["address"].replace("{partition}", "{p0}") for channel in SAID["channels"].values()
 }
@@ -45,7 +45,7 @@ def refs(node: Any) -> list[str]:
 
 
 def test_the_kept_document_is_what_the_apps_say_today() -> None:
-    assert KEPT.read_text(encoding="utf-8") == document_text(), "make golden"
+    assert DOCUMENT_PATH.read_text(encoding="utf-8") == document_text(), "make golden"
 
 
 def test_every_stream_of_the_log_is_a_channel() -> None:

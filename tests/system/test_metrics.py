@@ -18,7 +18,7 @@ from services.combined import create_app as reporting_app
 from services.tools.operations.health import condition
 from services.tools.operations.status import Watch, addresses, lines_of, read_figures
 from services.units.app import create_app as units_app
-from tests.door.house import AUTHORITY, REAL, UNIT_REGISTERED, House, a_house, alive
+from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, DoorStack, running_app, running_stack
 from thidua.client.door_client import Publisher
 from thidua.service.app import ServiceSettings
 from thidua.signing import Algorithm, SigningKey
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 class Shop:
     """The door, units and reporting of one log."""
 
-    def __init__(self, house: House) -> None:
+    def __init__(self, house: DoorStack) -> None:
         self.house = house
         self.http: dict[str, httpx.AsyncClient] = {"door": house.http}
 
@@ -70,13 +70,13 @@ class Shop:
 
 @asynccontextmanager
 async def beside(stack: AsyncExitStack, app: Any, name: str) -> AsyncIterator[httpx.AsyncClient]:
-    await stack.enter_async_context(alive(app))
+    await stack.enter_async_context(running_app(app))
     transport = httpx.ASGITransport(app=app)
     async with httpx.AsyncClient(transport=transport, base_url=f"http://{name}") as http:
         yield http
 
 
-async def say_what_goes_wrong(house: House) -> None:
+async def say_what_goes_wrong(house: DoorStack) -> None:
     """One event is turned away at the door, one refused in the log, one answered beside it."""
     assert (await house.post("no.jws.here")).status_code >= 400
     again = {"unit": "M0001", "name_vi": "Sở", "short_vi": "Sở", "kind": "other", "province": "X"}
@@ -97,7 +97,7 @@ async def shop(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Shop]:
     folder: Path = tmp_path_factory.mktemp("shop")
     async with AsyncExitStack() as stack:
         house = await stack.enter_async_context(
-            a_house(folder / "door", origin=REAL, evidence_folder=folder / "evidence")
+            running_stack(folder / "door", origin=REAL, evidence_folder=folder / "evidence")
         )
         shop = Shop(house)
         url = SecretStr(house.server.url)
@@ -205,7 +205,7 @@ async def test_the_screen_says_who_does_not_answer_and_what_it_cannot_see(shop: 
 
 
 async def test_while_redis_hangs_the_figures_still_come_and_say_so(tmp_path: Path) -> None:
-    async with a_house(tmp_path, origin=REAL) as house:
+    async with running_stack(tmp_path, origin=REAL) as house:
         assert house.server.pid is not None
         os.kill(house.server.pid, signal.SIGSTOP)
         try:

@@ -12,8 +12,8 @@ from typing import Any, Final
 import pytest
 
 from services.ballots.domain import Cycle
-from services.units.domain.clusters import MOST_MEMBERS
-from services.units.domain.rulebook import MOST_GROUPS
+from services.units.domain.clusters import MAX_MEMBERS
+from services.units.domain.rulebook import MAX_GROUPS
 from tests.ballots.decisions import year_2020 as year
 from thidua.contracts import CONTRACTS, EventData, Role, event_of
 from thidua.contracts import ballots as b
@@ -74,7 +74,7 @@ def largest(schema: dict[str, Any], defs: dict[str, Any], number: int = 0) -> An
         case "string":
             return WIDE * schema["maxLength"]
         case "array":
-            return [largest(schema["items"], defs, at) for at in range(MOST_MEMBERS)]
+            return [largest(schema["items"], defs, at) for at in range(MAX_MEMBERS)]
         case "object" if "properties" in schema:
             return {name: largest(one, defs, number) for name, one in schema["properties"].items()}
     names = schema.get("propertyNames", {"type": "string"})
@@ -82,7 +82,7 @@ def largest(schema: dict[str, Any], defs: dict[str, Any], number: int = 0) -> An
         keys = defs[names["$ref"].rpartition("/")[2]]["enum"] if "$ref" in names else names["enum"]
     else:
         pattern = names.get("pattern") or next(iter(schema["patternProperties"]))
-        most = MOST_GROUPS[2] if "{0,4}" in pattern else MOST_MEMBERS
+        most = MAX_GROUPS[2] if "{0,4}" in pattern else MAX_MEMBERS
         keys = [PATTERNS[pattern].format(at) for at in range(most)]
     values = schema.get("additionalProperties") or next(iter(schema["patternProperties"].values()))
     return {key: largest(values, defs, number) for key in keys}
@@ -127,7 +127,7 @@ def test_the_eligibility_of_the_largest_cluster_fits_for_every_title_and_names_w
     assert len(told) == 20
     for data in told:
         assert isinstance(data, b.EligibilityDeterminedV2)
-        assert len(data.rows) == MOST_MEMBERS
+        assert len(data.rows) == MAX_MEMBERS
         assert {len(row.findings) for row in data.rows if row.unit not in year.UNITS} == {findings}
         assert all(any(not one.holds for one in row.findings) for row in data.rows)
         assert len(entry_of(data)) <= MAX_ENTRY_BYTES
@@ -140,9 +140,9 @@ def full_cluster(letter: str, titles: int) -> Story[Cycle]:
         for at in range(titles)
     )
     story = year.prepared(rules=year.regulation(titles=known))
-    for at in range(MOST_MEMBERS - len(year.UNITS)):
+    for at in range(MAX_MEMBERS - len(year.UNITS)):
         year.join(story, f"U{at:015}")
-    for unit in (*year.UNITS, *(f"U{at:015}" for at in range(MOST_MEMBERS - len(year.UNITS)))):
+    for unit in (*year.UNITS, *(f"U{at:015}" for at in range(MAX_MEMBERS - len(year.UNITS)))):
         held = u.UnitSuspended(unit=unit, reason=letter * 2000, basis="QĐ 1")
         story.given("2020-11-01 08:00", year.MINISTRY, held)
     story.given("2020-11-13 17:00", "/services/units", year.ranking())
@@ -165,7 +165,7 @@ def test_the_longest_secret_ballot_fits_with_its_election_and_its_sum(
             "places": 1,
         }
     )
-    fits = setup.fitting(form, question, MOST_MEMBERS, 1)
+    fits = setup.fitting(form, question, MAX_MEMBERS, 1)
     nominees = tuple(f"U{at:015}" for at in range(fits))
     draft = s.ElectionDrafted.model_construct(
         ballot="b" * 48,
@@ -181,7 +181,7 @@ def test_the_longest_secret_ballot_fits_with_its_election_and_its_sum(
         question=question,
         quorum=Share(num=1, den=2),
         rulebook=999,
-        roll=[f"U{at:015}" for at in range(MOST_MEMBERS)],
+        roll=[f"U{at:015}" for at in range(MAX_MEMBERS)],
         places=1,
         round=5,
         names=dict.fromkeys(nominees, WIDE * 300),

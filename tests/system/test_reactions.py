@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import pytest
 
-from tests.pledges.telling import declined, draft, signed
+from tests.pledges.scenarios import declined, draft, signed
 from tests.system.together import (
     CONFERENCE,
     NEXT,
@@ -22,7 +22,7 @@ from tests.system.together import (
     ranked,
 )
 from tests.units import year_2020 as year
-from tests.units.telling import assert_refused, joined
+from tests.units.scenarios import assert_refused, joined
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
-from tests.pledges import telling as pledging
-from tests.units import telling as reporting
+from tests.pledges import scenarios as pledging
+from tests.units import scenarios as reporting
 from tests.units import year_2020 as year
 from tests.units.any_events import any_data
 from thidua.contracts import Scope

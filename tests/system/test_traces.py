@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.door.traces import VOTES
+from services.door.traces import VOTE_TYPES
 from services.tools.operations.init import found
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import APART, System
@@ -273,7 +273,7 @@ def test_a_vote_begins_a_trace_of_its_own_that_its_voters_system_is_no_part_of(
         known = {"POST", "/v1/events", "ballots", "cycle", "recorded"}
         assert said == known | {event["id"], event["type"]}
         assert [one.name for one in spans if not one.parent] == ["POST /v1/events"]
-    assert {event["type"] for _, event in votes} <= VOTES
+    assert {event["type"] for _, event in votes} <= VOTE_TYPES
 
 
 def test_an_entry_in_redis_is_its_bytes_and_nothing_beside_them(traced: Traced) -> None:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
-from tests.pledges.telling import draft, signed
-from tests.units import telling
+from tests.pledges.scenarios import draft, signed
+from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -120,7 +120,7 @@ def opened(
 ) -> Together:
     """The year 2020 up to a local moment, judged step by step, with what *change* makes of its events."""
     together = Together()
-    told = sorted(telling.closed().events, key=lambda event: event.rx)
+    told = sorted(scenarios.closed().events, key=lambda event: event.rx)
     for event in told:
         if event.rx >= local(until):
             break

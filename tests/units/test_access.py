@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused, with_units
+from tests.units.scenarios import accept, assert_refused, with_units
 from thidua.contracts import units as u
 from thidua.refusals import Code
 

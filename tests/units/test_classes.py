@@ -8,9 +8,9 @@ from typing import Final
 import pytest
 
 from services.units.domain import JUDGE, Cycle
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
 from thidua.deciding.offers import Offer, offers
@@ -30,8 +30,8 @@ CLASSED: Final = c.UnitClassed(
 
 def ranked(adopted: c.ClassesAdopted = CLASSES) -> Story[Cycle]:
     """The year 2020 with its ranking; the classes were adopted in spring."""
-    story = telling.founded()
-    for event in telling.whole_year()[len(story.events) :]:
+    story = scenarios.founded()
+    for event in scenarios.whole_year()[len(story.events) :]:
         if event.rx > local(EARLY) and story.state.classes is None:
             accept(story, EARLY, year.CHAIR, adopted)
         story.given(event.rx, event.source, event.data, event.subject)
@@ -53,7 +53,7 @@ def test_what_takes_points_is_fixed_once_a_unit_has_scored_itself() -> None:
     story = ranked()
     assert_refused(story.when(LATE, year.CHAIR, easier), Code.STATE_FORBIDS)
     accept(story, LATE, year.CHAIR, more)
-    assert_refused(telling.scored().when(LATE, year.CHAIR, CLASSES), Code.STATE_FORBIDS)
+    assert_refused(scenarios.scored().when(LATE, year.CHAIR, CLASSES), Code.STATE_FORBIDS)
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_classes_have_names_of_their_own_and_take_fewer_points_one_after_the_oth
     classes: tuple[c.UnitClass, ...],
 ) -> None:
     wrong = CLASSES.model_copy(update={"classes": classes})
-    assert_refused(telling.ruled().when(EARLY, year.CHAIR, wrong), Code.RULEBOOK_INVALID)
+    assert_refused(scenarios.ruled().when(EARLY, year.CHAIR, wrong), Code.RULEBOOK_INVALID)
 
 
 def test_a_unit_is_put_into_a_class_of_the_year_by_an_officer_of_another_unit() -> None:
@@ -89,7 +89,7 @@ def test_a_class_is_corrected_until_the_year_is_closed() -> None:
 
 def test_a_class_in_which_a_unit_stands_is_not_dropped() -> None:
     by_decision = CLASSES.model_copy(update={"classes": (LAST, c.UnitClass(name_vi="Khá"))})
-    story = telling.ruled()
+    story = scenarios.ruled()
     accept(story, EARLY, year.CHAIR, by_decision)
     accept(story, EARLY, year.CHAIR, CLASSED.model_copy(update={"unit_class": "Khá"}))
     without = by_decision.model_copy(update={"classes": (LAST,)})

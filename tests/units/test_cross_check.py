@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Band
 from thidua.refusals import Code
@@ -83,25 +83,25 @@ TWO = ("HGI", "CBG", "LSN")
 def test_a_plan_covers_every_unit_once_and_nobody_checks_itself(
     data: u.CrossCheckPlanned, code: Code, facts: dict[str, object]
 ) -> None:
-    judgement = telling.registered().when(PLANNED, year.CHAIR, data)
+    judgement = scenarios.registered().when(PLANNED, year.CHAIR, data)
 
     assert_refused(judgement, code, **facts)
 
 
 def test_only_chair_or_deputy_plan_the_cross_check_on_a_rulebook() -> None:
-    assert_refused(telling.registered().when(PLANNED, "/units/CBG", plan()), Code.ROLE_REQUIRED)
-    judgement = telling.opened().when(PLANNED, year.CHAIR, plan())
+    assert_refused(scenarios.registered().when(PLANNED, "/units/CBG", plan()), Code.ROLE_REQUIRED)
+    judgement = scenarios.opened().when(PLANNED, year.CHAIR, plan())
     assert_refused(judgement, Code.STATE_FORBIDS, needed="rulebook")
 
 
 def test_units_that_did_not_register_are_not_planned() -> None:
-    judgement = telling.registered(ONE).when(PLANNED, year.CHAIR, plan())
+    judgement = scenarios.registered(ONE).when(PLANNED, year.CHAIR, plan())
 
     assert_refused(judgement, Code.NOT_REGISTERED, unit="HGI")
 
 
 def test_a_later_plan_keeps_who_was_checked_with_the_team_that_did_it() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
     accept(story, CHECKED, "/units/LCH", year.check("CBG"))
     other = plan(team("doan-3", "LCH", ONE, TWO), team("doan-2", "HGI", TWO, ONE))
     longer = plan(ends=date(2020, 11, 20))
@@ -111,7 +111,7 @@ def test_a_later_plan_keeps_who_was_checked_with_the_team_that_did_it() -> None:
 
 
 def test_any_member_of_the_team_records_the_cross_check() -> None:
-    accept(telling.scored(), CHECKED, "/units/DBN", year.check("CBG"))
+    accept(scenarios.scored(), CHECKED, "/units/DBN", year.check("CBG"))
 
 
 @pytest.mark.parametrize(
@@ -135,11 +135,11 @@ def test_any_member_of_the_team_records_the_cross_check() -> None:
 def test_nobody_but_the_team_sent_there_records_a_cross_check(
     source: str, data: u.CrossCheckRecorded, code: Code
 ) -> None:
-    assert_refused(telling.scored().when(CHECKED, source, data), code)
+    assert_refused(scenarios.scored().when(CHECKED, source, data), code)
 
 
 def test_no_cross_check_is_recorded_before_its_first_day_and_late_ones_are_taken() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
 
     early = story.when("2020-11-05 23:59", "/units/LCH", year.check("CBG"))
     assert_refused(early, Code.TOO_EARLY, earliest="2020-11-06 00:00")
@@ -148,11 +148,11 @@ def test_no_cross_check_is_recorded_before_its_first_day_and_late_ones_are_taken
 
 
 def test_a_unit_is_cross_checked_once_and_only_on_its_score_sheet() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
     accept(story, CHECKED, "/units/LCH", year.check("CBG"))
 
     assert_refused(story.when(CHECKED, "/units/LCH", year.check("CBG")), Code.ALREADY_DONE)
-    without = telling.reported().when(CHECKED, "/units/LCH", year.check("CBG"))
+    without = scenarios.reported().when(CHECKED, "/units/LCH", year.check("CBG"))
     assert_refused(without, Code.STATE_FORBIDS, needed="score sheet of CBG")
 
 
@@ -168,7 +168,7 @@ def test_a_unit_is_cross_checked_once_and_only_on_its_score_sheet() -> None:
 def test_a_finding_has_a_reason_and_lies_in_range_and_on_a_step(
     finding: u.Finding, code: Code
 ) -> None:
-    story = telling.scored()
+    story = scenarios.scored()
 
     judgement = story.when(CHECKED, "/units/LCH", year.check("CBG", finding))
 
@@ -178,13 +178,13 @@ def test_a_finding_has_a_reason_and_lies_in_range_and_on_a_step(
 def test_a_criterion_is_found_once() -> None:
     twice = (year.finding("I.4", "10.5"), year.finding("I.4", "10"))
 
-    judgement = telling.scored().when(CHECKED, "/units/LCH", year.check("CBG", *twice))
+    judgement = scenarios.scored().when(CHECKED, "/units/LCH", year.check("CBG", *twice))
 
     assert_refused(judgement, Code.OVERLAP, given="I.4")
 
 
 def test_criteria_not_named_keep_the_self_score() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
     same = year.finding("I.1", "10", None)
 
     accept(story, CHECKED, "/units/LCH", year.check("CBG", same))
@@ -208,7 +208,7 @@ def test_criteria_not_named_keep_the_self_score() -> None:
     ],
 )
 def test_the_lateness_ladder_counts_whole_local_days(arrived: str | None, points: str) -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     accept(story, PLANNED, year.CHAIR, plan())
     accept(story, "2020-10-20 08:00", "/units/SLA", year.sheet("SLA"))
     if arrived is not None:
@@ -223,7 +223,7 @@ def test_the_lateness_ladder_counts_whole_local_days(arrived: str | None, points
 
 
 def test_a_late_report_uncorrected_by_the_team_is_a_mismatch() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
     data = year.check("SLA", year.finding("I.1", "9.5"))
 
     judgement = story.when(CHECKED, "/units/HGI", data)
@@ -252,11 +252,11 @@ def banded() -> Story[Cycle]:
     """A year with one criterion, which bands decide; Lào Cai claims 1.5 for 96 percent."""
     line = year.criterion("VIII", "1.5", bands=BANDS)
     table = year.table(total=Decimal("1.5"), criteria=(line,))
-    story = telling.registered(("LCA",), year.rulebook(scoring=table, ties=()))
+    story = scenarios.registered(("LCA",), year.rulebook(scoring=table, ties=()))
     mark = u.Mark(criterion="VIII", points=Decimal("1.5"), value=Decimal(96))
     sheet = u.ScoreSheetSubmitted(unit="LCA", rulebook=1, marks=(mark,))
     accept(story, "2020-10-30 08:00", "/units/LCA", sheet)
-    accept(story, "2020-10-30 09:00", year.CHAIR, telling.planned(("LCA",)))
+    accept(story, "2020-10-30 09:00", year.CHAIR, scenarios.planned(("LCA",)))
     return story
 
 

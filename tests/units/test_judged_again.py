@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, get_args
 
 from services.units.domain import JUDGE
 from services.units.domain.judge import alarm, due
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
 from thidua.contracts import upcast
@@ -23,7 +23,7 @@ JUDGED = {kind.TYPE for kind in TYPES}
 
 def whole_story() -> Story[Cycle]:
     story = Story(JUDGE, authority=year.AUTHORITY, cycle=year.CYCLE)
-    story.fold.apply_all(telling.whole_year())
+    story.fold.apply_all(scenarios.whole_year())
     return story
 
 
@@ -31,13 +31,13 @@ def test_the_same_event_in_the_same_state_is_judged_the_same() -> None:
     story = whole_story()
     view = story.fold.view()
 
-    for event in (event for event in telling.whole_year() if event.data.TYPE in JUDGED):
+    for event in (event for event in scenarios.whole_year() if event.data.TYPE in JUDGED):
         first = JUDGE.judge(event, view, event.rx)
         assert first == JUDGE.judge(event, view, event.rx)
 
 
 def test_the_year_2020_judged_again_gives_the_same_events() -> None:
-    told = telling.whole_year()
+    told = scenarios.whole_year()
     story = Story(JUDGE, authority=year.AUTHORITY, cycle=year.CYCLE)
 
     for event in told:

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import ORIGIN, accept, assert_refused
+from tests.units.scenarios import ORIGIN, accept, assert_refused
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.refusals import Code
@@ -67,14 +67,14 @@ def signed_by(story: Story[Cycle], kid: str, source: str, data: u.KeyRotated) ->
 
 
 def with_key() -> Story[Cycle]:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, key("LCA/2020-1", "/units/LCA"))
     return story
 
 
 @pytest.mark.parametrize("signer", [FIRST, ES256])
 def test_the_authority_registers_a_key_with_its_proof_of_possession(signer: SigningKey) -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     accept(story, AT, year.MINISTRY, key("LCA/2020-1", "/units/LCA", signer))
 
@@ -87,7 +87,7 @@ def test_the_authority_registers_a_key_with_its_proof_of_possession(signer: Sign
 
 
 def test_a_unit_does_not_register_keys() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     judgement = story.when(AT, "/units/LCA", key("LCA/2020-1", "/units/LCA"))
 
@@ -133,7 +133,7 @@ def test_a_key_to_prepare_is_followed_by_one_to_prepare() -> None:
 
 
 def test_a_key_to_prepare_does_not_stand_in_for_the_authoritys_last_one() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, further("BVHTTDL/van-thu", "prepare", year.MINISTRY))
 
     assert_refused(story.when(AT, year.MINISTRY, revoked("BVHTTDL/root")), Code.STATE_FORBIDS)
@@ -171,7 +171,7 @@ def test_a_key_is_not_used_again_under_another_authority() -> None:
 
 @pytest.mark.parametrize("origin", ["other/log/p0", "sandbox/border/p1"])
 def test_a_proof_made_for_another_log_does_not_hold(origin: str) -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     data = key("LCA/2020-1", "/units/LCA", origin=origin)
 
@@ -179,7 +179,7 @@ def test_a_proof_made_for_another_log_does_not_hold(origin: str) -> None:
 
 
 def test_a_proof_made_by_another_key_or_for_another_name_does_not_hold() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     data = key("LCA/2020-1", "/units/LCA")
     foreign = data.model_copy(update={"proof": possession_proof(SECOND, ORIGIN, "LCA/2020-1")})
     renamed = data.model_copy(update={"kid": "LCA/2020-2"})
@@ -190,7 +190,7 @@ def test_a_proof_made_by_another_key_or_for_another_name_does_not_hold() -> None
 
 
 def test_a_key_that_does_not_fit_its_algorithm_is_invalid() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     data = key("LCA/2020-1", "/units/LCA").model_copy(update={"alg": "ES256"})
 
     assert_refused(story.when(AT, year.MINISTRY, data), Code.KEY_INVALID, kid="LCA/2020-1")
@@ -205,13 +205,13 @@ def test_a_key_that_does_not_fit_its_algorithm_is_invalid() -> None:
     ],
 )
 def test_the_owner_of_a_key_must_exist(owner: str, code: Code) -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     assert_refused(story.when(AT, year.MINISTRY, key("K/1", owner)), code)
 
 
 def test_services_get_their_keys_from_the_founding_authority_alone() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, u.AuthorityEstablished(authority="BTP", name_vi="Bộ Tư pháp"))
     data = key("services/units-2", "/services/units")
 
@@ -221,7 +221,7 @@ def test_services_get_their_keys_from_the_founding_authority_alone() -> None:
 
 
 def test_a_further_authority_gets_its_first_key_from_the_founding_authority() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     early = story.when(AT, year.MINISTRY, key("BTP/2020-1", "/authorities/BTP"))
     assert_refused(early, Code.REFERENCE_UNKNOWN, what="authority")
 
@@ -230,7 +230,7 @@ def test_a_further_authority_gets_its_first_key_from_the_founding_authority() ->
 
 
 def test_only_the_founding_authority_establishes_authorities_and_each_once() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     data = u.AuthorityEstablished(authority="BTP", name_vi="Bộ Tư pháp")
     third = u.AuthorityEstablished(authority="BNV", name_vi="Bộ Nội vụ")
     accept(story, AT, year.MINISTRY, data)
@@ -305,7 +305,7 @@ def delegate(unit: str = "LCA", **changed: object) -> u.DelegateAppointed:
 
 
 def test_a_unit_appoints_its_own_delegate_once_by_name() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     for stranger in ("/units/LCH", year.MINISTRY):
         assert_refused(story.when(AT, stranger, delegate()), Code.ROLE_REQUIRED)
@@ -320,14 +320,14 @@ def clock(text: str) -> u.ClockAdvanced:
 
 
 def test_the_clock_is_advanced_in_a_sandbox_only() -> None:
-    real = telling.founded(sandbox=False)
+    real = scenarios.founded(sandbox=False)
     judgement = real.when(AT, year.MINISTRY, clock("2021-01-01T00:00:00+00:00"))
     assert_refused(judgement, Code.STATE_FORBIDS, needed="sandbox")
 
 
 @pytest.mark.parametrize("back", ["2020-12-31T23:59:59+00:00", "2022-01-01T00:00:00"])
 def test_the_clock_never_goes_backwards_and_names_its_zone(back: str) -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     accept(story, AT, year.MINISTRY, clock("2021-01-01T00:00:00+00:00"))
 
     assert_refused(story.when(AT, year.MINISTRY, clock(back)), Code.DATE_INVALID)
@@ -335,7 +335,7 @@ def test_the_clock_never_goes_backwards_and_names_its_zone(back: str) -> None:
 
 
 def test_the_clock_does_not_go_behind_what_has_arrived() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
 
     judgement = story.when(AT, year.MINISTRY, clock("2020-01-05T00:59:59+00:00"))
 
@@ -343,15 +343,15 @@ def test_the_clock_does_not_go_behind_what_has_arrived() -> None:
 
 
 def test_a_log_is_opened_once() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
 
-    judgement = story.when(AT, year.MINISTRY, telling.log_opened())
+    judgement = story.when(AT, year.MINISTRY, scenarios.log_opened())
 
     assert_refused(judgement, Code.ALREADY_DONE)
 
 
 def test_judge_versions_are_activated_one_by_one() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     story.given(AT, year.MINISTRY, u.JudgeActivated(service="units", version=1))
 
     def activate(service: str, version: int) -> Judgement:
@@ -364,7 +364,7 @@ def test_judge_versions_are_activated_one_by_one() -> None:
 
 
 def test_a_restored_log_is_announced_by_the_founding_authority() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     accept(story, AT, year.MINISTRY, u.AuthorityEstablished(authority="BTP", name_vi="Bộ Tư pháp"))
     restored = u.LogRestored(position=4711, reason="Mất ổ đĩa máy chủ")
 
@@ -374,7 +374,7 @@ def test_a_restored_log_is_announced_by_the_founding_authority() -> None:
 
 
 def test_the_clock_does_not_go_behind_what_has_arrived_after_it_was_advanced() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     accept(story, AT, year.MINISTRY, clock("2020-02-01T00:00:00+00:00"))
 
     judgement = story.when("2020-03-01 08:00", year.MINISTRY, clock("2020-02-15T00:00:00+00:00"))

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation, Period
 from thidua.deciding.offers import offers
@@ -26,7 +26,7 @@ FIRST = Period(code="quy-1", name_vi="Quý I", last_month=3, days=10)
 
 def by_quarters() -> Story[Cycle]:
     """The cluster of 2020, whose authority asks for a report on the first quarter."""
-    story = telling.registered()
+    story = scenarios.registered()
     said = u.ClusterOrganised(
         cluster="BGPB", year=2020, basis="QĐ 3", organisation=Organisation(periods=(FIRST,))
     )

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused, opened
+from tests.units.scenarios import accept, assert_refused, opened
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, answer, assert_refused, protest
+from tests.units.scenarios import accept, answer, assert_refused, protest
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
@@ -21,16 +21,16 @@ PROTESTED = "2020-11-12 09:00"
 
 
 def protested() -> Story[Cycle]:
-    story = telling.checked()
+    story = scenarios.checked()
     accept(story, PROTESTED, "/units/CBG", protest())
     return story
 
 
 def test_a_protest_waits_for_the_cross_check_and_ends_with_scoring() -> None:
-    early = telling.scored().when(CHECKED, "/units/CBG", protest())
+    early = scenarios.scored().when(CHECKED, "/units/CBG", protest())
     assert_refused(early, Code.STATE_FORBIDS, needed="CBG cross-checked")
     again = protest().model_copy(update={"protest": "khieu-nai-2"})
-    late = telling.closed().when("2020-11-14 08:00", "/units/CBG", again)
+    late = scenarios.closed().when("2020-11-14 08:00", "/units/CBG", again)
     assert_refused(late, Code.STATE_FORBIDS, state="scoring closed")
 
 
@@ -55,7 +55,7 @@ def test_one_protest_at_a_time_is_open_on_a_criterion() -> None:
     ],
 )
 def test_a_protest_claims_points_the_table_allows(line: str, claimed: str, code: Code) -> None:
-    judgement = telling.checked().when(PROTESTED, "/units/CBG", protest(line, claimed))
+    judgement = scenarios.checked().when(PROTESTED, "/units/CBG", protest(line, claimed))
 
     assert_refused(judgement, code, criterion=line)
 
@@ -84,7 +84,7 @@ def test_an_upheld_protest_names_points_the_table_and_its_ladder_allow() -> None
     assert_refused(none, Code.SCORES_INCOMPLETE, missing=["I.4"])
     above = story.when(PROTESTED, year.CHAIR, answer("upheld", "13"))
     assert_refused(above, Code.CRITERION_OUT_OF_RANGE)
-    on_ladder = telling.checked()
+    on_ladder = scenarios.checked()
     accept(on_ladder, PROTESTED, "/units/CBG", protest("III.3", "4.5"))
     lower = on_ladder.when(PROTESTED, year.CHAIR, answer("upheld", "4.5"))
     assert_refused(lower, Code.LADDER_MISMATCH, expected="5.0", given="4.5")
@@ -100,7 +100,7 @@ def test_a_protest_is_answered_once_and_must_exist() -> None:
 
 
 def test_the_deputy_answers_when_the_chairs_own_unit_protests() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
     own = protest().model_copy(update={"unit": "LCH", "claimed": Decimal("11.5")})
     accept(story, PROTESTED, year.CHAIR, own)
     resolved = answer("upheld", "11.5").model_copy(update={"unit": "LCH"})

@@ -9,9 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.units.domain import Cycle
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused, ranking, totals
+from tests.units.scenarios import accept, assert_refused, ranking, totals
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import upcast
@@ -43,7 +43,7 @@ def expected(row: tuple[object, ...]) -> tuple[object, ...]:
 
 
 def test_the_year_2020_gives_the_ranking_of_the_worked_example() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
 
     assert [as_row(row) for row in ranking(story).rows] == [expected(row) for row in ROWS_2020]
     assert ranking(story).left_out == ()
@@ -51,7 +51,7 @@ def test_the_year_2020_gives_the_ranking_of_the_worked_example() -> None:
 
 
 def test_the_ranking_follows_from_the_closing_in_the_same_append() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
 
     judgement = accept(story, "2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
 
@@ -61,7 +61,7 @@ def test_the_ranking_follows_from_the_closing_in_the_same_append() -> None:
 
 
 def test_nobody_publishes_the_ranking_in_the_services_place() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     again = ranking(story)
 
     for source in (year.CHAIR, year.MINISTRY, "/services/ballots"):
@@ -70,7 +70,7 @@ def test_nobody_publishes_the_ranking_in_the_services_place() -> None:
 
 
 def test_scoring_is_closed_once() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
 
     judgement = story.when("2020-11-13 11:00", year.CHAIR, u.ScoringClosed())
 
@@ -78,7 +78,7 @@ def test_scoring_is_closed_once() -> None:
 
 
 def test_scoring_is_not_closed_while_a_unit_is_not_cross_checked() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
 
     judgement = story.when("2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
 
@@ -86,8 +86,8 @@ def test_scoring_is_not_closed_while_a_unit_is_not_cross_checked() -> None:
 
 
 def test_scoring_is_not_closed_while_a_protest_is_open() -> None:
-    story = telling.checked()
-    accept(story, "2020-11-12 09:00", "/units/CBG", telling.protest())
+    story = scenarios.checked()
+    accept(story, "2020-11-12 09:00", "/units/CBG", scenarios.protest())
 
     judgement = story.when("2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
 
@@ -95,7 +95,7 @@ def test_scoring_is_not_closed_while_a_protest_is_open() -> None:
 
 
 def test_a_member_does_not_close_scoring() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
 
     judgement = story.when("2020-11-13 10:00", "/units/CBG", u.ScoringClosed())
 
@@ -104,7 +104,7 @@ def test_a_member_does_not_close_scoring() -> None:
 
 def test_invariant_1_a_unit_that_did_not_register_is_left_out_of_the_ranking() -> None:
     six = tuple(code for code in year.UNITS if code != "CBG")
-    story = telling.closed(six)
+    story = scenarios.closed(six)
 
     assert set(totals(story)) == set(six)
     assert ranking(story).left_out == ("CBG",)
@@ -112,14 +112,14 @@ def test_invariant_1_a_unit_that_did_not_register_is_left_out_of_the_ranking() -
 
 def test_invariant_1_a_unit_excepted_from_registration_is_ranked_with_its_score() -> None:
     six = tuple(code for code in year.UNITS if code != "CBG")
-    story = telling.checked(six)
+    story = scenarios.checked(six)
     exception = u.ExceptionGranted(unit="CBG", rule="registration", reason="Bão lũ, mất liên lạc")
     accept(story, "2020-11-10 10:00", year.MINISTRY, exception)
 
     waiting = story.when("2020-11-10 11:00", year.CHAIR, u.ScoringClosed())
     assert_refused(waiting, Code.SCORES_INCOMPLETE, missing=["CBG"])
 
-    accept(story, "2020-11-10 12:00", year.CHAIR, telling.planned())
+    accept(story, "2020-11-10 12:00", year.CHAIR, scenarios.planned())
     report = u.ReportSubmitted(unit="CBG", kind="yearly")
     accept(story, "2020-11-10 13:00", "/units/CBG", report)
     accept(story, "2020-11-10 14:00", "/units/CBG", year.sheet("CBG"))
@@ -132,7 +132,7 @@ def test_invariant_1_a_unit_excepted_from_registration_is_ranked_with_its_score(
 
 
 def test_a_suspended_unit_stays_in_the_ranking() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
     suspended = u.UnitSuspended(unit="CBG", reason="Đang thanh tra", basis="QĐ 12/QĐ-TTr")
     accept(story, "2020-11-11 09:00", year.MINISTRY, suspended)
 
@@ -142,7 +142,7 @@ def test_a_suspended_unit_stays_in_the_ranking() -> None:
 
 
 def test_bonus_points_above_the_cap_are_recorded_and_not_counted() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
     accept(story, "2020-11-11 09:00", year.CHAIR, year.adjustment("LCH", "thuong-2", "bonus", "4"))
 
     accept(story, "2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
@@ -153,7 +153,7 @@ def test_bonus_points_above_the_cap_are_recorded_and_not_counted() -> None:
 
 def test_variant_v19_a_total_of_107_is_accepted() -> None:
     rulebook = year.rulebook(scoring=year.table(bonus_cap=None))
-    story = telling.checked(rulebook=rulebook)
+    story = scenarios.checked(rulebook=rulebook)
     accept(story, "2020-11-11 09:00", year.CHAIR, year.adjustment("LCA", "co-cp", "bonus", "8.5"))
 
     accept(story, "2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
@@ -162,7 +162,7 @@ def test_variant_v19_a_total_of_107_is_accepted() -> None:
 
 
 def test_minus_points_never_push_a_total_below_zero() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
     accept(story, "2020-11-11 09:00", year.CHAIR, year.adjustment("CBG", "tru-2", "minus", "500"))
 
     accept(story, "2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
@@ -181,7 +181,7 @@ CORRECTION = u.ScoreCorrected(
 
 
 def test_variant_v10_a_score_corrected_after_the_ranking_makes_version_2() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     first = ranking(story)
 
     accept(story, "2020-11-23 09:00", "/units/LCA", CORRECTION)
@@ -192,7 +192,7 @@ def test_variant_v10_a_score_corrected_after_the_ranking_makes_version_2() -> No
 
 
 def test_invariant_9_a_correction_is_a_new_event_with_reason_author_and_reference() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     before = list(story.events)
     known_then = ranking(story)
 
@@ -207,7 +207,7 @@ def test_invariant_9_a_correction_is_a_new_event_with_reason_author_and_referenc
 
 
 def test_a_correction_needs_a_ranking() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
 
     judgement = story.when("2020-11-12 09:00", "/units/LCA", CORRECTION)
 
@@ -215,14 +215,14 @@ def test_a_correction_needs_a_ranking() -> None:
 
 
 def test_a_correction_that_changes_nothing_is_already_done() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     same = CORRECTION.model_copy(update={"points": Decimal("10.5")})
 
     assert_refused(story.when("2020-11-23 09:00", "/units/LCA", same), Code.ALREADY_DONE)
 
 
 def test_nobody_corrects_the_score_of_its_own_unit() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
 
     judgement = story.when("2020-11-23 09:00", year.CHAIR, CORRECTION)
 
@@ -231,7 +231,7 @@ def test_nobody_corrects_the_score_of_its_own_unit() -> None:
 
 def test_a_unit_left_out_of_the_ranking_cannot_be_corrected() -> None:
     six = tuple(code for code in year.UNITS if code != "CBG")
-    story = telling.closed(six)
+    story = scenarios.closed(six)
     other = CORRECTION.model_copy(update={"unit": "CBG"})
 
     judgement = story.when("2020-11-23 09:00", year.CHAIR, other)
@@ -245,10 +245,10 @@ def test_the_order_of_submission_never_changes_the_totals(data: st.DataObject) -
     def shuffled() -> tuple[str, ...]:
         return tuple(data.draw(st.permutations(year.UNITS)))
 
-    story: Story[Cycle] = telling.ruled()
+    story: Story[Cycle] = scenarios.ruled()
     for code in shuffled():
         accept(story, year.REGISTERED[code], f"/units/{code}", year.participation(code))
-    accept(story, "2020-08-17 10:00", year.CHAIR, telling.planned())
+    accept(story, "2020-08-17 10:00", year.CHAIR, scenarios.planned())
     for code in shuffled():
         report = u.ReportSubmitted(unit=code, kind="yearly")
         accept(story, year.REPORTED[code], f"/units/{code}", report)
@@ -283,8 +283,8 @@ def test_a_ranking_of_the_largest_cluster_fits_one_entry_of_the_log() -> None:
 
 
 def test_variant_v14_a_unit_that_ended_is_neither_ranked_nor_waited_for() -> None:
-    story = telling.checked()
-    accept(story, "2020-11-11 09:00", "/units/CBG", telling.protest())
+    story = scenarios.checked()
+    accept(story, "2020-11-11 09:00", "/units/CBG", scenarios.protest())
     merged = u.UnitMerged(
         units=("CBG",), into="LSN", on=date(2020, 11, 12), basis="Nghị quyết của Quốc hội"
     )
@@ -297,7 +297,7 @@ def test_variant_v14_a_unit_that_ended_is_neither_ranked_nor_waited_for() -> Non
 
 
 def test_each_correction_makes_the_next_version_for_the_units_of_the_first() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     accept(story, "2020-11-23 09:00", "/units/LCA", CORRECTION)
     merged = u.UnitMerged(
         units=("CBG",), into="LSN", on=date(2020, 11, 24), basis="Nghị quyết của Quốc hội"
@@ -316,7 +316,7 @@ def test_the_years_before_tell_who_was_chair_longest_ago() -> None:
     """Two units of equal points, of which Lạng Sơn led the cluster before Hà Giang did."""
     rules = upcast(year.rulebook(ties=(TieRuleV2(by="led-longest-ago"),)))
     assert isinstance(rules, u.RulebookAdoptedV2)
-    story = telling.reported(("HGI", "LSN"), rules)
+    story = scenarios.reported(("HGI", "LSN"), rules)
     for led, unit in ((2018, "LSN"), (2019, "HGI")):
         carried = b.OfficerCarriedOver(
             office="chair", unit=unit, elected_on=date(led - 1, 11, 21), basis="Biên bản"

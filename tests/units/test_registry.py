@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.base import Deadline, Share
@@ -47,7 +47,7 @@ def dissolved(unit: str, receiving: str | None = None, on: date = MERGER) -> u.U
 
 def with_merger() -> Story[Cycle]:
     """Hà Giang goes over into the new Tuyên Quang, which belongs to another cluster."""
-    story = telling.with_units()
+    story = scenarios.with_units()
     other = u.ClusterFormed(
         cluster="CUM3", name_vi="Cụm số 3", valid_from=date(2024, 1, 1), basis="QĐ 1"
     )
@@ -94,7 +94,7 @@ def test_variant_v14_a_unit_that_ended_in_the_year_is_not_waited_for() -> None:
 
 
 def test_variant_v20_a_province_with_two_departments_has_the_members_its_cluster_decided() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     tourism = year.unit("LCA-DL", "Lào Cai").model_copy(
         update={"kind": "tourism", "province": "LCA", "name_vi": "Sở Du lịch tỉnh Lào Cai"}
     )
@@ -103,7 +103,7 @@ def test_variant_v20_a_province_with_two_departments_has_the_members_its_cluster
 
     registry = story.fold.registry(year.AUTHORITY)
     assert "LCA-DL" not in registry.members(year.CLUSTER, day)
-    accept(story, AT, year.MINISTRY, telling.joined("LCA-DL", day))
+    accept(story, AT, year.MINISTRY, scenarios.joined("LCA-DL", day))
     registry = story.fold.registry(year.AUTHORITY)
     assert {"LCA", "LCA-DL"} <= set(registry.members(year.CLUSTER, day))
     assert {registry.units[code].province for code in ("LCA", "LCA-DL")} == {"LCA"}
@@ -116,7 +116,7 @@ def test_a_units_code_is_used_once_ever() -> None:
 
 
 def test_a_units_code_is_not_used_again_by_another_authority() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, u.AuthorityEstablished(authority="BTP", name_vi="Bộ Tư pháp"))
 
     judgement = story.when(AT, "/authorities/BTP", year.unit("LCA", "Lào Cai"), "BTP")
@@ -125,7 +125,7 @@ def test_a_units_code_is_not_used_again_by_another_authority() -> None:
 
 
 def test_only_the_authority_speaks_about_units() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     judgement = story.when(AT, "/units/LCA", year.unit("YBA", "Yên Bái"))
 
@@ -133,7 +133,7 @@ def test_only_the_authority_speaks_about_units() -> None:
 
 
 def test_a_unit_is_renamed_from_a_day_on_and_stays_the_same_unit() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     renamed = u.UnitRenamed(
         unit="LCA",
         name_vi="Sở Văn hóa và Thể thao tỉnh Lào Cai",
@@ -167,7 +167,7 @@ def test_a_unit_is_renamed_from_a_day_on_and_stays_the_same_unit() -> None:
     ],
 )
 def test_a_change_of_units_needs_units_that_exist_and_differ(data: EventData, code: Code) -> None:
-    assert_refused(ministry(telling.with_units(), data), code)
+    assert_refused(ministry(scenarios.with_units(), data), code)
 
 
 @pytest.mark.parametrize("data", [dissolved("HGI"), split("HGI", "LCA", continues=True)])
@@ -176,7 +176,7 @@ def test_a_unit_that_ended_takes_no_further_change(data: EventData) -> None:
 
 
 def test_a_unit_that_is_split_ends_unless_it_continues() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, year.unit("LCA-DL", "Lào Cai"))
     accept(story, AT, year.MINISTRY, split("LCA", "LCA-DL", continues=True))
     accept(story, AT, year.MINISTRY, year.unit("SLA-DL", "Sơn La"))
@@ -189,7 +189,7 @@ def test_a_unit_that_is_split_ends_unless_it_continues() -> None:
 
 
 def test_a_unit_dissolved_without_successor_is_no_longer_known() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, dissolved("HGI"))
     accept(story, AT, year.MINISTRY, u.CycleOpened(), "BVHTTDL/BGPB/2025")
     exception = u.ExceptionGranted(unit="HGI", rule="pledge", reason="Đã giải thể")
@@ -204,20 +204,20 @@ def ended(unit: str, last_day: date) -> u.MembershipEnded:
 
 
 def test_a_membership_begins_once_in_a_cluster_that_was_formed() -> None:
-    story = telling.with_units()
-    unformed = telling.joined("LCA").model_copy(update={"cluster": "KHAC"})
+    story = scenarios.with_units()
+    unformed = scenarios.joined("LCA").model_copy(update={"cluster": "KHAC"})
 
-    assert_refused(ministry(story, telling.joined("LCA")), Code.OVERLAP, given="LCA")
+    assert_refused(ministry(story, scenarios.joined("LCA")), Code.OVERLAP, given="LCA")
     assert_refused(ministry(story, unformed), Code.REFERENCE_UNKNOWN, what="cluster")
-    assert_refused(ministry(story, telling.joined("XYZ")), Code.UNIT_UNKNOWN)
+    assert_refused(ministry(story, scenarios.joined("XYZ")), Code.UNIT_UNKNOWN)
 
 
 def test_a_unit_may_return_after_its_membership_ended() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     accept(story, AT, year.MINISTRY, ended("LCA", date(2025, 6, 30)))
 
-    assert_refused(ministry(story, telling.joined("LCA", date(2025, 6, 30))), Code.OVERLAP)
-    accept(story, AT, year.MINISTRY, telling.joined("LCA", date(2026, 1, 1)))
+    assert_refused(ministry(story, scenarios.joined("LCA", date(2025, 6, 30))), Code.OVERLAP)
+    accept(story, AT, year.MINISTRY, scenarios.joined("LCA", date(2026, 1, 1)))
     registry = story.fold.registry(year.AUTHORITY)
     assert "LCA" in registry.members(year.CLUSTER, date(2025, 6, 30))
     assert "LCA" not in registry.members(year.CLUSTER, date(2025, 7, 1))
@@ -225,7 +225,7 @@ def test_a_unit_may_return_after_its_membership_ended() -> None:
 
 
 def test_a_membership_ends_only_when_it_lasts_and_not_before_it_began() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     assert_refused(ministry(story, ended("LCA", date(2000, 1, 1))), Code.DATE_INVALID)
     accept(story, AT, year.MINISTRY, ended("LCA", date(2025, 6, 30)))
@@ -233,17 +233,17 @@ def test_a_membership_ends_only_when_it_lasts_and_not_before_it_began() -> None:
 
 
 def test_a_cluster_has_at_most_64_members_at_once() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     for number in range(57):
         accept(story, AT, year.MINISTRY, year.unit(f"U{number:02}", str(number)))
-        accept(story, AT, year.MINISTRY, telling.joined(f"U{number:02}"))
+        accept(story, AT, year.MINISTRY, scenarios.joined(f"U{number:02}"))
     accept(story, AT, year.MINISTRY, year.unit("U57", "57"))
 
-    assert_refused(ministry(story, telling.joined("U57")), Code.STATE_FORBIDS, state="64 members")
+    assert_refused(ministry(story, scenarios.joined("U57")), Code.STATE_FORBIDS, state="64 members")
 
 
 def test_a_clusters_code_is_used_once() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     again = u.ClusterFormed(
         cluster=year.CLUSTER, name_vi="Cụm khác", valid_from=MERGER, basis="QĐ 1"
     )
@@ -252,7 +252,7 @@ def test_a_clusters_code_is_used_once() -> None:
 
 
 def test_a_calendar_holds_days_of_its_year_and_may_be_published_anew() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     calendar = u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1),))
     longer = u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1), date(2021, 2, 10)))
     strange = u.CalendarPublished(year=2021, holidays=(date(2020, 1, 1),))
@@ -267,7 +267,7 @@ def test_a_calendar_holds_days_of_its_year_and_may_be_published_anew() -> None:
 
 
 def test_a_calendar_may_name_weekend_days_that_are_worked_instead_of_others() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     off, instead = date(2026, 1, 2), date(2026, 1, 10)
 
     def calendar(*worked: date) -> u.CalendarPublishedV2:
@@ -286,7 +286,7 @@ def test_a_calendar_may_name_weekend_days_that_are_worked_instead_of_others() ->
 
 
 def test_a_unit_sets_its_own_letterhead_and_the_authority_any() -> None:
-    story, at = telling.with_units(), "2020-03-02 08:00"
+    story, at = scenarios.with_units(), "2020-03-02 08:00"
     head = u.LetterheadSet(unit="LCA", parent="UBND tỉnh Lào Cai", place="Lào Cai")
 
     other = story.when(at, "/units/HGI", head, year.AUTHORITY)
@@ -298,7 +298,7 @@ def test_a_unit_sets_its_own_letterhead_and_the_authority_any() -> None:
 
 
 def test_a_calendar_of_the_former_version_takes_back_the_worked_days_of_its_year() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     holidays = (date(2026, 1, 2),)
     newer = u.CalendarPublishedV2(year=2026, holidays=holidays, worked=(date(2026, 1, 10),))
     former = u.CalendarPublished(year=2026, holidays=holidays)
@@ -310,7 +310,7 @@ def test_a_calendar_of_the_former_version_takes_back_the_worked_days_of_its_year
 
 
 def test_a_base_salary_set_again_for_the_same_day_is_corrected() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
     since = date(2019, 7, 1)
     wrong = u.BaseSalarySet(amount=1_940_000, valid_from=since, basis="NĐ 38/2019/NĐ-CP")
     right = u.BaseSalarySet(amount=1_490_000, valid_from=since, basis="NĐ 38/2019/NĐ-CP")
@@ -355,13 +355,13 @@ HALF = Share(num=1, den=2)
 def test_a_regulation_that_cannot_be_applied_is_refused_by_the_name_of_its_fault(
     changed: dict[str, object], fault: str
 ) -> None:
-    judgement = ministry(telling.with_units(), year.regulation(**changed))  # type: ignore[arg-type]
+    judgement = ministry(scenarios.with_units(), year.regulation(**changed))  # type: ignore[arg-type]
 
     assert_refused(judgement, Code.RULEBOOK_INVALID, fault=fault)
 
 
 def test_after_the_ranking_only_what_it_does_not_rest_on_is_amended() -> None:
-    story = telling.checked()
+    story = scenarios.checked()
     amended = year.regulation(suspended="not-considered")
 
     same = ministry(story, year.regulation(), "2020-11-12 08:00")
@@ -371,19 +371,19 @@ def test_after_the_ranking_only_what_it_does_not_rest_on_is_amended() -> None:
     late = ministry(story, year.regulation(), "2020-11-14 08:00")
     assert_refused(late, Code.STATE_FORBIDS, state=f"ranking of {year.CYCLE}")
     new_law = year.regulation(suspended="not-considered", reward_step=50_000)
-    story.given("2020-11-14 08:00", year.MINISTRY, telling.activated(1))
+    story.given("2020-11-14 08:00", year.MINISTRY, scenarios.activated(1))
     assert_refused(
         ministry(story, new_law, "2020-11-14 08:00"),
         Code.STATE_FORBIDS,
         needed="no ranking of the year",
     )
-    story.given("2020-11-14 08:00", year.MINISTRY, telling.activated(NEWEST))
+    story.given("2020-11-14 08:00", year.MINISTRY, scenarios.activated(NEWEST))
     accept(story, "2020-11-14 08:00", year.MINISTRY, new_law)
     assert story.fold.registry(year.AUTHORITY).regulations[2020] == upcast(new_law)
 
 
 def test_a_list_of_papers_names_each_once_and_for_titles_of_its_year() -> None:
-    story = telling.founded()
+    story = scenarios.founded()
 
     def papers(*found: tuple[str, str]) -> u.DossierRequirementsSet:
         listed = tuple(

@@ -7,9 +7,9 @@ from decimal import Decimal
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import upcast
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import (
@@ -53,7 +53,7 @@ TEN = year.criterion("I", "10")
 
 
 def judged(**changed: object) -> Recorded | Refused:
-    return telling.opened().when(AT, year.CHAIR, year.rulebook(**changed))  # type: ignore[arg-type]
+    return scenarios.opened().when(AT, year.CHAIR, year.rulebook(**changed))  # type: ignore[arg-type]
 
 
 def table_judged(*criteria: Criterion, **more: str) -> Recorded | Refused:
@@ -66,13 +66,13 @@ def test_the_rulebook_of_2020_is_adopted() -> None:
 
 @pytest.mark.parametrize("source", ["/units/CBG", year.MINISTRY])
 def test_only_chair_or_deputy_adopt_the_rulebook(source: str) -> None:
-    judgement = telling.opened().when(AT, source, year.rulebook())
+    judgement = scenarios.opened().when(AT, source, year.rulebook())
 
     assert_refused(judgement, Code.ROLE_REQUIRED, required=["chair LCH", "deputy LCA"])
 
 
 def test_versions_of_the_rulebook_follow_one_another() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     assert_refused(story.when(AT, year.CHAIR, year.rulebook(1)), Code.ALREADY_DONE)
     gap = story.when(AT, year.CHAIR, year.rulebook(3))
@@ -81,7 +81,7 @@ def test_versions_of_the_rulebook_follow_one_another() -> None:
 
 
 def test_the_rulebook_is_not_replaced_once_score_sheets_stand() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
 
     judgement = story.when("2020-11-03 09:00", year.CHAIR, year.rulebook(2))
 
@@ -292,7 +292,7 @@ def test_voting_rules_are_refused_by_the_name_of_their_fault(
 def test_only_what_is_voted_on_is_open_to_a_show_of_hands() -> None:
     book = upcast(year.rulebook()).model_copy(update={"by_hands": ("chair", "giay-khen")})
 
-    judgement = telling.opened().when(AT, year.CHAIR, book)
+    judgement = scenarios.opened().when(AT, year.CHAIR, book)
 
     fault = "question giay-khen: open to a show of hands, but not voted on"
     assert_refused(judgement, Code.RULEBOOK_INVALID, fault=fault)
@@ -307,7 +307,7 @@ def test_a_minimum_total_is_not_below_zero() -> None:
 
 
 def test_a_ladder_needs_a_deadline_to_count_from() -> None:
-    story = telling.opened()
+    story = scenarios.opened()
     without = year.regulation(deadlines=Deadlines())
     accept(story, AT, year.MINISTRY, without)
 

@@ -6,9 +6,9 @@ from decimal import Decimal
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
 from thidua.refusals import Code
@@ -30,17 +30,17 @@ def file(criterion: str | None = None, sha256: str = SHA) -> EvidenceV2:
 
 
 def test_a_late_report_is_taken() -> None:
-    accept(telling.registered(), "2020-12-24 08:00", "/units/LCA", report())
+    accept(scenarios.registered(), "2020-12-24 08:00", "/units/LCA", report())
 
 
 def test_a_report_is_handed_in_by_its_own_unit() -> None:
-    judgement = telling.registered().when(AT, "/units/LCH", report("LCA"))
+    judgement = scenarios.registered().when(AT, "/units/LCH", report("LCA"))
 
     assert_refused(judgement, Code.ROLE_REQUIRED, required=["member LCA"])
 
 
 def test_a_report_may_be_replaced_and_withdrawn_until_it_is_cross_checked() -> None:
-    story = telling.reported()
+    story = scenarios.reported()
 
     accept(story, AT, "/units/LCA", report())
     for _ in range(2):
@@ -51,7 +51,7 @@ def test_a_report_may_be_replaced_and_withdrawn_until_it_is_cross_checked() -> N
 
 @pytest.mark.parametrize("data", [report(), withdrawn()])
 def test_a_cross_checked_units_report_stays_as_it_is(data: u.ReportSubmitted) -> None:
-    judgement = telling.checked().when("2020-11-10 08:00", "/units/LCA", data)
+    judgement = scenarios.checked().when("2020-11-10 08:00", "/units/LCA", data)
 
     assert_refused(judgement, Code.STATE_FORBIDS, state="LCA cross-checked")
 
@@ -59,13 +59,13 @@ def test_a_cross_checked_units_report_stays_as_it_is(data: u.ReportSubmitted) ->
 def test_after_scoring_is_closed_nobody_reports() -> None:
     six = tuple(code for code in year.UNITS if code != "CBG")
 
-    judgement = telling.closed(six).when("2020-11-14 08:00", "/units/CBG", report("CBG"))
+    judgement = scenarios.closed(six).when("2020-11-14 08:00", "/units/CBG", report("CBG"))
 
     assert_refused(judgement, Code.STATE_FORBIDS, state="scoring closed")
 
 
 def test_a_replaced_or_withdrawn_report_counts_its_days_late_anew() -> None:
-    story = telling.reported()
+    story = scenarios.reported()
     accept(story, "2020-11-02 07:00", "/units/LCA", withdrawn())
     accept(story, "2020-11-02 08:00", "/units/LCA", report())
     accept(story, AT, "/units/LCA", year.sheet("LCA"))
@@ -78,11 +78,11 @@ def test_a_replaced_or_withdrawn_report_counts_its_days_late_anew() -> None:
 def test_a_withdrawal_restores_the_report_that_was_replaced_and_its_day_of_arrival(
     version: int, expected: str
 ) -> None:
-    story = telling.reported()
+    story = scenarios.reported()
     accept(story, AT, "/units/LCA", year.sheet("LCA"))
     accept(story, AT, "/units/LCA", report())
     accept(story, AT, "/units/LCA", withdrawn())
-    story.given(AT, year.MINISTRY, telling.activated(version))
+    story.given(AT, year.MINISTRY, scenarios.activated(version))
 
     sheet = year.check("LCA")
     punctual = u.Finding(criterion="III.3", points=Decimal("2.5"), reason="Theo ngày gửi")
@@ -94,7 +94,7 @@ def test_a_withdrawal_restores_the_report_that_was_replaced_and_its_day_of_arriv
 
 
 def test_evidence_names_a_criterion_of_the_table_and_stands_once_in_a_report() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
 
     unknown = story.when(AT, "/units/LCA", report(evidence=(file("IX"),)))
     assert_refused(unknown, Code.CRITERION_UNKNOWN, criterion="IX")
@@ -107,7 +107,7 @@ STORE = "/services/door"
 
 
 def test_only_the_store_says_that_it_holds_a_file_and_once_for_each_unit() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     stored = u.EvidenceStored(unit="LCA", evidence=file("I.5"))
     unknown = u.EvidenceStored(unit="LCA", evidence=file("IX"))
 
@@ -120,16 +120,16 @@ def test_only_the_store_says_that_it_holds_a_file_and_once_for_each_unit() -> No
 
 
 def test_a_file_is_stored_for_members_of_the_cluster_alone() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     stranger = u.EvidenceStored(unit="XXX", evidence=file())
     assert_refused(story.when(AT, STORE, stranger), Code.UNIT_UNKNOWN)
 
 
 def test_the_authority_keeps_files_in_its_cycles_from_judge_version_2_on() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     accept(story, AT, STORE, u.EvidenceStored(unit=year.AUTHORITY, evidence=file()))
 
-    story.given(AT, year.MINISTRY, telling.activated(1), year.AUTHORITY)
+    story.given(AT, year.MINISTRY, scenarios.activated(1), year.AUTHORITY)
     other = u.EvidenceStored(unit=year.AUTHORITY, evidence=file("I.5"))
     assert_refused(story.when(AT, STORE, other), Code.UNIT_UNKNOWN)
 
@@ -146,7 +146,7 @@ def without_note(*hashes: str) -> u.ScoreSheetSubmitted:
 
 
 def test_a_criterion_that_asks_for_evidence_needs_a_file_or_a_note() -> None:
-    story = telling.reported()
+    story = scenarios.reported()
 
     bare = story.when(AT, "/units/LCA", without_note())
     assert_refused(bare, Code.EVIDENCE_MISSING, criterion="I.5")
@@ -155,7 +155,7 @@ def test_a_criterion_that_asks_for_evidence_needs_a_file_or_a_note() -> None:
 
 
 def test_a_score_sheet_has_every_criterion_once() -> None:
-    story = telling.reported()
+    story = scenarios.reported()
     whole = year.sheet("LCA")
     short = whole.model_copy(update={"marks": whole.marks[:-2]})
     double = whole.model_copy(update={"marks": (*whole.marks, whole.marks[0])})
@@ -174,23 +174,23 @@ def test_a_score_sheet_has_every_criterion_once() -> None:
     ],
 )
 def test_points_lie_in_range_and_on_a_step(points: str, code: Code) -> None:
-    judgement = telling.reported().when(AT, "/units/LCA", year.sheet("LCA", I_1=points))
+    judgement = scenarios.reported().when(AT, "/units/LCA", year.sheet("LCA", I_1=points))
 
     assert_refused(judgement, code, criterion="I.1")
 
 
 def test_a_criterion_outside_the_table_is_unknown() -> None:
-    judgement = telling.reported().when(AT, "/units/LCA", year.sheet("LCA", V="1"))
+    judgement = scenarios.reported().when(AT, "/units/LCA", year.sheet("LCA", V="1"))
 
     assert_refused(judgement, Code.CRITERION_UNKNOWN, criterion="V")
 
 
 def test_a_self_score_may_claim_what_the_ladder_will_not_give() -> None:
-    accept(telling.reported(), AT, "/units/SLA", year.sheet("SLA", III_3="5"))
+    accept(scenarios.reported(), AT, "/units/SLA", year.sheet("SLA", III_3="5"))
 
 
 def test_a_score_sheet_names_the_rulebook_in_force() -> None:
-    story = telling.reported()
+    story = scenarios.reported()
     other = year.sheet("LCA").model_copy(update={"rulebook": 2})
 
     judgement = story.when(AT, "/units/LCA", other)
@@ -199,7 +199,7 @@ def test_a_score_sheet_names_the_rulebook_in_force() -> None:
 
 
 def test_an_unregistered_unit_hands_in_no_score_sheet() -> None:
-    story = telling.registered(("LCA", "LCH"))
+    story = scenarios.registered(("LCA", "LCH"))
 
     judgement = story.when(AT, "/units/CBG", year.sheet("CBG"))
 
@@ -207,7 +207,7 @@ def test_an_unregistered_unit_hands_in_no_score_sheet() -> None:
 
 
 def test_a_score_sheet_is_replaced_until_it_is_cross_checked() -> None:
-    story = telling.scored()
+    story = scenarios.scored()
     accept(story, AT, "/units/LCA", year.sheet("LCA", I_1="9"))
     accept(story, "2020-11-07 09:00", "/units/HGI", year.check("LCA"))
 
@@ -217,7 +217,7 @@ def test_a_score_sheet_is_replaced_until_it_is_cross_checked() -> None:
 
 
 def test_adjustments_have_names_of_their_own_in_each_unit() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     first = year.adjustment("LCA", "thuong-1", "bonus", "1")
 
     accept(story, AT, year.CHAIR, first)
@@ -237,25 +237,25 @@ def test_adjustments_have_names_of_their_own_in_each_unit() -> None:
 def test_an_adjustment_is_above_zero_and_on_a_step(points: str, code: Code) -> None:
     data = year.adjustment("LCA", "tru-1", "minus", points)
 
-    assert_refused(telling.registered().when(AT, year.CHAIR, data), code, criterion="minus")
+    assert_refused(scenarios.registered().when(AT, year.CHAIR, data), code, criterion="minus")
 
 
 def test_adjustments_need_a_rulebook_a_registration_and_open_scoring() -> None:
     data = year.adjustment("CBG", "thuong-9", "bonus", "1")
 
-    early = telling.opened()
+    early = scenarios.opened()
     accept(early, "2020-03-12 08:00", "/units/CBG", year.participation("CBG"))
     assert_refused(early.when(AT, year.CHAIR, data), Code.STATE_FORBIDS, needed="rulebook")
-    outside = telling.registered(("LCA",)).when(AT, year.CHAIR, data)
+    outside = scenarios.registered(("LCA",)).when(AT, year.CHAIR, data)
     assert_refused(outside, Code.NOT_REGISTERED, unit="CBG")
-    late = telling.closed().when("2020-11-14 08:00", year.CHAIR, data)
+    late = scenarios.closed().when("2020-11-14 08:00", year.CHAIR, data)
     assert_refused(late, Code.STATE_FORBIDS, state="scoring closed")
 
 
 def test_a_member_gives_no_bonus() -> None:
     data = year.adjustment("CBG", "thuong-9", "bonus", "1")
 
-    judgement = telling.registered().when(AT, "/units/CBG", data)
+    judgement = scenarios.registered().when(AT, "/units/CBG", data)
 
     assert_refused(judgement, Code.ROLE_REQUIRED, required=["chair LCH", "deputy LCA"])
 
@@ -264,20 +264,20 @@ def test_totals_add_up_exactly_in_decimal_tenths() -> None:
     lines = tuple(year.criterion(f"I.{number}", "0.1") for number in range(1, 4))
     table = year.table(total=Decimal("0.3"), step=Decimal("0.1"), criteria=lines)
     rulebook = year.rulebook(scoring=table, ties=())
-    story = telling.registered(("LCA",), rulebook)
+    story = scenarios.registered(("LCA",), rulebook)
     marks = tuple(u.Mark(criterion=line.code, points=Decimal("0.1")) for line in lines)
     accept(story, AT, "/units/LCA", u.ScoreSheetSubmitted(unit="LCA", rulebook=1, marks=marks))
-    accept(story, AT, year.CHAIR, telling.planned(("LCA",)))
+    accept(story, AT, year.CHAIR, scenarios.planned(("LCA",)))
     check = u.CrossCheckRecorded(unit="LCA", team="doan-2", findings=())
     accept(story, "2020-11-07 09:00", "/units/HGI", check)
 
     accept(story, "2020-11-13 10:00", year.CHAIR, u.ScoringClosed())
 
-    assert telling.totals(story) == {"LCA": "0.3"}
+    assert scenarios.totals(story) == {"LCA": "0.3"}
 
 
 def test_a_units_bonus_points_add_up_to_at_most_10000() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     accept(story, AT, year.CHAIR, year.adjustment("LCA", "thuong-1", "bonus", "9999.5"))
     more = year.adjustment("LCA", "thuong-2", "bonus", "1")
 

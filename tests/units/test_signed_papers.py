@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from services.units.domain.member_offers import MOST_PAPERS
-from tests.units import telling
+from services.units.domain.member_offers import MAX_DOCUMENT_OFFERS
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
@@ -16,7 +16,7 @@ SCAN, BETTER_SCAN = "ab" * 32, "cd" * 32
 
 
 def test_a_signed_paper_is_attached_by_whoever_published_its_event_and_each_file_once() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     [registered] = [
         event.hash
         for event in story.events
@@ -32,7 +32,7 @@ def test_a_signed_paper_is_attached_by_whoever_published_its_event_and_each_file
 
 
 def test_the_signed_ranking_is_the_chairs_or_the_deputys_to_attach() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     ranking = next(e.hash for e in story.events if isinstance(e.data, u.RankingConsolidated))
     paper = u.PaperAttached(event=ranking, document=SCAN)
 
@@ -43,15 +43,15 @@ def test_the_signed_ranking_is_the_chairs_or_the_deputys_to_attach() -> None:
 
 def test_a_paper_belongs_to_an_event_that_stands_in_the_year() -> None:
     paper = u.PaperAttached(event="A" * 43, document=SCAN)
-    judgement = telling.closed().when(AT, "/units/HGI", paper)
+    judgement = scenarios.closed().when(AT, "/units/HGI", paper)
     assert_refused(judgement, Code.REFERENCE_UNKNOWN, what="event signed on paper", given="A" * 43)
 
 
 def test_of_a_report_sent_again_and_again_the_latest_are_offered_and_all_are_taken() -> None:
-    story, at = telling.registered(), "2020-10-26 08:00"
-    for _ in range(MOST_PAPERS + 1):
+    story, at = scenarios.registered(), "2020-10-26 08:00"
+    for _ in range(MAX_DOCUMENT_OFFERS + 1):
         accept(story, at, "/units/HGI", u.ReportSubmitted(unit="HGI", kind="yearly"))
-    first, *latest = (event.hash for event in story.events[-MOST_PAPERS - 1 :])
+    first, *latest = (event.hash for event in story.events[-MAX_DOCUMENT_OFFERS - 1 :])
 
     found = offers(story.judge, story.fold.view(), story.cycle, "/units/HGI", local(at))
 

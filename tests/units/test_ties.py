@@ -9,8 +9,8 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.units.domain.ranking import ranked
-from services.units.domain.state import Checked, Cycle, Participation, Report
+from services.units.domain.ranking import compute_ranking
+from services.units.domain.state import CrossCheckResult, Cycle, Participation, Report
 from tests.units import year_2020 as year
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.deciding.judge_versions import NEWEST
@@ -35,7 +35,9 @@ def tied(
     cycle = Cycle(
         Frame(year.CYCLE),
         checks={
-            unit: Checked("doan-1", {line: Decimal(given) for line, given in parts.items()})
+            unit: CrossCheckResult(
+                "doan-1", {line: Decimal(given) for line, given in parts.items()}
+            )
             for unit, parts in (points or {}).items()
         },
         participations={
@@ -54,7 +56,7 @@ def tied(
         learned=frozenset(learned),
     )
     rulebook = year.rulebook(ties=ties)
-    made = ranked(
+    made = compute_ranking(
         cycle, rulebook, tuple(points or {}), version=1, left_out=(), judge=judge, led=led or {}
     )
     return [(row.unit, row.rank, row.tie) for row in made.rows]

@@ -7,9 +7,9 @@ from decimal import Decimal
 
 import pytest
 
-from tests.units import telling
+from tests.units import scenarios
 from tests.units import year_2020 as year
-from tests.units.telling import accept, assert_refused
+from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
@@ -19,7 +19,7 @@ from thidua.refusals import Code
 
 
 def test_a_cycle_is_opened_once_by_the_authority_for_a_cluster_that_exists() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
     at = "2020-01-10 08:00"
 
     unknown = story.when(at, year.MINISTRY, u.CycleOpened(), "BVHTTDL/KHAC/2020")
@@ -32,7 +32,7 @@ def test_a_cycle_is_opened_once_by_the_authority_for_a_cluster_that_exists() -> 
 
 
 def test_events_of_a_cycle_that_was_not_opened_are_refused() -> None:
-    story = telling.with_units()
+    story = scenarios.with_units()
 
     judgement = story.when("2020-03-12 08:00", "/units/LCA", year.participation("LCA"))
 
@@ -40,7 +40,7 @@ def test_events_of_a_cycle_that_was_not_opened_are_refused() -> None:
 
 
 def test_a_closed_cycle_takes_no_more_events() -> None:
-    story = telling.closed()
+    story = scenarios.closed()
     accept(story, "2021-04-01 08:00", year.MINISTRY, u.CycleClosed())
 
     corrected = u.ScoreCorrected(
@@ -57,13 +57,13 @@ def test_a_closed_cycle_takes_no_more_events() -> None:
 
 
 def test_a_registration_at_ten_to_midnight_on_24_march_is_in_time() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     accept(story, "2020-03-24 23:50", "/units/DBN", year.participation("DBN"))
 
 
 def test_variant_v8_a_registration_ten_minutes_into_25_march_is_too_late() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     judgement = story.when("2020-03-25 00:10", "/units/CBG", year.participation("CBG"))
 
@@ -78,7 +78,7 @@ def test_variant_v8_a_registration_ten_minutes_into_25_march_is_too_late() -> No
 
 
 def test_variant_v8_a_reasoned_exception_admits_a_late_registration() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     exception = u.ExceptionGranted(unit="CBG", rule="registration", reason="Bão lũ, mất liên lạc")
     accept(story, "2020-03-26 08:00", year.MINISTRY, exception)
 
@@ -98,7 +98,7 @@ def test_before_excludes_its_day_and_at_latest_includes_it(
     kind: str, last: str, first_late: str
 ) -> None:
     limit = Deadline.model_validate({"date": date(2020, 3, 25), "kind": kind})
-    story = telling.ruled()
+    story = scenarios.ruled()
     changed = year.regulation(deadlines=Deadlines(registration=limit))
     accept(story, "2020-03-20 10:00", year.MINISTRY, changed)
 
@@ -108,7 +108,7 @@ def test_before_excludes_its_day_and_at_latest_includes_it(
 
 
 def test_invariant_10_a_missed_deadline_is_refused_with_the_rule_that_was_applied() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     limit = Deadline(date=date(2020, 3, 25), kind="at-latest")
     changed = year.regulation(deadlines=Deadlines(registration=limit))
     accept(story, "2020-03-20 10:00", year.MINISTRY, changed)
@@ -125,7 +125,7 @@ def test_invariant_10_a_missed_deadline_is_refused_with_the_rule_that_was_applie
 
 
 def test_a_unit_registers_once() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
 
     judgement = story.when("2020-03-24 23:55", "/units/LCA", year.participation("LCA"))
 
@@ -133,7 +133,7 @@ def test_a_unit_registers_once() -> None:
 
 
 def test_a_unit_registers_itself_and_no_other() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     judgement = story.when("2020-03-12 08:00", "/units/LCA", year.participation("LCH"))
 
@@ -141,7 +141,7 @@ def test_a_unit_registers_itself_and_no_other() -> None:
 
 
 def test_a_unit_outside_the_cluster_does_not_register() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     accept(story, "2020-03-11 08:00", year.MINISTRY, year.unit("YBA", "Yên Bái"))
 
     judgement = story.when("2020-03-12 08:00", "/units/YBA", year.participation("YBA"))
@@ -150,7 +150,7 @@ def test_a_unit_outside_the_cluster_does_not_register() -> None:
 
 
 def test_a_unit_nobody_registered_is_unknown() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     judgement = story.when("2020-03-12 08:00", "/units/XYZ", year.participation("XYZ"))
 
@@ -158,7 +158,7 @@ def test_a_unit_nobody_registered_is_unknown() -> None:
 
 
 def test_registration_waits_for_the_years_regulation() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     accept(story, "2020-11-22 08:00", year.MINISTRY, u.CycleOpened(), "BVHTTDL/BGPB/2021")
 
     data = year.participation("LCA")
@@ -168,7 +168,7 @@ def test_registration_waits_for_the_years_regulation() -> None:
 
 
 def test_a_unit_aims_at_titles_of_the_regulation_each_once() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     unknown = u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-tinh"),))
     twice = u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"), u.Aim(title="co-bo")))
 
@@ -179,7 +179,7 @@ def test_a_unit_aims_at_titles_of_the_regulation_each_once() -> None:
 
 @pytest.mark.parametrize("women", ["-0.1", "100.1"])
 def test_a_share_of_women_lies_between_0_and_100_percent(women: str) -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
 
     judgement = story.when("2020-03-12 08:00", "/units/LCA", year.participation("LCA", women))
 
@@ -187,7 +187,7 @@ def test_a_share_of_women_lies_between_0_and_100_percent(women: str) -> None:
 
 
 def test_an_exception_is_granted_once_by_the_authority() -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     exception = u.ExceptionGranted(unit="CBG", rule="pledge", reason="Thay đổi lãnh đạo Sở")
 
     chair = story.when("2020-04-01 08:00", year.CHAIR, exception)
@@ -198,7 +198,7 @@ def test_an_exception_is_granted_once_by_the_authority() -> None:
 
 
 def test_a_unit_is_suspended_once_and_cleared_once() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
     suspended = u.UnitSuspended(unit="CBG", reason="Đang thanh tra", basis="QĐ 12/QĐ-TTr")
     lifted = u.SuspensionLifted(unit="CBG", reason="Kết luận không vi phạm", basis="KL 3/KL-TTr")
 
@@ -223,7 +223,7 @@ def review(**changed: object) -> u.MidYearReviewHeld:
 
 
 def test_the_mid_year_review_is_recorded_once_after_it_was_held() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
 
     early = story.when("2020-07-09 08:00", year.CHAIR, review())
     assert_refused(early, Code.DATE_INVALID, given="2020-07-10")
@@ -234,7 +234,7 @@ def test_the_mid_year_review_is_recorded_once_after_it_was_held() -> None:
 
 
 def test_only_members_are_present_at_the_mid_year_review_each_once() -> None:
-    story = telling.registered()
+    story = scenarios.registered()
 
     stranger = story.when("2020-07-10 17:00", year.CHAIR, review(present=("LCA", "YBA")))
     assert_refused(stranger, Code.NOT_MEMBER, unit="YBA")
@@ -243,7 +243,7 @@ def test_only_members_are_present_at_the_mid_year_review_each_once() -> None:
 
 
 def test_the_deputy_stands_in_for_the_chair() -> None:
-    story = telling.opened()
+    story = scenarios.opened()
 
     accept(story, "2020-03-20 09:00", year.DEPUTY, year.rulebook())
 
@@ -256,7 +256,7 @@ def test_the_deputy_stands_in_for_the_chair() -> None:
     ],
 )
 def test_a_unit_outside_the_cluster_is_neither_excepted_nor_suspended(data: EventData) -> None:
-    story = telling.ruled()
+    story = scenarios.ruled()
     accept(story, "2020-03-21 08:00", year.MINISTRY, year.unit("YBA", "Yên Bái"))
 
     judgement = story.when("2020-03-21 09:00", year.MINISTRY, data)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.awards import reward
-from services.ballots.domain.commendations import given_to
+from services.ballots.domain.awards import reward_amount
+from services.ballots.domain.commendations import title_for_recipient
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -18,14 +18,14 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from datetime import date
 
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
     from thidua.contracts.rulebook import Title
 
 _DECISION_FIELDS: Final = frozenset({"decision", "decided_on"})
 
 
-def authority_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+def authority_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """Yield the authority's candidate actions in the order of its decision process."""
     yield from _officer_offers(context)
     yield from _title_offers(context)
@@ -37,7 +37,7 @@ def authority_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
     yield from _commendation_offers(context)
 
 
-def _officer_offers(context: Matter) -> Iterator[Offer]:
+def _officer_offers(context: EventContext) -> Iterator[Offer]:
     """Yield actions to recognise or refuse elected officers, or to appoint one (required if there is no acting chair)."""
     subject, today = context.frame.subject, context.day
     by_vote = context.organisation.leadership == "vote"
@@ -67,7 +67,7 @@ def _officer_offers(context: Matter) -> Iterator[Offer]:
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
 
 
-def _title_offers(context: Matter) -> Iterator[Offer]:
+def _title_offers(context: EventContext) -> Iterator[Offer]:
     subject = context.frame.subject
     members = context.registry.members(context.frame.cluster, context.day)
     for title in context.titles.values():
@@ -81,7 +81,7 @@ def _title_offers(context: Matter) -> Iterator[Offer]:
             yield Offer(quota, subject, frozenset({"quota", "basis"}))
 
 
-def _dossier_offers(context: Matter) -> Iterator[Offer]:
+def _dossier_offers(context: EventContext) -> Iterator[Offer]:
     """Yield actions to receive, return and appraise each submitted dossier."""
     subject, today = context.frame.subject, context.day
     for unit, dossier in context.decisions.dossiers.items():
@@ -108,7 +108,7 @@ def _dossier_offers(context: Matter) -> Iterator[Offer]:
             yield Offer(appraised, subject, frozenset({"result", "reason"}), until, owed=owed)
 
 
-def _working_day_deadline(context: Matter, clock: str, since: date | None) -> Deadline | None:
+def _working_day_deadline(context: EventContext, clock: str, since: date | None) -> Deadline | None:
     """Return the deadline that falls the regulation's number of working days for the step *clock* after *since*."""
     if since is None or context.regulation is None:
         return None
@@ -118,7 +118,7 @@ def _working_day_deadline(context: Matter, clock: str, since: date | None) -> De
     return Deadline(date=last, kind="at-latest")
 
 
-def _council_vote_offers(context: Matter) -> Iterator[Offer]:
+def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
     """Yield a council vote for each title, on the proposed units whose dossiers are qualified."""
     regulation, decisions = context.regulation, context.decisions
     if regulation is None:
@@ -140,7 +140,7 @@ def _council_vote_offers(context: Matter) -> Iterator[Offer]:
         yield Offer(voted, context.frame.subject, input_fields, owed=bool(waiting))
 
 
-def _award_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """Yield actions to confer the awards that the council voted on, and to refuse any proposal."""
     subject, today, decisions = context.frame.subject, context.day, context.decisions
     for (unit, code), vote in decisions.council.items():
@@ -158,15 +158,15 @@ def _award_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
         yield Offer(turned_down, subject, frozenset({"reason"}))
 
 
-def _reward_today(context: Matter, title: Title) -> int | None:
+def _reward_today(context: EventContext, title: Title) -> int | None:
     """Return the reward in đồng for *title* if awarded today, or ``None`` without a base salary or regulation."""
     salary, regulation = context.registry.salary(context.day), context.regulation
     if salary is None or regulation is None:
         return None
-    return reward(title, salary, regulation.reward_step)
+    return reward_amount(title, salary, regulation.reward_step)
 
 
-def _award_correction_offers(context: Matter) -> Iterator[Offer]:
+def _award_correction_offers(context: EventContext) -> Iterator[Offer]:
     """Yield actions to revoke each award or replace it with a lesser one."""
     subject, later = context.frame.subject, {"decision": TEXT, "decided_on": context.day}
     input_fields = _DECISION_FIELDS | {"reason"}
@@ -180,7 +180,7 @@ def _award_correction_offers(context: Matter) -> Iterator[Offer]:
                 yield Offer(b.AwardDowngraded.model_validate(lesser), subject, input_fields)
 
 
-def _commendation_offers(context: Matter) -> Iterator[Offer]:
+def _commendation_offers(context: EventContext) -> Iterator[Offer]:
     """Yield actions to decide, revoke or refuse each commendation proposed outside the yearly awards."""
     subject = context.frame.subject
     for name, commendation in context.decisions.commendations.items():
@@ -188,7 +188,8 @@ def _commendation_offers(context: Matter) -> Iterator[Offer]:
         about = {"unit": proposed.unit, "commendation": name}
         if (
             title is not None
-            and (money := _reward_today(context, given_to(title, commendation))) is not None
+            and (money := _reward_today(context, title_for_recipient(title, commendation)))
+            is not None
         ):
             decided = c.CommendationDecided.model_validate(
                 {
@@ -210,7 +211,7 @@ def _commendation_offers(context: Matter) -> Iterator[Offer]:
         yield Offer(refused, subject, frozenset({"reason"}))
 
 
-def _notification_offers(context: Matter) -> Iterator[Offer]:
+def _notification_offers(context: EventContext) -> Iterator[Offer]:
     """Yield the action that notifies units of the decisions about them."""
     decisions = context.decisions
     if decisions.decided:

@@ -11,14 +11,14 @@ from datetime import date
 from fractions import Fraction
 from math import ceil
 
-from services.ballots.domain.council import passed, quota_exceeded
+from services.ballots.domain.council import council_approved, quota_exceeded_refusal
 from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.event_context import (
-    Matter,
-    day_fault,
-    member_fault,
-    title_of,
-    unfounded,
+    EventContext,
+    check_membership,
+    check_past_date,
+    find_title,
+    missing_prerequisites_refusal,
 )
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -29,7 +29,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def reward(title: Title, salary: int, step: int) -> int:
+def reward_amount(title: Title, salary: int, step: int) -> int:
     """
     Return the reward in đồng: the title's multiple × base salary × factor, rounded up to a multiple of *step*.
 
@@ -39,16 +39,16 @@ def reward(title: Title, salary: int, step: int) -> int:
     return max(0, ceil(exact / step)) * step
 
 
-def judge_state_title_proposed(data: b.StateTitleProposed, context: Matter) -> Judgement:
+def judge_state_title_proposed(data: b.StateTitleProposed, context: EventContext) -> Judgement:
     """Validate a unit's proposal for a State-level title, which bars the unit from mutually exclusive titles."""
-    title = title_of(context, data.title, state_level=True)
+    title = find_title(context, data.title, state_level=True)
     if isinstance(title, Refused):
         return title
     may_propose_any_unit = context.roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY}
     if not may_propose_any_unit and context.event.unit != data.unit:
         facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
-    if refusal := member_fault(context, data.unit):
+    if refusal := check_membership(context, data.unit):
         return refusal
     if (data.unit, data.title) in context.decisions.state_titles:
         return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
@@ -58,34 +58,34 @@ def judge_state_title_proposed(data: b.StateTitleProposed, context: Matter) -> J
     )
 
 
-def judge_award_decided(data: b.AwardDecided, context: Matter) -> Judgement:
+def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgement:
     """
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
     The cluster must have proposed the unit for some title, not necessarily this one. The council must have
     approved the title that is conferred.
     """
-    title = title_of(context, data.award)
+    title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
     award = (data.unit, data.award)
     if award in context.decisions.awards:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.award} {data.unit}"})
     return (
-        day_fault(context, data.decided_on)
+        check_past_date(context, data.decided_on)
         or _check_prerequisites(context, award, data.decided_on)
         or _check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
         or _check_quota(context, title)
-        or sum_fault(context, title, data.decided_on, data.reward)
+        or check_reward_amount(context, title, data.decided_on, data.reward)
         or Recorded()
     )
 
 
-def judge_award_refused(data: b.AwardRefused, context: Matter) -> Judgement:
+def judge_award_refused(data: b.AwardRefused, context: EventContext) -> Judgement:
     """Validate the authority's rejection of an award proposal; a conferred award must be revoked instead."""
     proposal = (data.unit, data.title)
     if proposal not in context.cycle.proposed:
-        return unfounded(data.unit, data.title, b.ProposalRecorded.word())
+        return missing_prerequisites_refusal(data.unit, data.title, b.ProposalRecorded.word())
     if proposal in context.decisions.awards:
         facts = {"state": b.AwardDecided.word(), "needed": b.AwardRevoked.word()}
         return Refused(Code.STATE_FORBIDS, facts)
@@ -97,16 +97,16 @@ def judge_award_refused(data: b.AwardRefused, context: Matter) -> Judgement:
     return Recorded()
 
 
-def judge_award_revoked(data: b.AwardRevoked, context: Matter) -> Judgement:
+def judge_award_revoked(data: b.AwardRevoked, context: EventContext) -> Judgement:
     """Validate the revocation of a current award, which is allowed even years later (NĐ 91/2017 Art 78)."""
     return _check_award_correction(context, (data.unit, data.award), data.decided_on) or Recorded()
 
 
-def judge_award_downgraded(data: b.AwardDowngraded, context: Matter) -> Judgement:
+def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Judgement:
     """Validate the replacement of an award by a lesser one, whose reward is calculated on the new decision's date."""
     if refusal := _check_award_correction(context, (data.unit, data.award), data.decided_on):
         return refusal
-    title, lesser = title_of(context, data.award), title_of(context, data.to)
+    title, lesser = find_title(context, data.award), find_title(context, data.to)
     if isinstance(title, Refused):
         return title
     if isinstance(lesser, Refused):
@@ -119,12 +119,12 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: Matter) -> Judgemen
     return (
         _check_exclusive_titles(context, data.unit, lesser, kept)
         or _check_quota(context, lesser)
-        or sum_fault(context, lesser, data.decided_on, data.reward)
+        or check_reward_amount(context, lesser, data.decided_on, data.reward)
         or Recorded()
     )
 
 
-def judge_result_notified(data: b.ResultNotified, context: Matter) -> Judgement:
+def judge_result_notified(data: b.ResultNotified, context: EventContext) -> Judgement:
     """
     Check that the authority has made a decision about every unit that it notifies.
 
@@ -135,11 +135,13 @@ def judge_result_notified(data: b.ResultNotified, context: Matter) -> Judgement:
         decided.update(*(heirs(context.registry, unit, context.day) for unit in sorted(decided)))
     for unit in data.units:
         if unit not in decided:
-            return unfounded(unit, "", b.AwardDecided.word())
-    return day_fault(context, data.notified_on) or Recorded()
+            return missing_prerequisites_refusal(unit, "", b.AwardDecided.word())
+    return check_past_date(context, data.notified_on) or Recorded()
 
 
-def _check_prerequisites(context: Matter, award: UnitTitle, decided_on: date) -> Refused | None:
+def _check_prerequisites(
+    context: EventContext, award: UnitTitle, decided_on: date
+) -> Refused | None:
     """Refuse an award that lacks a proposal, a qualified dossier or council approval, or that predates the vote."""
     unit, title = award
     missing = []
@@ -149,11 +151,13 @@ def _check_prerequisites(context: Matter, award: UnitTitle, decided_on: date) ->
     if dossier is None or dossier.result != "qualified":
         missing.append(Fact.DOSSIER_APPRAISED_QUALIFIED)
     vote, regulation = context.decisions.council.get(award), context.regulation
-    agreed = vote is not None and regulation is not None and passed(vote, regulation.council)
+    agreed = (
+        vote is not None and regulation is not None and council_approved(vote, regulation.council)
+    )
     if not agreed:
         missing.append(b.CouncilVoted.word())
     if missing:
-        return unfounded(unit, title, *missing)
+        return missing_prerequisites_refusal(unit, title, *missing)
     if vote is not None and decided_on < vote.held_on:
         facts = {"given": str(decided_on), "expected": Fact.DAY_OR_LATER(vote.held_on)}
         return Refused(Code.DATE_INVALID, facts)
@@ -161,7 +165,7 @@ def _check_prerequisites(context: Matter, award: UnitTitle, decided_on: date) ->
 
 
 def _check_exclusive_titles(
-    context: Matter, unit: str, title: Title, held_titles: tuple[str, ...]
+    context: EventContext, unit: str, title: Title, held_titles: tuple[str, ...]
 ) -> Refused | None:
     """Refuse *title* if it is mutually exclusive with a title that the unit already holds."""
     for other in held_titles:
@@ -174,29 +178,33 @@ def _check_exclusive_titles(
     return None
 
 
-def _check_quota(context: Matter, title: Title) -> Refused | None:
+def _check_quota(context: EventContext, title: Title) -> Refused | None:
     quota = context.decisions.quotas.get(title.code, title.quota)
     award_count = context.awarded(title.code) + 1
     return (
         None
         if quota is None or award_count <= quota
-        else quota_exceeded(title.code, quota, award_count)
+        else quota_exceeded_refusal(title.code, quota, award_count)
     )
 
 
-def sum_fault(context: Matter, title: Title, decided_on: date, amount: int) -> Refused | None:
+def check_reward_amount(
+    context: EventContext, title: Title, decided_on: date, amount: int
+) -> Refused | None:
     """Refuse a reward amount that differs from the regulation's amount for *title* on the decision date."""
     salary, regulation = context.registry.salary(decided_on), context.regulation
     if salary is None or regulation is None:
         facts = {"what": Fact.BASE_SALARY, "given": str(decided_on)}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    expected = reward(title, salary, regulation.reward_step)
+    expected = reward_amount(title, salary, regulation.reward_step)
     if amount == expected:
         return None
     return Refused(Code.REWARD_MISMATCH, {"expected": expected, "given": amount})
 
 
-def _check_award_correction(context: Matter, award: UnitTitle, decided_on: date) -> Refused | None:
+def _check_award_correction(
+    context: EventContext, award: UnitTitle, decided_on: date
+) -> Refused | None:
     """Refuse a revocation or downgrade if the award is not in force or the decision date is invalid."""
     awarded_on = context.decisions.awards.get(award)
     if awarded_on is None:
@@ -206,4 +214,4 @@ def _check_award_correction(context: Matter, award: UnitTitle, decided_on: date)
     if decided_on < awarded_on:
         facts = {"given": str(decided_on), "expected": Fact.DAY_OR_LATER(awarded_on)}
         return Refused(Code.DATE_INVALID, facts)
-    return day_fault(context, decided_on)
+    return check_past_date(context, decided_on)

@@ -9,8 +9,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.awards import sum_fault
-from services.ballots.domain.event_context import Matter, day_fault, member_fault, title_of
+from services.ballots.domain.awards import check_reward_amount
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_membership,
+    check_past_date,
+    find_title,
+)
 from thidua.contracts import Role
 from thidua.contracts import commendations as c
 from thidua.deciding import Judgement, Recorded, Refused
@@ -22,12 +27,12 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import Title
 
 
-def judge_commendation_proposed(data: c.CommendationProposed, context: Matter) -> Judgement:
+def judge_commendation_proposed(data: c.CommendationProposed, context: EventContext) -> Judgement:
     """Validate a commendation that a member proposes for itself; a decided one cannot be proposed again."""
     if context.event.unit != data.unit:
         facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
-    title = title_of(context, data.award)
+    title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
     commendation = context.decisions.commendations.get(data.commendation)
@@ -35,10 +40,10 @@ def judge_commendation_proposed(data: c.CommendationProposed, context: Matter) -
         return Refused(Code.OVERLAP, {"what": Fact.COMMENDATION})
     if commendation is not None and commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
-    return member_fault(context, data.unit) or Recorded()
+    return check_membership(context, data.unit) or Recorded()
 
 
-def judge_commendation_decided(data: c.CommendationDecided, context: Matter) -> Judgement:
+def judge_commendation_decided(data: c.CommendationDecided, context: EventContext) -> Judgement:
     """Validate the granting of a commendation: only once, dated between the proposal and today, with the exact reward."""
     commendation = _find_undecided(data, context)
     if isinstance(commendation, Refused):
@@ -46,20 +51,22 @@ def judge_commendation_decided(data: c.CommendationDecided, context: Matter) -> 
     if data.name_vi != commendation.proposed.name_vi:
         facts = {"what": Fact.COMMENDATION, "given": data.name_vi}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    title = title_of(context, data.award)
+    title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
     if data.decided_on < commendation.since:
         expected = Fact.DAY_OR_LATER(commendation.since)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
-        day_fault(context, data.decided_on)
-        or sum_fault(context, given_to(title, commendation), data.decided_on, data.reward)
+        check_past_date(context, data.decided_on)
+        or check_reward_amount(
+            context, title_for_recipient(title, commendation), data.decided_on, data.reward
+        )
         or Recorded()
     )
 
 
-def judge_commendation_refused(data: c.CommendationRefused, context: Matter) -> Judgement:
+def judge_commendation_refused(data: c.CommendationRefused, context: EventContext) -> Judgement:
     """Validate the rejection of a commendation that the authority has not yet answered."""
     commendation = _find_undecided(data, context)
     if isinstance(commendation, Refused):
@@ -69,7 +76,7 @@ def judge_commendation_refused(data: c.CommendationRefused, context: Matter) -> 
     return Recorded()
 
 
-def judge_commendation_revoked(data: c.CommendationRevoked, context: Matter) -> Judgement:
+def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContext) -> Judgement:
     """Validate the revocation of a granted commendation: only once, dated between the grant and today."""
     commendation = context.decisions.commendations.get(data.commendation)
     if (
@@ -84,10 +91,10 @@ def judge_commendation_revoked(data: c.CommendationRevoked, context: Matter) -> 
     if data.decided_on < commendation.since:
         expected = Fact.DAY_OR_LATER(commendation.since)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
-    return day_fault(context, data.decided_on) or Recorded()
+    return check_past_date(context, data.decided_on) or Recorded()
 
 
-def given_to(title: Title, commendation: Commendation) -> Title:
+def title_for_recipient(title: Title, commendation: Commendation) -> Title:
     """Return *title* adjusted for the recipient: the reward factor for collectives does not apply to an individual."""
     return (
         title.model_copy(update={"factor": 1})
@@ -97,7 +104,7 @@ def given_to(title: Title, commendation: Commendation) -> Title:
 
 
 def _find_undecided(
-    data: c.CommendationDecided | c.CommendationRefused, context: Matter
+    data: c.CommendationDecided | c.CommendationRefused, context: EventContext
 ) -> Commendation | Refused:
     """Return the unit's proposed commendation, or a refusal if it is unknown or already granted."""
     commendation = context.decisions.commendations.get(data.commendation)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, member_fault
+from services.ballots.domain.event_context import EventContext, check_membership
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -24,7 +24,7 @@ ConferenceEvent = (
 )
 
 
-def judge_conference_event(data: ConferenceEvent, context: Matter, cycle: Cycle) -> Judgement:  # noqa: PLR0911 - one return per rule
+def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: Cycle) -> Judgement:  # noqa: PLR0911 - one return per rule
     """Validate a conference event against the conference's state and presiding unit."""
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
@@ -53,12 +53,14 @@ def judge_conference_event(data: ConferenceEvent, context: Matter, cycle: Cycle)
         case b.CountingBoardElected():
             return _judge_board_election(data, context, cycle, conference)
         case b.ScoresAccepted():
-            return ranking_fault(data.ranking, cycle) or Recorded()
+            return check_current_ranking(data.ranking, cycle) or Recorded()
         case b.ConferenceClosed():
             return _check_no_running_ballot(cycle, conference) or Recorded()
 
 
-def judge_ranking_approved(data: b.RankingApproved, context: Matter, cycle: Cycle) -> Judgement:
+def judge_ranking_approved(
+    data: b.RankingApproved, context: EventContext, cycle: Cycle
+) -> Judgement:
     """
     Validate the approval of the current ranking.
 
@@ -81,10 +83,10 @@ def judge_ranking_approved(data: b.RankingApproved, context: Matter, cycle: Cycl
         )
     if cycle.approved == data.ranking:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RANKING_VERSION(data.ranking)})
-    return ranking_fault(data.ranking, cycle) or Recorded()
+    return check_current_ranking(data.ranking, cycle) or Recorded()
 
 
-def ranking_fault(version: int, cycle: Cycle) -> Refused | None:
+def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
     """Refuse a ranking version that is not the current one."""
     ranking = cycle.considered.ranking
     current = ranking.version if ranking is not None else 0
@@ -93,7 +95,7 @@ def ranking_fault(version: int, cycle: Cycle) -> Refused | None:
     return Refused(Code.RANKING_OUTDATED, {"given": version, "expected": current})
 
 
-def divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
+def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     """
     Return (title, proposed unit, passed-over unit) for each proposal that skips a better-ranked nominee.
 
@@ -116,7 +118,9 @@ def divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     )
 
 
-def _judge_opening(data: b.ConferenceOpened, context: Matter, conference: Conference) -> Judgement:
+def _judge_opening(
+    data: b.ConferenceOpened, context: EventContext, conference: Conference
+) -> Judgement:
     """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
     if conference.state in ("open", "closed"):
         return _wrong_state_refusal(conference, Fact.CONVENED)
@@ -126,7 +130,7 @@ def _judge_opening(data: b.ConferenceOpened, context: Matter, conference: Confer
 
 
 def _judge_takeover(
-    data: b.ConferenceTakenOver, context: Matter, conference: Conference
+    data: b.ConferenceTakenOver, context: EventContext, conference: Conference
 ) -> Judgement:
     """
     Validate a change of the presiding unit.
@@ -142,14 +146,14 @@ def _judge_takeover(
     return Recorded()
 
 
-def _judge_attendance(data: b.AttendanceRecorded, context: Matter) -> Judgement:
+def _judge_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judgement:
     """Check that every member, and no other unit, is listed exactly once as present, remote or absent."""
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
         return Refused(Code.OVERLAP, {"what": Fact.ATTENDANCE})
     members = context.registry.members(context.frame.cluster, context.day)
     for unit in listed:
-        if refusal := member_fault(context, unit):
+        if refusal := check_membership(context, unit):
             return refusal
     missing = sorted(set(members) - set(listed))
     if missing:
@@ -158,7 +162,7 @@ def _judge_attendance(data: b.AttendanceRecorded, context: Matter) -> Judgement:
 
 
 def _judge_board_election(
-    data: b.CountingBoardElected, context: Matter, cycle: Cycle, conference: Conference
+    data: b.CountingBoardElected, context: EventContext, cycle: Cycle, conference: Conference
 ) -> Judgement:
     rulebook = cycle.frame.rulebook
     size = rulebook.voting.board_size if rulebook is not None else 3
@@ -170,7 +174,7 @@ def _judge_board_election(
     if len({member.member for member in members}) != len(members):
         return Refused(Code.OVERLAP, {"what": Fact.BOARD_MEMBERS})
     for member in members:
-        if refusal := member_fault(context, member.unit):
+        if refusal := check_membership(context, member.unit):
             return refusal
         if any(
             about in OFFICES and nominee == member.unit
@@ -191,7 +195,7 @@ def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) 
     if refusal := _check_no_running_ballot(cycle, conference):
         return refusal
     stated = {(d.title, d.proposed, d.passed_over) for d in data.divergences}
-    actual = divergences(cycle)
+    actual = find_divergences(cycle)
     if stated == actual:
         return Recorded()
     missing = sorted(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.conference import divergences
+from services.ballots.domain.conference import find_divergences
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
@@ -12,11 +12,11 @@ from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Conference, Cycle
 
 
-def conference_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     Yield an officer's candidate actions for conferences, ranking approval and the cluster's report.
 
@@ -36,13 +36,15 @@ def conference_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
             yield from _agenda_offers(conference, context)
     if ranking is None:
         return
-    approved = b.RankingApproved(conference=led_by(context, cycle), ranking=ranking.version)
+    approved = b.RankingApproved(
+        conference=presided_conference(context, cycle), ranking=ranking.version
+    )
     yield Offer(approved, subject, frozenset(), until, owed=True)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
     yield Offer(reported, subject, frozenset({"document"}), until, owed=True)
 
 
-def led_by(context: Matter, cycle: Cycle) -> str | None:
+def presided_conference(context: EventContext, cycle: Cycle) -> str | None:
     """Return the name of the open conference over which the publisher presides, if any."""
     open_conferences = (
         conference for conference in cycle.conferences.values() if conference.state == "open"
@@ -57,7 +59,7 @@ def led_by(context: Matter, cycle: Cycle) -> str | None:
     )
 
 
-def _presiding_offers(conference: Conference, context: Matter) -> Iterator[Offer]:
+def _presiding_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
     is_chair = context.event.unit == context.acting
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
@@ -68,7 +70,7 @@ def _presiding_offers(conference: Conference, context: Matter) -> Iterator[Offer
     yield Offer(takeover, subject, frozenset(input_fields))
 
 
-def _agenda_offers(conference: Conference, context: Matter) -> Iterator[Offer]:
+def _agenda_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield the presiding unit's actions during a conference, in agenda order."""
     name, subject, ranking = conference.name, context.frame.subject, context.considered.ranking
     members = context.registry.members(context.frame.cluster, context.day)
@@ -83,7 +85,7 @@ def _agenda_offers(conference: Conference, context: Matter) -> Iterator[Offer]:
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
 
 
-def ending_offers(context: Matter, cycle: Cycle) -> Iterator[Offer]:
+def conference_closing_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     Yield actions to issue the minutes and close each conference over which the publisher presides.
 
@@ -100,7 +102,7 @@ def _minutes_and_closing_offers(
     name = conference.name
     ranking_divergences = tuple(
         b.Divergence(title=title, proposed=proposed, passed_over=passed_over)
-        for title, proposed, passed_over in sorted(divergences(cycle))
+        for title, proposed, passed_over in sorted(find_divergences(cycle))
     )
     minuted = conference.minuted_at is not None
     decided = any(
@@ -114,7 +116,7 @@ def _minutes_and_closing_offers(
 
 
 def _counting_board_offers(
-    conference: Conference, context: Matter, members: tuple[str, ...]
+    conference: Conference, context: EventContext, members: tuple[str, ...]
 ) -> Iterator[Offer]:
     """
     Yield the action that elects a counting board of the size that the rulebook sets.

@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from services.ballots.domain.decisions import CouncilVote
-from services.ballots.domain.event_context import Matter, day_fault, title_of, unfounded
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_past_date,
+    find_title,
+    missing_prerequisites_refusal,
+)
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Council
 from thidua.deciding import Judgement, Recorded, Refused
@@ -11,7 +16,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def passed(vote: CouncilVote, council: Council) -> bool:
+def council_approved(vote: CouncilVote, council: Council) -> bool:
     """
     Return whether the council approved an award.
 
@@ -26,29 +31,29 @@ def passed(vote: CouncilVote, council: Council) -> bool:
     return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
-def judge_quota_set(data: b.QuotaSet, context: Matter) -> Judgement:
+def judge_quota_set(data: b.QuotaSet, context: EventContext) -> Judgement:
     """Validate a title's yearly quota, which cannot be lower than the number of awards already conferred."""
-    title = title_of(context, data.title)
+    title = find_title(context, data.title)
     if isinstance(title, Refused):
         return title
     awarded = context.awarded(data.title)
     if awarded > data.quota:
-        return quota_exceeded(data.title, data.quota, awarded)
+        return quota_exceeded_refusal(data.title, data.quota, awarded)
     return Recorded()
 
 
-def quota_exceeded(title: str, quota: int, given: int) -> Refused:
+def quota_exceeded_refusal(title: str, quota: int, given: int) -> Refused:
     """Return the refusal for exceeding a title's award quota."""
     facts = {"title": title, "quota": quota, "max": quota, "given": given}
     return Refused(Code.QUOTA_EXCEEDED, facts)
 
 
-def judge_council_voted(data: b.CouncilVoted, context: Matter) -> Judgement:
+def judge_council_voted(data: b.CouncilVoted, context: EventContext) -> Judgement:
     """Validate a council vote, which needs a quorum and qualified dossiers and may be repeated."""
-    title = title_of(context, data.title)
+    title = find_title(context, data.title)
     if isinstance(title, Refused):
         return title
-    if refusal := day_fault(context, data.held_on):
+    if refusal := check_past_date(context, data.held_on):
         return refusal
     council = context.regulation.council if context.regulation is not None else None
     if council is None:
@@ -82,9 +87,9 @@ def _arithmetic_refusal(rule: str, detail: str, expected: int, given: int) -> Re
     return Refused(Code.COUNT_ARITHMETIC, facts)
 
 
-def _check_dossiers_qualified(data: b.CouncilVoted, context: Matter) -> Refused | None:
+def _check_dossiers_qualified(data: b.CouncilVoted, context: EventContext) -> Refused | None:
     for unit in sorted(data.votes):
         dossier = context.decisions.dossiers.get(unit)
         if dossier is None or dossier.result != "qualified":
-            return unfounded(unit, data.title, Fact.DOSSIER_APPRAISED_QUALIFIED)
+            return missing_prerequisites_refusal(unit, data.title, Fact.DOSSIER_APPRAISED_QUALIFIED)
     return None

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.event_context import Matter, Seat
-from services.ballots.domain.outcome import conclude
+from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+from services.ballots.domain.outcome import conclude_ballot
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
@@ -17,7 +17,9 @@ BoardEvent = (
 )
 
 
-def judge_board_event(data: BoardEvent, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+def judge_board_event(
+    data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+) -> Judgement:
     """Validate a counting board's event for an open paper ballot; a board member's unit must publish it."""
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None:
@@ -133,7 +135,7 @@ def _check_member_and_count(
 
 
 def _judge_signature(
-    data: b.CountSigned, context: Matter, ballot: Ballot, cycle: Cycle, seat: Seat
+    data: b.CountSigned, context: EventContext, ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
     Validate a board member's signature on a count (rules P4 and P5).
@@ -150,7 +152,8 @@ def _judge_signature(
     count = ballot.counts[data.count]
     others = [other for number, other in ballot.counts.items() if number != data.count]
     if not any(
-        figures(other) == figures(count) and not set(other.counters) & set(count.counters)
+        count_figures(other) == count_figures(count)
+        and not set(other.counters) & set(count.counters)
         for other in others
     ):
         facts = {"first": data.count, "second": ", ".join(str(other.count) for other in others)}
@@ -160,10 +163,10 @@ def _judge_signature(
     if 2 * len(signed) <= len(conference.board) or not heads <= signed:
         return Recorded()
     after = replace(ballot, signed={**ballot.signed, data.count: signed})
-    return Recorded(conclude(after, cycle, seat, "counted", count, version=context.version))
+    return Recorded(conclude_ballot(after, cycle, seat, "counted", count, version=context.version))
 
 
-def figures(count: b.CountRecorded) -> tuple[object, ...]:
+def count_figures(count: b.CountRecorded) -> tuple[object, ...]:
     """Return the figures that must match between two counts of the same ballot box."""
     invalid = {reason: number for reason, number in count.invalid.items() if number}
     return count.issued, count.returned, count.valid, invalid, count.marks

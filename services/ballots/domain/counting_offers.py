@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.counting import figures
+from services.ballots.domain.counting import count_figures
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer
 
@@ -52,7 +52,7 @@ def _confirmed_counts(ballot: Ballot) -> list[int]:
         number
         for number, count in counts.items()
         if any(
-            figures(other) == figures(count)
+            count_figures(other) == count_figures(count)
             for other_number, other in counts.items()
             if other_number != number
         )

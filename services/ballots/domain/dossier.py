@@ -5,7 +5,12 @@ from __future__ import annotations
 from datetime import date
 
 from services.ballots.domain.decisions import Dossier
-from services.ballots.domain.event_context import Matter, day_fault, deadline_fault, unfounded
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_deadline,
+    check_past_date,
+    missing_prerequisites_refusal,
+)
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -14,7 +19,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_dossier_submitted(data: b.DossierSubmitted, context: Matter) -> Judgement:
+def judge_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> Judgement:
     """
     Validate a unit's single dossier, which may only cover titles for which the unit is proposed.
 
@@ -22,13 +27,13 @@ def judge_dossier_submitted(data: b.DossierSubmitted, context: Matter) -> Judgem
     """
     for title in data.titles:
         if (data.unit, title) not in context.cycle.proposed:
-            return unfounded(data.unit, title, b.ProposalRecorded.word())
+            return missing_prerequisites_refusal(data.unit, title, b.ProposalRecorded.word())
     if data.unit in context.decisions.dossiers:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_OF(data.unit)})
     return Recorded()
 
 
-def judge_dossier_received(data: b.DossierReceived, context: Matter) -> Judgement:
+def judge_dossier_received(data: b.DossierReceived, context: EventContext) -> Judgement:
     """Validate the authority's one-time record of a dossier's postmark and receipt date, even for a late dossier."""
     dossier = _find_dossier(data.unit, context)
     if isinstance(dossier, Refused):
@@ -40,10 +45,14 @@ def judge_dossier_received(data: b.DossierReceived, context: Matter) -> Judgemen
     if data.postmark > data.received_on:
         facts = {"given": str(data.postmark), "expected": Fact.DAY_OR_EARLIER(data.received_on)}
         return Refused(Code.DATE_INVALID, facts)
-    return day_fault(context, data.received_on) or day_fault(context, data.postmark) or Recorded()
+    return (
+        check_past_date(context, data.received_on)
+        or check_past_date(context, data.postmark)
+        or Recorded()
+    )
 
 
-def judge_dossier_returned(data: b.DossierReturned, context: Matter) -> Judgement:
+def judge_dossier_returned(data: b.DossierReturned, context: EventContext) -> Judgement:
     """Validate the return of an incomplete dossier to its unit; the authority may return it after the time limit."""
     dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
@@ -57,7 +66,7 @@ def judge_dossier_returned(data: b.DossierReturned, context: Matter) -> Judgemen
     return Recorded()
 
 
-def judge_dossier_completed(data: b.DossierCompleted, context: Matter) -> Judgement:
+def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> Judgement:
     """Check that a unit completes its returned dossier within the working days that the regulation allows."""
     dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
@@ -74,7 +83,7 @@ def judge_dossier_completed(data: b.DossierCompleted, context: Matter) -> Judgem
     return _late_completion_refusal(limit, context)
 
 
-def judge_dossier_appraised(data: b.DossierAppraised, context: Matter) -> Judgement:
+def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> Judgement:
     """
     Validate the appraisal of a dossier; a changed result or "not qualified" requires a reason.
 
@@ -99,7 +108,7 @@ def judge_dossier_appraised(data: b.DossierAppraised, context: Matter) -> Judgem
     return Recorded()
 
 
-def completion_limit(returned_on: date, context: Matter) -> date | None:
+def completion_limit(returned_on: date, context: EventContext) -> date | None:
     """Return the last day to complete a dossier returned on *returned_on*, or ``None`` without a regulation."""
     if context.regulation is None:
         return None
@@ -108,7 +117,9 @@ def completion_limit(returned_on: date, context: Matter) -> date | None:
     return add_working_days(returned_on, within, registry.holidays(), registry.worked_days())
 
 
-def judge_cluster_report_submitted(data: b.ClusterReportSubmitted, context: Matter) -> Judgement:
+def judge_cluster_report_submitted(
+    data: b.ClusterReportSubmitted, context: EventContext
+) -> Judgement:
     """
     Validate the cluster's report, which must cite the current, approved ranking.
 
@@ -133,22 +144,24 @@ def judge_cluster_report_submitted(data: b.ClusterReportSubmitted, context: Matt
     deadline = (
         context.regulation.deadlines.cluster_report if context.regulation is not None else None
     )
-    return (deadline_fault(deadline, context.day) if reported is None else None) or Recorded()
+    return (check_deadline(deadline, context.day) if reported is None else None) or Recorded()
 
 
-def _find_dossier(unit: str, context: Matter) -> Dossier | Refused:
+def _find_dossier(unit: str, context: EventContext) -> Dossier | Refused:
     dossier = context.decisions.dossiers.get(unit)
     return state_fault(Fact.NO_DOSSIER, b.DossierSubmitted.word()) if dossier is None else dossier
 
 
-def _find_received_dossier(unit: str, context: Matter) -> Dossier | Refused:
+def _find_received_dossier(unit: str, context: EventContext) -> Dossier | Refused:
     dossier = _find_dossier(unit, context)
     if isinstance(dossier, Dossier) and dossier.received_on is None:
         return state_fault(b.DossierSubmitted.word(), b.DossierReceived.word())
     return dossier
 
 
-def _check_completed(dossier: Dossier, data: b.DossierAppraised, context: Matter) -> Refused | None:
+def _check_completed(
+    dossier: Dossier, data: b.DossierAppraised, context: EventContext
+) -> Refused | None:
     if dossier.returned_on is None:
         return None
     limit = completion_limit(dossier.returned_on, context)
@@ -159,7 +172,7 @@ def _check_completed(dossier: Dossier, data: b.DossierAppraised, context: Matter
     return _late_completion_refusal(limit, context) if data.result == "qualified" else None
 
 
-def _year_missing_calendar(returned_on: date, limit: date, context: Matter) -> int | None:
+def _year_missing_calendar(returned_on: date, limit: date, context: EventContext) -> int | None:
     """Return the year, if any, whose holiday calendar must be published before *limit* can be treated as passed."""
     # Judge version 1 treated every weekday of a year without a calendar as a working day.
     if context.version == 1:
@@ -167,7 +180,7 @@ def _year_missing_calendar(returned_on: date, limit: date, context: Matter) -> i
     return unpublished_year(returned_on, limit, context.registry.calendars)
 
 
-def _late_completion_refusal(limit: date, context: Matter) -> Refused:
+def _late_completion_refusal(limit: date, context: EventContext) -> Refused:
     within = (
         context.regulation.working_days.complete_within if context.regulation is not None else 0
     )
@@ -177,10 +190,10 @@ def _late_completion_refusal(limit: date, context: Matter) -> Refused:
     )
 
 
-def _check_submitted_in_time(dossier: Dossier, context: Matter) -> Refused | None:
+def _check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused | None:
     """Refuse a dossier that missed the deadline, by its postmark or receipt date as the regulation specifies."""
     deadline = context.regulation.deadlines.dossier if context.regulation is not None else None
     if deadline is None:
         return None
     day = dossier.postmark if deadline.counts == "sent" else dossier.received_on
-    return deadline_fault(deadline, day)
+    return check_deadline(deadline, day)

@@ -8,11 +8,16 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from services.ballots.domain.crypto_records import GROUP, invalid_ballot_refusal, verified_trustees
 from services.ballots.domain.elections import Election
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, Seat, member_fault, title_of
-from services.ballots.domain.opening import places_of, roll_of, strangers_fault
-from services.ballots.domain.records import GROUP, ballot_fault, trustees_in
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeOccupancy,
+    check_membership,
+    find_title,
+)
+from services.ballots.domain.opening import check_nominees_are_members, places_to_fill, voter_roll
 from services.ballots.domain.state import Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -33,7 +38,7 @@ _LARGE_GROUP_SIZE = 5
 
 
 def judge_election_drafted(
-    data: s.ElectionDrafted, context: Matter, cycle: Cycle, seat: Seat
+    data: s.ElectionDrafted, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
     Validate the draft of a secret ballot.
@@ -50,7 +55,7 @@ def judge_election_drafted(
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
     refusal = (
-        presiding_fault(data.conference, context, cycle)
+        check_presiding(data.conference, context, cycle)
         or _check_nominees(data, context, cycle)
         or _check_layout(data, question, context, cycle, seat)
         or _check_trustees(data, context, cycle)
@@ -61,10 +66,10 @@ def judge_election_drafted(
     if data.keys_of is None:
         return Recorded()
     keys = cycle.elections[data.keys_of].keys
-    return fixing(Election(data, context.event.hash, keys), context, cycle, seat)
+    return fix_election_parameters(Election(data, context.event.hash, keys), context, cycle, seat)
 
 
-def presiding_fault(name: str | None, context: Matter, cycle: Cycle) -> Refused | None:
+def check_presiding(name: str | None, context: EventContext, cycle: Cycle) -> Refused | None:
     """Refuse a publisher other than the conference's presiding unit or, if there is none, the chair or a deputy."""
     conference = cycle.conferences.get(name or "")
     if conference is not None and conference.presiding is not None:
@@ -81,7 +86,7 @@ def presiding_fault(name: str | None, context: Matter, cycle: Cycle) -> Refused 
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-def opening_of(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.BallotOpened:
+def opening_from_draft(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.BallotOpened:
     """Return the ``BallotOpened`` event data that matches a secret ballot's draft."""
     return b.BallotOpened(
         ballot=draft.ballot,
@@ -95,7 +100,9 @@ def opening_of(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.Ba
     )
 
 
-def fixing(election: Election, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+def fix_election_parameters(
+    election: Election, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+) -> Judgement:
     """Derive the ``ElectionFixed`` event, with the election's text and fingerprint, once all trustee keys exist."""
     keys, draft = election.keys, election.draft
     rulebook = cycle.frame.rulebook
@@ -103,7 +110,7 @@ def fixing(election: Election, context: Matter, cycle: Cycle, seat: Seat) -> Jud
         return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV2.word())
     question = next(q for q in rulebook.voting.questions if q.about == draft.about)
     try:
-        trustees = trustees_in(keys)
+        trustees = verified_trustees(keys)
         text = setup.election_of(
             draft,
             setup.Frozen(
@@ -112,15 +119,15 @@ def fixing(election: Election, context: Matter, cycle: Cycle, seat: Seat) -> Jud
                 question=question,
                 quorum=rulebook.voting.quorum,
                 rulebook=rulebook.version,
-                roll=sorted(roll_of(context, cycle)),
-                places=places_of(opening_of(draft), context, cycle, question, seat),
+                roll=sorted(voter_roll(context, cycle)),
+                places=places_to_fill(opening_from_draft(draft), context, cycle, question, seat),
                 round=_round_number(draft, cycle),
                 names={code: _current_unit_name(code, context) for code in draft.nominees},
             ),
             trustees.election_key(GROUP),
         )
     except BallotFaultError as error:
-        return ballot_fault(error)
+        return invalid_ballot_refusal(error)
     fixed = s.ElectionFixed(
         ballot=draft.ballot,
         uuid=draft.uuid,
@@ -131,19 +138,23 @@ def fixing(election: Election, context: Matter, cycle: Cycle, seat: Seat) -> Jud
     return Recorded((Own(fixed, cycle.frame.subject),))
 
 
-def _check_nominees(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
+def _check_nominees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle) -> Refused | None:
     if len(set(data.nominees)) != len(data.nominees):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
-    if refusal := strangers_fault(data, context, cycle):
+    if refusal := check_nominees_are_members(data, context, cycle):
         return refusal
     if data.about in OFFICES:
         return None
-    title = title_of(context, data.about)
+    title = find_title(context, data.about)
     return title if isinstance(title, Refused) else None
 
 
 def _check_layout(
-    data: s.ElectionDrafted, question: Question, context: Matter, cycle: Cycle, seat: Seat
+    data: s.ElectionDrafted,
+    question: Question,
+    context: EventContext,
+    cycle: Cycle,
+    seat: OfficeOccupancy,
 ) -> Refused | None:
     """
     Check that the ballot's layout suits the question, a place is free, and a vote fits in one log entry.
@@ -152,7 +163,7 @@ def _check_layout(
     """
     if question.form == "choose" and data.form == "each":
         return Refused(Code.MODE_WRONG, {"mode": "each", "needed": "list"})
-    free_places = places_of(opening_of(data), context, cycle, question, seat)
+    free_places = places_to_fill(opening_from_draft(data), context, cycle, question, seat)
     if free_places < 1:
         return state_fault(Fact.PLACES_LEFT(free_places), b.QuotaSet.word())
     questions = setup.questions_of(data.form, question, data.nominees, free_places)
@@ -162,7 +173,7 @@ def _check_layout(
     return Refused(Code.BALLOT_TOO_LONG, {"given": len(data.nominees), "fits": fits})
 
 
-def _check_trustees(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
+def _check_trustees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle) -> Refused | None:
     """
     Check that the trustee groups tolerate lost keys and that no organisation can decrypt alone.
 
@@ -187,7 +198,7 @@ def _check_trustees(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> R
             code = holder.source.rsplit("/", 1)[-1]
             if not holder.source.startswith("/units/"):
                 return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TRUSTEE, "given": code})
-            if refusal := member_fault(context, code):
+            if refusal := check_membership(context, code):
                 return refusal
     for source in {source for source, _ in seen}:
         if all(
@@ -225,11 +236,13 @@ def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
     return None
 
 
-def _check_uuid_and_roll(data: s.ElectionDrafted, context: Matter, cycle: Cycle) -> Refused | None:
+def _check_uuid_and_roll(
+    data: s.ElectionDrafted, context: EventContext, cycle: Cycle
+) -> Refused | None:
     """Check that the election's UUID is new and the voter roll has the minimum size that keeps votes secret."""
     if any(election.draft.uuid == data.uuid for election in cycle.elections.values()):
         return Refused(Code.ALREADY_DONE, {"what": Fact.ELECTION_UUID(data.uuid)})
-    roll = len(roll_of(context, cycle))
+    roll = len(voter_roll(context, cycle))
     if roll < data.min_ballots:
         return Refused(Code.NO_QUORUM, {"present": roll, "needed": data.min_ballots})
     return None
@@ -241,7 +254,7 @@ def _round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
     return ordered.round if ordered is not None else 1
 
 
-def _current_unit_name(code: str, context: Matter) -> str:
+def _current_unit_name(code: str, context: EventContext) -> str:
     """Return the unit's current Vietnamese name, or its code if it has none."""
     names = [
         name.name_vi

@@ -17,7 +17,7 @@ V = TypeVar("V")
 
 
 @dataclass(frozen=True, slots=True)
-class Keys:
+class KeyGenerationState:
     """
     The state of a distributed key generation: each round's messages, keyed by trustee number.
 
@@ -50,7 +50,7 @@ class Election:
 
     draft: s.ElectionDrafted
     drafted_by: str
-    keys: Keys
+    keys: KeyGenerationState
     fixed: s.ElectionFixed | None = None
     drilled: frozenset[int] = frozenset()
     credentials: Mapping[str, str] = field(default_factory=dict)
@@ -88,10 +88,12 @@ def evolve_elections(elections: Mapping[str, Election], event: Event) -> Mapping
     return elections if after is election else {**elections, election.draft.ballot: after}
 
 
-def _initial_keys(elections: Mapping[str, Election], draft: s.ElectionDrafted) -> Keys:
+def _initial_keys(
+    elections: Mapping[str, Election], draft: s.ElectionDrafted
+) -> KeyGenerationState:
     if draft.keys_of is not None:
         return elections[draft.keys_of].keys
-    return Keys(draft.uuid, places(draft.trustees))
+    return KeyGenerationState(draft.uuid, places(draft.trustees))
 
 
 def _apply_event(election: Election, event: Event) -> Election:  # noqa: C901, PLR0911 - a flat dispatch

@@ -1,7 +1,7 @@
 """
 The facts that determine a unit's eligibility for a title (*xét danh hiệu*).
 
-They are collected from all services' events in one cycle. :mod:`services.ballots.domain.determination`
+They are collected from all services' events in one cycle. :mod:`services.ballots.domain.eligibility_rules`
 evaluates them.
 """
 
@@ -22,7 +22,7 @@ from thidua.contracts.rulebook import Rule
 from thidua.deciding.frozen import replace
 from thidua.refusals.fact_steps import Fact
 
-BELIEVED: Final[frozenset[type[EventData]]] = frozenset(
+ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.ParticipationRegistered,
         u.ExceptionGranted,
@@ -43,7 +43,7 @@ NOT_RANKED: Final = Fact.NOT_RANKED
 
 
 @dataclass(frozen=True)
-class Ground:
+class FindingEvidence:
     """The event that supports an eligibility finding: its hash, local date and stated reason."""
 
     event: str
@@ -73,7 +73,7 @@ class Pledge:
 
 
 @dataclass(frozen=True)
-class Considered:
+class EligibilityFacts:
     """
     The inputs to the eligibility computation and its last recorded result for all titles.
 
@@ -81,11 +81,11 @@ class Considered:
     determination itself, so each new version has a distinct causing event.
     """
 
-    registered: Mapping[str, Ground] = field(default_factory=dict)
-    exceptions: Mapping[tuple[str, Rule], Ground] = field(default_factory=dict)
-    suspended: Mapping[str, Ground] = field(default_factory=dict)
-    lifted: Mapping[str, Ground] = field(default_factory=dict)
-    signatures: Mapping[str, Ground] = field(default_factory=dict)
+    registered: Mapping[str, FindingEvidence] = field(default_factory=dict)
+    exceptions: Mapping[tuple[str, Rule], FindingEvidence] = field(default_factory=dict)
+    suspended: Mapping[str, FindingEvidence] = field(default_factory=dict)
+    lifted: Mapping[str, FindingEvidence] = field(default_factory=dict)
+    signatures: Mapping[str, FindingEvidence] = field(default_factory=dict)
     pledge: Pledge | None = None
     ranking: Ranking | None = None
     determined: b.EligibilityDeterminedV2 | None = None
@@ -116,16 +116,16 @@ class Considered:
         return failed.rule, failed.fact
 
 
-def evolve_considered(considered: Considered, event: Event) -> Considered:
+def evolve_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
     """Return the eligibility facts updated with *event*; unrelated events change nothing."""
-    evidence = Ground(event.hash, local_day(event.rx))
+    evidence = FindingEvidence(event.hash, local_day(event.rx))
     changed = _apply_event(considered, event.data, evidence)
     return considered if changed is None else replace(changed, last_change_hash=event.hash)
 
 
 def _apply_event(  # noqa: PLR0911 - one return per event
-    considered: Considered, data: object, evidence: Ground
-) -> Considered | None:
+    considered: EligibilityFacts, data: object, evidence: FindingEvidence
+) -> EligibilityFacts | None:
     match data:
         case u.ParticipationRegistered(unit=unit):
             return replace(considered, registered={**considered.registered, unit: evidence})
@@ -164,7 +164,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return None
 
 
-def _build_ranking(data: u.RankingConsolidatedV2, evidence: Ground) -> Ranking:
+def _build_ranking(data: u.RankingConsolidatedV2, evidence: FindingEvidence) -> Ranking:
     return Ranking(
         version=data.version,
         event=evidence.event,

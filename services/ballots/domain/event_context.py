@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from services.ballots.domain.decisions import Decisions
-from services.ballots.domain.eligibility import Considered
+from services.ballots.domain.eligibility import EligibilityFacts
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
@@ -23,7 +23,7 @@ from thidua.refusals.fact_steps import Fact
 
 
 @dataclass(frozen=True)
-class Matter:
+class EventContext:
     """
     The state needed to validate one event, as of the local date of its arrival.
 
@@ -47,7 +47,7 @@ class Matter:
         return self.cycle.frame
 
     @property
-    def considered(self) -> Considered:
+    def considered(self) -> EligibilityFacts:
         """The facts that determine the units' eligibility for titles."""
         return self.cycle.considered
 
@@ -83,14 +83,14 @@ class Matter:
         return sum(held == title for _, held in self.decisions.awards)
 
 
-def matter_of(event: Event, view: View[Cycle], rx: datetime) -> Matter:
+def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventContext:
     """Build the context for validating *event* at time *rx*; the judge adds the publisher's roles later."""
     cycle, registry, day = view.cycle(event.subject), view.registry(event.subject), local_day(rx)
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
     if view.version > 1:
         cycle = _with_current_leadership(day, cycle, registry, acting)
-    return Matter(event, day, registry, cycle, before, acting, view.version)
+    return EventContext(event, day, registry, cycle, before, acting, view.version)
 
 
 def _with_current_leadership(
@@ -132,7 +132,7 @@ def _with_successor_unit(member: b.BoardMember, registry: Registry, day: date) -
 
 
 @dataclass(frozen=True)
-class Seat:
+class OfficeOccupancy:
     """The occupancy of an office: its holders, its number of seats, and the units barred by holding the other office."""
 
     held: tuple[str, ...] = ()
@@ -149,7 +149,7 @@ class Seat:
         return self.held[0] if self.held and self.free < places else None
 
 
-def seat_of(about: str, year: Frame, registry: Registry, day: date) -> Seat:
+def office_occupancy(about: str, year: Frame, registry: Registry, day: date) -> OfficeOccupancy:
     """
     Return the occupancy of the office *about* in the given year.
 
@@ -163,10 +163,12 @@ def seat_of(about: str, year: Frame, registry: Registry, day: date) -> Seat:
     holders, other_holders = (chair, deputies) if about == "chair" else (deputies, chair)
     members = registry.members(year.cluster, day)
     seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
-    return Seat(tuple(unit for unit in holders if unit in members), frozenset(other_holders), seats)
+    return OfficeOccupancy(
+        tuple(unit for unit in holders if unit in members), frozenset(other_holders), seats
+    )
 
 
-def title_of(context: Matter, code: str, *, state_level: bool = False) -> Title | Refused:
+def find_title(context: EventContext, code: str, *, state_level: bool = False) -> Title | Refused:
     """Return the year's title with the given code and level, or a refusal if there is none."""
     title = context.titles.get(code)
     if title is None or title.state_level is not state_level:
@@ -175,7 +177,7 @@ def title_of(context: Matter, code: str, *, state_level: bool = False) -> Title 
     return title
 
 
-def day_fault(context: Matter, day: date) -> Refused | None:
+def check_past_date(context: EventContext, day: date) -> Refused | None:
     """Refuse a date that is in the future or too far before the cycle."""
     if day <= context.day:
         return stale_fault(day, context.frame.year, context.version)
@@ -184,7 +186,7 @@ def day_fault(context: Matter, day: date) -> Refused | None:
     )
 
 
-def member_fault(context: Matter, unit: str) -> Refused | None:
+def check_membership(context: EventContext, unit: str) -> Refused | None:
     """Refuse a unit that does not exist or is not currently a member of the cluster."""
     registered = context.registry.units.get(unit)
     if registered is None or context.day < registered.valid_from:
@@ -198,13 +200,13 @@ def member_fault(context: Matter, unit: str) -> Refused | None:
     return Refused(Code.NOT_MEMBER, facts)
 
 
-def unfounded(unit: str, title: str, *missing: str) -> Refused:
+def missing_prerequisites_refusal(unit: str, title: str, *missing: str) -> Refused:
     """Return the refusal for a decision whose prerequisites are missing from the log."""
     facts = {"unit": unit, "title": title, "missing": list(missing)}
     return Refused(Code.DECISION_UNFOUNDED, facts)
 
 
-def deadline_fault(deadline: Deadline | None, day: date | None) -> Refused | None:
+def check_deadline(deadline: Deadline | None, day: date | None) -> Refused | None:
     """Refuse an action dated after *deadline*, citing the deadline rule that was applied."""
     if deadline is None or day is None or not deadline.days_late(day):
         return None

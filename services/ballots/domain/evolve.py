@@ -7,8 +7,8 @@ from typing import Final, get_args
 
 from services.ballots.domain.decisions import evolve_decisions
 from services.ballots.domain.elections import evolve_elections
-from services.ballots.domain.eligibility import BELIEVED as OF_ELIGIBILITY
-from services.ballots.domain.eligibility import evolve_considered
+from services.ballots.domain.eligibility import ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY
+from services.ballots.domain.eligibility import evolve_eligibility
 from services.ballots.domain.state import Ballot, Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
@@ -16,7 +16,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 
-BELIEVED: Final[frozenset[type[EventData]]] = OF_ELIGIBILITY | {*get_args(b.BallotsEvent)}
+STATE_EVENT_TYPES: Final[frozenset[type[EventData]]] = OF_ELIGIBILITY | {*get_args(b.BallotsEvent)}
 """The event types whose data changes this service's state, apart from those that update the shared cycle frame."""
 _NonSecretVote = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
 """The non-secret vote events, which change only their own ballot."""
@@ -31,7 +31,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     frame = evolve_frame(cycle.frame, event)
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
-    considered = evolve_considered(cycle.considered, event)
+    considered = evolve_eligibility(cycle.considered, event)
     decisions = evolve_decisions(cycle.decisions, event, frame.year)
     if not (
         frame is cycle.frame and considered is cycle.considered and decisions is cycle.decisions

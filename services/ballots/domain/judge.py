@@ -14,25 +14,34 @@ from services.ballots.domain import (
     officers,
 )
 from services.ballots.domain.conference import judge_conference_event, judge_ranking_approved
-from services.ballots.domain.consent import judge_title_agreed
+from services.ballots.domain.consensus import judge_title_agreed
 from services.ballots.domain.counting import judge_board_event
-from services.ballots.domain.determination import determine
 from services.ballots.domain.drafting import judge_election_drafted
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, Seat, matter_of, seat_of
-from services.ballots.domain.evolve import BELIEVED, evolve
-from services.ballots.domain.hands import judge_hands_recorded
+from services.ballots.domain.eligibility_rules import due_eligibility_events
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeOccupancy,
+    build_event_context,
+    office_occupancy,
+)
+from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve
 from services.ballots.domain.offers import offers
 from services.ballots.domain.opening import judge_ballot_opened
-from services.ballots.domain.outcome import conclude
-from services.ballots.domain.secret_count import close, lapsed, lapses
+from services.ballots.domain.outcome import conclude_ballot
+from services.ballots.domain.secret_count import (
+    close_secret_ballot,
+    decryption_deadline,
+    void_undecrypted_ballot,
+)
 from services.ballots.domain.secret_voting import (
     judge_credential_registered,
     judge_secret_vote_cast,
     judge_tracker_checked,
     open_election,
 )
-from services.ballots.domain.state import Ballot, Cycle, start
+from services.ballots.domain.show_of_hands import judge_hands_recorded
+from services.ballots.domain.state import Ballot, Cycle, initial_cycle
 from services.ballots.domain.ties import judge_tie_decided
 from services.ballots.domain.trustees import judge_trustee_event
 from services.ballots.domain.voting import (
@@ -89,7 +98,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if frame.closed and not isinstance(event.data, _ALLOWED_AFTER_CLOSE):
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
-    context, version = matter_of(event, view, rx), view.version
+    context, version = build_event_context(event, view, rx), view.version
     cycle, registry, before, day = context.cycle, context.registry, context.before, context.day
     roles = _publisher_roles(
         event, cycle, roles_held(event.source, registry, frame, before, day, version)
@@ -102,7 +111,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
 
 
-def _check_publisher(context: Matter) -> Refused | None:
+def _check_publisher(context: EventContext) -> Refused | None:
     """Refuse a publisher that has merged, lacks the required role, or submits a dossier for an unrelated unit."""
     event, roles, registry = context.event, context.roles, context.registry
     if refusal := merged_fault(event, registry, context.day) or role_fault(
@@ -160,7 +169,7 @@ def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role])
 
 
 def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
-    event: Event, context: Matter, cycle: Cycle, view: View[Cycle]
+    event: Event, context: EventContext, cycle: Cycle, view: View[Cycle]
 ) -> Judgement:
     data = cast("b.BallotsEvent", event.data)
     match data:
@@ -294,12 +303,12 @@ def _office_occupancy(
     subject: str,
     ballot: Ballot | b.BallotOpened | s.ElectionDrafted | None,
     day: date,
-) -> Seat:
+) -> OfficeOccupancy:
     """Return the occupancy on *day* of the office that *ballot* fills, or an empty one if the ballot is about a title."""
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
-        return Seat()
+        return OfficeOccupancy()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
-    return seat_of(ballot.about, year, view.registry(subject), day)
+    return office_occupancy(ballot.about, year, view.registry(subject), day)
 
 
 def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
@@ -312,7 +321,7 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
         if expires_at is not None and expires_at <= rx:
             expiry_events = _expire_ballot(ballot, cycle, view, rx)
             return tuple(replace(derived, cause=ballot.opened_by) for derived in expiry_events)
-    return determine(view, subject)
+    return due_eligibility_events(view, subject)
 
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
@@ -327,7 +336,7 @@ def _expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
     if ballot.state == "open" and ballot.mode != "paper":
         return ballot.closes
     election = cycle.elections.get(ballot.name)
-    return None if election is None else lapses(ballot, election)
+    return None if election is None else decryption_deadline(ballot, election)
 
 
 def _expire_ballot(
@@ -336,11 +345,11 @@ def _expire_ballot(
     """Return the derived events that close or void *ballot* when its time runs out."""
     if ballot.mode != "secret":
         seat = _office_occupancy(view, cycle.frame.subject, ballot, local_day(rx))
-        return conclude(ballot, cycle, seat, "deadline", version=view.version)
+        return conclude_ballot(ballot, cycle, seat, "deadline", version=view.version)
     election = cycle.elections[ballot.name]
     if ballot.state == "open":
-        return close(ballot, election, cycle, "deadline")
-    return lapsed(ballot, election, cycle)
+        return close_secret_ballot(ballot, election, cycle, "deadline")
+    return void_undecrypted_ballot(ballot, election, cycle)
 
 
 def is_year_closed(cycle: Cycle) -> bool:
@@ -349,6 +358,15 @@ def is_year_closed(cycle: Cycle) -> bool:
 
 
 JUDGE: Final = Judge(
-    "ballots", NEWEST, start, judge, evolve, due, alarm, BELIEVED, offers, is_year_closed
+    "ballots",
+    NEWEST,
+    initial_cycle,
+    judge,
+    evolve,
+    due,
+    alarm,
+    STATE_EVENT_TYPES,
+    offers,
+    is_year_closed,
 )
 """The pure decision logic of the ballots service."""

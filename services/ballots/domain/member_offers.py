@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.conference_offers import led_by
+from services.ballots.domain.conference_offers import presided_conference
 from services.ballots.domain.dossier import completion_limit
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import seat_of
+from services.ballots.domain.event_context import office_occupancy
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts.base import Deadline
@@ -17,7 +17,7 @@ from thidua.deciding.registry import heirs
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
     from thidua.deciding.registry import Frame
 
@@ -25,7 +25,7 @@ _PLACEHOLDER_DOCUMENTS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=H
 
 
 def member_offers(
-    context: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
+    context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """Yield the candidate actions of *unit*; *years* are the cycles whose officers may be elected."""
     yield from _nomination_offers(context, cycle, unit, years)
@@ -38,7 +38,7 @@ def member_offers(
 
 
 def _nomination_offers(
-    context: Matter, cycle: Cycle, unit: str, years: tuple[Frame, ...]
+    context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
     Yield a nomination for each title and vacant office, suggesting the first possible nominee (*unit* first).
@@ -63,10 +63,10 @@ def _nomination_offers(
         if nominee is not None:
             yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
     by_vote = context.organisation.leadership == "vote"
-    presides = by_vote and led_by(context, cycle) is not None
+    presides = by_vote and presided_conference(context, cycle) is not None
     for frame in years:
         for office in OFFICES:
-            seat = seat_of(office, frame, context.registry, context.day)
+            seat = office_occupancy(office, frame, context.registry, context.day)
             if seat.taken() is not None:
                 continue
             # A unit cannot be elected to both offices.
@@ -99,7 +99,7 @@ def _nomination_offers(
                 yield Offer(nominated, subject, input_fields, owed=presides and first)
 
 
-def _commendation_offers(context: Matter, unit: str) -> Iterator[Offer]:
+def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
     """Yield actions to propose a new commendation outside the yearly awards and to resubmit the unit's earlier ones."""
     subject, commendations = context.frame.subject, context.decisions.commendations
     input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
@@ -119,7 +119,7 @@ def _commendation_offers(context: Matter, unit: str) -> Iterator[Offer]:
             yield Offer(item.proposed, subject, input_fields)
 
 
-def _dossier_offers(context: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
+def _dossier_offers(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield actions to submit or complete the dossier of *unit* or of a proposed unit that merged into it."""
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, member_fault, title_of
+from services.ballots.domain.event_context import EventContext, check_membership, find_title
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_nomination_submitted(data: b.NominationSubmitted, context: Matter) -> Judgement:
+def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContext) -> Judgement:
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
-    if refusal := member_fault(context, data.nominee):
+    if refusal := check_membership(context, data.nominee):
         return refusal
     year = context.frame.year if data.for_year is None else data.for_year
     if (data.about, data.nominee, year) in context.decisions.nominations:
@@ -27,7 +27,7 @@ def judge_nomination_submitted(data: b.NominationSubmitted, context: Matter) -> 
     return refusal or Recorded()
 
 
-def eligibility_fault(nominee: str, title: str, context: Matter) -> Refused | None:
+def check_eligibility(nominee: str, title: str, context: EventContext) -> Refused | None:
     """Refuse a nominee that is ineligible for *title*, citing the failed rule and the reason."""
     obstacle = context.considered.obstacle(nominee, title)
     if obstacle is None:
@@ -36,17 +36,17 @@ def eligibility_fault(nominee: str, title: str, context: Matter) -> Refused | No
     return Refused(Code.NOT_ELIGIBLE, {"nominee": nominee, "rule": rule, "fact": fact})
 
 
-def _check_title_nomination(data: b.NominationSubmitted, context: Matter) -> Refused | None:
-    title = title_of(context, data.about)
+def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) -> Refused | None:
+    title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
     year = context.frame.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
-    return eligibility_fault(data.nominee, data.about, context)
+    return check_eligibility(data.nominee, data.about, context)
 
 
-def _check_office_nomination(data: b.NominationSubmitted, context: Matter) -> Refused | None:
+def _check_office_nomination(data: b.NominationSubmitted, context: EventContext) -> Refused | None:
     """Check that the nomination is for this year's or next year's office and the nominee is not on a counting board."""
     year = context.frame.year
     if data.for_year not in {year, year + 1}:

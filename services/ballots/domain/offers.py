@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from services.ballots.domain.authority_offers import authority_offers
 from services.ballots.domain.conference_offers import (
+    conference_closing_offers,
     conference_offers,
-    ending_offers,
-    led_by,
+    presided_conference,
 )
 from services.ballots.domain.counting_offers import counting_offers
-from services.ballots.domain.event_context import matter_of
+from services.ballots.domain.event_context import build_event_context
 from services.ballots.domain.member_offers import member_offers
 from services.ballots.domain.opening_offers import consent_offers, opening_offers
 from services.ballots.domain.secret_offers import secret_offers
@@ -33,7 +33,7 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterab
     """Return the candidate actions of the publisher *source* in the cycle *subject*."""
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
-    context = matter_of(said(source, subject, rx, NOTHING), view, rx)
+    context = build_event_context(said(source, subject, rx, NOTHING), view, rx)
     cycle = context.cycle
     years = (context.frame, view.cycle(next_year(subject, context.frame.year + 1)).frame)
     unit = context.event.unit
@@ -41,13 +41,13 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterab
         return authority_offers(context, cycle)
     if context.frame.closed:
         return ()
-    conference = led_by(context, cycle)
+    conference = presided_conference(context, cycle)
     officer_offers = chain(
         conference_offers(context, cycle),
         opening_offers(context, cycle, conference, years),
         consent_offers(context, cycle, conference),
         secret_offers(context, cycle, conference),
-        ending_offers(context, cycle),
+        conference_closing_offers(context, cycle),
     )
     return chain(
         voting_offers(context, cycle, unit),

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.event_context import Matter, day_fault, member_fault, seat_of
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_membership,
+    check_past_date,
+    office_occupancy,
+)
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.registry import Officer, more_deputies
@@ -10,7 +15,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_officer_carried_over(data: b.OfficerCarriedOver, context: Matter) -> Judgement:
+def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext) -> Judgement:
     """
     Validate an officer whom the authority records without a ballot, which requires a vacancy in the office.
 
@@ -18,19 +23,19 @@ def judge_officer_carried_over(data: b.OfficerCarriedOver, context: Matter) -> J
     refused and there is no acting chair to call a new election.
     """
     officer = _office_holder(data.office, context)
-    seat = seat_of(data.office, context.frame, context.registry, context.day)
+    seat = office_occupancy(data.office, context.frame, context.registry, context.day)
     joins = bool(seat.held) and seat.free > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated(officer, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
     return (
-        member_fault(context, data.unit)
+        check_membership(context, data.unit)
         or _check_not_in_other_office(data.office, data.unit, context)
-        or day_fault(context, data.elected_on)
+        or check_past_date(context, data.elected_on)
         or Recorded()
     )
 
 
-def judge_officer_recognised(data: b.OfficerRecognised, context: Matter) -> Judgement:
+def judge_officer_recognised(data: b.OfficerRecognised, context: EventContext) -> Judgement:
     """Check that the authority recognises only the officer whom the members elected (TT 07/2019 Art 6(2))."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -40,14 +45,14 @@ def judge_officer_recognised(data: b.OfficerRecognised, context: Matter) -> Judg
     if officer.status == "refused":
         return state_fault(b.RecognitionRefused.word(), Fact.ELECTED)
     return (
-        member_fault(context, data.unit)
+        check_membership(context, data.unit)
         or _check_not_in_other_office(data.office, data.unit, context)
-        or day_fault(context, data.decided_on)
+        or check_past_date(context, data.decided_on)
         or Recorded()
     )
 
 
-def judge_recognition_refused(data: b.RecognitionRefused, context: Matter) -> Judgement:
+def judge_recognition_refused(data: b.RecognitionRefused, context: EventContext) -> Judgement:
     """Validate the authority's refusal to recognise a newly elected officer, after which the members vote again."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -56,14 +61,14 @@ def judge_recognition_refused(data: b.RecognitionRefused, context: Matter) -> Ju
         return Refused(Code.ALREADY_DONE, {"what": Fact.RECOGNITION_REFUSED_TO(data.office)})
     if officer.status != "elected":
         return state_fault(officer.status, Fact.ELECTED)
-    return day_fault(context, data.decided_on) or Recorded()
+    return check_past_date(context, data.decided_on) or Recorded()
 
 
-def _office_holder(office: b.Office, context: Matter) -> Officer | None:
+def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
     return context.frame.chair if office == "chair" else context.frame.deputy
 
 
-def _has_vacated(officer: Officer, context: Matter) -> bool:
+def _has_vacated(officer: Officer, context: EventContext) -> bool:
     if context.version == 1:
         return False
     if officer.status == "refused":
@@ -71,7 +76,7 @@ def _has_vacated(officer: Officer, context: Matter) -> bool:
     return officer.unit not in context.registry.members(context.frame.cluster, context.day)
 
 
-def _find_officer(office: b.Office, unit: str, context: Matter) -> Officer | Refused:
+def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer | Refused:
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
     officer = _office_holder(office, context)
     if office == "deputy" and unit in more_deputies(context.registry, context.frame, context.day):
@@ -84,7 +89,9 @@ def _find_officer(office: b.Office, unit: str, context: Matter) -> Officer | Ref
     return officer
 
 
-def _check_not_in_other_office(office: b.Office, unit: str, context: Matter) -> Refused | None:
+def _check_not_in_other_office(
+    office: b.Office, unit: str, context: EventContext
+) -> Refused | None:
     """Refuse a unit that already holds the year's other office."""
     other: b.Office = "deputy" if office == "chair" else "chair"
     holder = _office_holder(other, context)

@@ -5,8 +5,13 @@ from __future__ import annotations
 from datetime import datetime
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, Seat, member_fault, title_of
-from services.ballots.domain.nominations import eligibility_fault
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeOccupancy,
+    check_membership,
+    find_title,
+)
+from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -20,7 +25,7 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge_ballot_opened(
-    data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat
+    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
     Validate the opening of a ballot and derive the ``roll-frozen`` event with its voter roll, quorum and places.
@@ -43,7 +48,7 @@ def judge_ballot_opened(
     )
     if refusal is not None:
         return refusal
-    roll = roll_of(context, cycle)
+    roll = voter_roll(context, cycle)
     quorum = rulebook.voting.quorum.needed(len(roll))
     if conference is not None:
         present = len(conference.attending & roll)
@@ -56,13 +61,13 @@ def judge_ballot_opened(
         rulebook=rulebook.version,
         roll=tuple(sorted(roll)),
         quorum=quorum,
-        places=places_of(data, context, cycle, question, seat),
+        places=places_to_fill(data, context, cycle, question, seat),
         round=ordered.round if ordered is not None else 1,
     )
     return Recorded((Own(frozen, context.frame.subject),))
 
 
-def roll_of(context: Matter, cycle: Cycle) -> frozenset[str]:
+def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
     """Return today's voter roll: all members, except suspended ones if the rulebook excludes them."""
     members = frozenset(context.registry.members(context.frame.cluster, context.day))
     rulebook = cycle.frame.rulebook
@@ -72,7 +77,7 @@ def roll_of(context: Matter, cycle: Cycle) -> frozenset[str]:
 
 
 def _check_mode_and_publisher(
-    data: b.BallotOpened, context: Matter, conference: Conference | None
+    data: b.BallotOpened, context: EventContext, conference: Conference | None
 ) -> Refused | None:
     """Check that the publisher may open the ballot and that its mode, conference and closing time are consistent."""
     if data.conference is None:
@@ -104,7 +109,9 @@ def _check_mode_and_publisher(
     return None
 
 
-def _check_round(data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat) -> Refused | None:
+def _check_round(
+    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+) -> Refused | None:
     """Check that the question has no other ballot in progress and that a further round follows the ballot ordering it."""
     question_key = (data.about, data.for_year if data.about in OFFICES else None)
     same_question = [
@@ -123,13 +130,14 @@ def _check_round(data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat
             )
         if data.previous in followed:
             return Refused(Code.ALREADY_DONE, {"what": Fact.ROUND(previous.ordered.round)})
-        among = still_standing(previous, context)
+        among = next_round_nominees(previous, context)
         if set(data.nominees) != set(among):
             given = ", ".join(sorted(data.nominees))
             return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(among)})
         return None
     if any(
-        still_standing(ballot, context) and ballot.name not in followed for ballot in same_question
+        next_round_nominees(ballot, context) and ballot.name not in followed
+        for ballot in same_question
     ):
         return state_fault(Fact.FURTHER_ROUND_IS_ORDERED, Fact.PREVIOUS_BALLOT)
     if data.about in OFFICES:
@@ -139,7 +147,7 @@ def _check_round(data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat
     return None
 
 
-def still_standing(ballot: Ballot | None, context: Matter) -> tuple[str, ...]:
+def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[str, ...]:
     """
     Return the nominees for the further round that *ballot* ordered.
 
@@ -160,7 +168,9 @@ def still_standing(ballot: Ballot | None, context: Matter) -> tuple[str, ...]:
     )
 
 
-def _check_office_vacant(data: b.BallotOpened, context: Matter, seat: Seat) -> Refused | None:
+def _check_office_vacant(
+    data: b.BallotOpened, context: EventContext, seat: OfficeOccupancy
+) -> Refused | None:
     if data.for_year not in {context.frame.year, context.frame.year + 1}:
         return _invalid_year_refusal(
             data, Fact.YEAR_AND_NEXT(context.frame.year, context.frame.year + 1)
@@ -174,13 +184,17 @@ def _check_office_vacant(data: b.BallotOpened, context: Matter, seat: Seat) -> R
 
 
 def _check_nominees(
-    data: b.BallotOpened, context: Matter, cycle: Cycle, seat: Seat, conference: Conference | None
+    data: b.BallotOpened,
+    context: EventContext,
+    cycle: Cycle,
+    seat: OfficeOccupancy,
+    conference: Conference | None,
 ) -> Refused | None:
-    if refusal := strangers_fault(data, context, cycle):
+    if refusal := check_nominees_are_members(data, context, cycle):
         return refusal
     if data.about in OFFICES:
         return _check_office_nominees(data, cycle, seat)
-    title = title_of(context, data.about)
+    title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
     if data.for_year not in {None, context.frame.year}:
@@ -191,24 +205,28 @@ def _check_nominees(
         facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
         return Refused(Code.RANKING_OUTDATED, facts)
     for nominee in data.nominees:
-        if refusal := eligibility_fault(nominee, data.about, context):
+        if refusal := check_eligibility(nominee, data.about, context):
             return refusal
-        if refusal := exclusion_fault(nominee, title, context, cycle):
+        if refusal := check_no_exclusive_title(nominee, title, context, cycle):
             return refusal
     return None
 
 
-def strangers_fault(
-    data: b.BallotOpened | s.ElectionDrafted, context: Matter, cycle: Cycle
+def check_nominees_are_members(
+    data: b.BallotOpened | s.ElectionDrafted, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     """Refuse a nominee that is not a member, unless an earlier ballot ordered a further round that includes it."""
-    ordered = still_standing(cycle.ballots.get(data.previous or ""), context)
+    ordered = next_round_nominees(cycle.ballots.get(data.previous or ""), context)
     carried_over = frozenset(ordered) if context.version > 1 else frozenset()
-    refusals = (member_fault(context, unit) for unit in data.nominees if unit not in carried_over)
+    refusals = (
+        check_membership(context, unit) for unit in data.nominees if unit not in carried_over
+    )
     return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def exclusion_fault(nominee: str, title: Title, context: Matter, cycle: Cycle) -> Refused | None:
+def check_no_exclusive_title(
+    nominee: str, title: Title, context: EventContext, cycle: Cycle
+) -> Refused | None:
     """Refuse a nominee that is proposed or still competing for a title that is mutually exclusive with *title*."""
     for other in context.titles.values():
         exclusive = other.code in title.excludes or title.code in other.excludes
@@ -218,7 +236,9 @@ def exclusion_fault(nominee: str, title: Title, context: Matter, cycle: Cycle) -
     return None
 
 
-def _check_office_nominees(data: b.BallotOpened, cycle: Cycle, seat: Seat) -> Refused | None:
+def _check_office_nominees(
+    data: b.BallotOpened, cycle: Cycle, seat: OfficeOccupancy
+) -> Refused | None:
     for nominee in data.nominees:
         if nominee in cycle.boards:
             return Refused(
@@ -232,8 +252,12 @@ def _check_office_nominees(data: b.BallotOpened, cycle: Cycle, seat: Seat) -> Re
     return None
 
 
-def places_of(
-    data: b.BallotOpened, context: Matter, cycle: Cycle, question: Question, seat: Seat
+def places_to_fill(
+    data: b.BallotOpened,
+    context: EventContext,
+    cycle: Cycle,
+    question: Question,
+    seat: OfficeOccupancy,
 ) -> int:
     """
     Return the number of places that a ballot fills.

@@ -7,15 +7,15 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import seat_of
-from services.ballots.domain.opening import still_standing
+from services.ballots.domain.event_context import office_occupancy
+from services.ballots.domain.opening import next_round_nominees
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer, free_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Ballot, Cycle
     from thidua.deciding.registry import Frame
 
@@ -30,7 +30,7 @@ closing time.
 
 
 def opening_offers(
-    context: Matter, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
+    context: EventContext, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """Yield the ballot actions of the unit presiding over *conference*, or of an officer if there is no conference."""
     followed = {other.previous for other in cycle.ballots.values() if other.state != "voided"}
@@ -44,7 +44,7 @@ def opening_offers(
             )
             input_fields = frozenset({"chosen", "reason"})
             yield Offer(decided, context.frame.subject, input_fields, owed=True)
-        if ballot.name not in followed and (among := still_standing(ballot, context)):
+        if ballot.name not in followed and (among := next_round_nominees(ballot, context)):
             yield _roll_call_offer(
                 context, cycle, conference, ballot.about, among, ballot.for_year, ballot
             )
@@ -55,7 +55,7 @@ def opening_offers(
                 yield _roll_call_offer(context, cycle, conference, question.about, nominees)
             continue
         for frame in years:
-            seat = seat_of(question.about, frame, context.registry, context.day)
+            seat = office_occupancy(question.about, frame, context.registry, context.day)
             nominees = _office_nominees(
                 question.about, frame.year, seat.barred | {*seat.held}, context
             )
@@ -68,7 +68,7 @@ def opening_offers(
                 yield replace(opened, owed=opened.owed and named)
 
 
-def consent_offers(context: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
     """Yield actions to propose eligible units for titles awarded by consensus; required until a unit is proposed."""
     if conference is None:
         return
@@ -86,7 +86,7 @@ def consent_offers(context: Matter, cycle: Cycle, conference: str | None) -> Ite
 
 
 def _roll_call_offer(
-    context: Matter,
+    context: EventContext,
     cycle: Cycle,
     conference: str | None,
     about: str,
@@ -110,7 +110,7 @@ def _roll_call_offer(
     return Offer(opened, context.frame.subject, frozenset(input_fields), owed=owed)
 
 
-def _title_nominees(title: str, context: Matter, cycle: Cycle) -> tuple[str, ...]:
+def _title_nominees(title: str, context: EventContext, cycle: Cycle) -> tuple[str, ...]:
     """Return the eligible units nominated for *title*, or all eligible units if none is nominated."""
     definition = context.titles.get(title)
     if definition is None:
@@ -128,7 +128,7 @@ def _title_nominees(title: str, context: Matter, cycle: Cycle) -> tuple[str, ...
 
 
 def _office_nominees(
-    office: str, year: int, barred: frozenset[str], context: Matter
+    office: str, year: int, barred: frozenset[str], context: EventContext
 ) -> tuple[str, ...]:
     """Return the eligible units nominated for *office*, or all eligible members if none is nominated."""
     members = context.registry.members(context.frame.cluster, context.day)
@@ -137,7 +137,7 @@ def _office_nominees(
     return tuple(nominated or eligible)
 
 
-def _extend_and_void_offers(ballot: Ballot, context: Matter) -> Iterator[Offer]:
+def _extend_and_void_offers(ballot: Ballot, context: EventContext) -> Iterator[Offer]:
     subject = context.frame.subject
     if ballot.closes is not None:
         extended = b.BallotExtended(ballot=ballot.name, closes=ballot.closes + _DAY, reason=TEXT)

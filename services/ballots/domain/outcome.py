@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Seat
+from services.ballots.domain.event_context import OfficeOccupancy
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -21,7 +21,7 @@ from thidua.deciding import Own
 
 
 @dataclass(frozen=True)
-class Decided:
+class BallotOutcome:
     """A ballot's outcome: the nominees that reached the threshold, the winners, the next step and any unresolved tie."""
 
     reached: tuple[str, ...]
@@ -39,15 +39,15 @@ class Ranks(dict[str, int]):
         return len(self) + 1
 
 
-def ranks_of(cycle: Cycle) -> Ranks:
+def current_ranks(cycle: Cycle) -> Ranks:
     """Return each unit's rank in the cycle's current ranking."""
     ranking = cycle.considered.ranking
     return Ranks(ranking.ranks if ranking is not None else {})
 
 
-def decide(
+def compute_outcome(
     ballot: Ballot, votes: Mapping[str, int], base: int, ranks: Ranks, *, version: int
-) -> Decided:
+) -> BallotOutcome:
     """
     Compute a ballot's outcome from each nominee's votes, with the threshold taken as a share of *base*.
 
@@ -68,13 +68,13 @@ def decide(
     free = ballot.places - len(reached)
     competes = ballot.question.form == "choose" or ballot.about in OFFICES
     if not free or not competes:
-        return Decided(reached, reached, "done")
+        return BallotOutcome(reached, reached, "done")
     rest = [unit for unit in ordered if unit not in reached and votes[unit] > 0]
     if not rounds_remain or not rest:
-        return Decided(reached, reached, "empty")
+        return BallotOutcome(reached, reached, "empty")
     cutoff = votes[rest[min(2 * free, len(rest)) - 1]]
     among = tuple(unit for unit in rest if votes[unit] >= cutoff)
-    return Decided(reached, reached, "second-round", among)
+    return BallotOutcome(reached, reached, "second-round", among)
 
 
 def _select_winners(
@@ -85,32 +85,32 @@ def _select_winners(
     *,
     rounds_remain: bool,
     version: int,
-) -> Decided:
+) -> BallotOutcome:
     """Select the winners when more nominees reached the threshold than there are places."""
     places = ballot.places
     cutoff = votes[reached[places - 1]] if places else 0
     if not places or votes[reached[places]] < cutoff:
-        return Decided(reached, reached[:places], "done")
+        return BallotOutcome(reached, reached[:places], "done")
     clear_winners = tuple(unit for unit in reached if votes[unit] > cutoff)
     tied = tuple(unit for unit in reached if votes[unit] == cutoff)
     if rounds_remain:
-        return Decided(reached, clear_winners, "revote", tied)
+        return BallotOutcome(reached, clear_winners, "revote", tied)
     if ballot.question.tie == "empty":
-        return Decided(reached, clear_winners, "empty")
+        return BallotOutcome(reached, clear_winners, "empty")
     cutoff = ranks[reached[places - 1]]
     if version == 1 or ranks[reached[places]] != cutoff:
         # Judge version 1 broke a tie in both votes and ranking by unit code.
-        return Decided(reached, reached[:places], "done", tie_by="ranking")
+        return BallotOutcome(reached, reached[:places], "done", tie_by="ranking")
     equal = tuple(unit for unit in tied if ranks[unit] == cutoff)
     higher = tuple(unit for unit in tied if ranks[unit] < cutoff)
     tie_by: Literal["ranking"] | None = "ranking" if len(equal) < len(tied) else None
-    return Decided(reached, (*clear_winners, *higher), "empty", tie_by=tie_by, equal=equal)
+    return BallotOutcome(reached, (*clear_winners, *higher), "empty", tie_by=tie_by, equal=equal)
 
 
-def conclude(
+def conclude_ballot(
     ballot: Ballot,
     cycle: Cycle,
-    seat: Seat,
+    seat: OfficeOccupancy,
     reason: Literal["deadline", "all-voted", "counted"],
     count: b.CountRecorded | None = None,
     *,
@@ -125,19 +125,19 @@ def conclude(
     """
     subject = cycle.frame.subject
     tally = _build_tally(ballot, cycle, count)
-    participant_count = participants(ballot, count)
+    participant_count = count_participants(ballot, count)
     events: list[EventData] = [
         b.BallotClosed(ballot=ballot.name, reason=reason),
         tally,
-        *decided(ballot, cycle, seat, tally, participant_count, version=version),
+        *outcome_events(ballot, cycle, seat, tally, participant_count, version=version),
     ]
     return tuple(Own(data, subject) for data in events)
 
 
-def decided(
+def outcome_events(
     ballot: Ballot,
     cycle: Cycle,
-    seat: Seat,
+    seat: OfficeOccupancy,
     tally: b.TallyPublished,
     participant_count: int,
     *,
@@ -163,7 +163,7 @@ def _build_outcome_events(
     barred: frozenset[str],
     version: int,
 ) -> list[EventData]:
-    ranks = ranks_of(cycle)
+    ranks = current_ranks(cycle)
     votes = {unit: tally.marks[unit].yes for unit in ballot.nominees}
     bases = {
         "members": len(ballot.roll),
@@ -172,7 +172,7 @@ def _build_outcome_events(
     }
     base = bases[ballot.question.base]
     eligible_votes = {unit: number for unit, number in votes.items() if unit not in barred}
-    outcome = decide(ballot, eligible_votes, base, ranks, version=version)
+    outcome = compute_outcome(ballot, eligible_votes, base, ranks, version=version)
     events: list[EventData] = [
         b.OutcomeDecided(
             ballot=ballot.name,
@@ -195,7 +195,7 @@ def _build_outcome_events(
         )
     ]
     running = {*outcome.among, *outcome.equal}
-    events += chosen(
+    events += winner_events(
         ballot, cycle, _number_winners(outcome.passed, votes, ranks, version), votes, running
     )
     if outcome.next in ("revote", "second-round"):
@@ -238,7 +238,7 @@ def _number_winners(
     return [(places.index(place) + 1, unit) for place, unit in zip(places, passed, strict=True)]
 
 
-def chosen(
+def winner_events(
     ballot: Ballot,
     cycle: Cycle,
     numbered: Sequence[tuple[int, str]],
@@ -257,7 +257,7 @@ def chosen(
             elected(unit=unit, for_year=year, ballot=ballot.name, votes=votes[unit])
             for _, unit in numbered
         ]
-    ranks = ranks_of(cycle)
+    ranks = current_ranks(cycle)
     earlier_proposals = sum(proposal.title == ballot.about for proposal in cycle.proposals)
     passed = {unit for _, unit in numbered} | {
         proposal.unit for proposal in cycle.proposals if proposal.ballot == ballot.name
@@ -324,7 +324,7 @@ def _count_present(ballot: Ballot, cycle: Cycle) -> int:
     return len(attending | voted)
 
 
-def participants(ballot: Ballot, count: b.CountRecorded | None = None) -> int:
+def count_participants(ballot: Ballot, count: b.CountRecorded | None = None) -> int:
     """Count a ballot's participants: votes cast or paper slips issued, plus written opinions."""
     if count is None:
         return len(ballot.votes.keys() | ballot.written.keys())

@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Literal
 
+from services.ballots.domain.crypto_records import parse_election, verified_trustees
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import Seat
-from services.ballots.domain.outcome import decided, participants
-from services.ballots.domain.records import election_in, trustees_in
+from services.ballots.domain.event_context import OfficeOccupancy
+from services.ballots.domain.outcome import count_participants, outcome_events
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -24,7 +24,7 @@ from thidua.voting.tally import (
 )
 
 
-def close(
+def close_secret_ballot(
     ballot: Ballot, election: Election, cycle: Cycle, reason: Literal["deadline", "all-voted"]
 ) -> tuple[Own, ...]:
     """
@@ -34,27 +34,27 @@ def close(
     individual votes (invariant I6).
     """
     events: list[EventData] = [b.BallotClosed(ballot=ballot.name, reason=reason)]
-    voted = participants(ballot)
+    voted = count_participants(ballot)
     needed = max(ballot.quorum, election.draft.min_ballots)
     if voted < needed or election.fixed is None:
         void_reason = f"Không đủ số phiếu để kiểm khi kết thúc: {voted} phiếu, cần {needed}"
         events.append(b.BallotVoided(ballot=ballot.name, reason=void_reason))
     else:
-        parsed_election = election_in(election.fixed.election)
+        parsed_election = parse_election(election.fixed.election)
         counted = [choices_in(votes[-1].vote) for votes in election.votes.values()]
         tally = add_choices(parsed_election, counted)
         events.append(s.TallyEncrypted(ballot=ballot.name, counted=tally.counted, tally=tally.text))
     return tuple(Own(data, cycle.frame.subject) for data in events)
 
 
-def lapses(ballot: Ballot, election: Election) -> datetime | None:
+def decryption_deadline(ballot: Ballot, election: Election) -> datetime | None:
     """Return when an undecrypted tally becomes void, or ``None`` if the ballot is not waiting for trustees."""
     if not ballot.running or ballot.state != "closed" or ballot.closed_at is None:
         return None
     return ballot.closed_at + timedelta(hours=election.draft.decrypt_hours)
 
 
-def lapsed(ballot: Ballot, election: Election, cycle: Cycle) -> tuple[Own, ...]:
+def void_undecrypted_ballot(ballot: Ballot, election: Election, cycle: Cycle) -> tuple[Own, ...]:
     """
     Return the event that voids a secret ballot whose trustees missed the decryption deadline.
 
@@ -65,7 +65,7 @@ def lapsed(ballot: Ballot, election: Election, cycle: Cycle) -> tuple[Own, ...]:
     return (Own(b.BallotVoided(ballot=ballot.name, reason=void_reason), cycle.frame.subject),)
 
 
-def enough(election: Election) -> bool:
+def has_enough_decryptions(election: Election) -> bool:
     """Return whether every trustee group has submitted its threshold number of partial decryptions."""
     seats = election.keys.seats
     return all(
@@ -73,12 +73,12 @@ def enough(election: Election) -> bool:
     )
 
 
-def published_result(
+def decrypt_result(
     election: Election,
     fixed: s.ElectionFixed,
     tally: EncryptedTally,
     cycle: Cycle,
-    seat: Seat,
+    seat: OfficeOccupancy,
     *,
     version: int,
 ) -> tuple[Own, ...]:
@@ -88,7 +88,7 @@ def published_result(
     Raise BallotFaultError if a decrypted value is not a possible number of votes.
     """
     ballot = cycle.ballots[election.draft.ballot]
-    parsed_election, trustees = election_in(fixed.election), trustees_in(election.keys)
+    parsed_election, trustees = parse_election(fixed.election), verified_trustees(election.keys)
     decryptions = {
         owner: read_partial_decryption(parsed_election, trustees, tally, owner, text)
         for owner, text in election.decrypted.items()
@@ -109,6 +109,6 @@ def published_result(
     events = [
         s.ResultPublished(ballot=ballot.name, counted=tally.counted, result=result),
         published,
-        *decided(ballot, cycle, seat, published, tally.counted, version=version),
+        *outcome_events(ballot, cycle, seat, published, tally.counted, version=version),
     ]
     return tuple(Own(data, cycle.frame.subject) for data in events)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.drafting import opening_of
+from services.ballots.domain.drafting import opening_from_draft
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import Offer, free_name
@@ -13,7 +13,7 @@ from thidua.deciding.offers import Offer, free_name
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
 
 _DAY: Final = timedelta(days=1)
@@ -22,12 +22,12 @@ _PLACEHOLDER_UUID: Final = "1" * 14
 """A placeholder for the random UUID of a new election."""
 
 
-def secret_offers(context: Matter, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
     """Yield the secret ballot actions of the unit presiding over *conference*, or of an officer if there is none."""
     subject = context.frame.subject
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:
-            opened = opening_of(election.draft, context.event.rx + _DAY)
+            opened = opening_from_draft(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), owed=True)
     rulebook = context.frame.rulebook
     members = context.registry.members(context.frame.cluster, context.day)

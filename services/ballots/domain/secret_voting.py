@@ -5,11 +5,15 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
-from services.ballots.domain.drafting import opening_of
+from services.ballots.domain.crypto_records import (
+    GROUP,
+    invalid_ballot_refusal,
+    verified_vote_credential,
+)
+from services.ballots.domain.drafting import opening_from_draft
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import Matter
-from services.ballots.domain.records import GROUP, ballot_fault, credential_of
-from services.ballots.domain.secret_count import close
+from services.ballots.domain.event_context import EventContext
+from services.ballots.domain.secret_count import close_secret_ballot
 from services.ballots.domain.state import Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -25,7 +29,7 @@ from thidua.voting.rounds import proof_in
 
 
 def judge_credential_registered(
-    data: s.CredentialRegistered, context: Matter, cycle: Cycle
+    data: s.CredentialRegistered, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """Validate a member's voting credential and proof of possession; registration ends at the opening (invariant I2)."""
     election = cycle.elections.get(data.ballot)
@@ -49,12 +53,12 @@ def judge_credential_registered(
         proof = proof_in(GROUP, data.proof, "credential/proof")
         check_registration(GROUP, election.draft.uuid, unit, public, proof)
     except BallotFaultError as error:
-        return ballot_fault(error)
+        return invalid_ballot_refusal(error)
     return Recorded()
 
 
 def open_election(
-    data: b.BallotOpened, opened: Judgement, context: Matter, cycle: Cycle
+    data: b.BallotOpened, opened: Judgement, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
     Validate the opening of a secret ballot and derive the ``ElectionOpened`` event.
@@ -76,7 +80,7 @@ def open_election(
     fixed = election.fixed
     if fixed is None:
         return state_fault(Fact.KEYS_INCOMPLETE, s.TrusteeKeyConfirmed.word())
-    drafted = opening_of(election.draft, data.closes)
+    drafted = opening_from_draft(election.draft, data.closes)
     for name in type(data).model_fields:
         if getattr(drafted, name) != getattr(data, name):
             facts = {"path": f"/data/{name}", "expected": str(getattr(drafted, name))}
@@ -107,7 +111,9 @@ def open_election(
     return Recorded((Own(frozen, subject), Own(election_opened, subject)))
 
 
-def judge_secret_vote_cast(data: s.SecretVoteCast, context: Matter, cycle: Cycle) -> Judgement:
+def judge_secret_vote_cast(
+    data: s.SecretVoteCast, context: EventContext, cycle: Cycle
+) -> Judgement:
     """
     Validate an encrypted vote, including all its proofs and that it uses the member's own credential.
 
@@ -136,17 +142,17 @@ def judge_secret_vote_cast(data: s.SecretVoteCast, context: Matter, cycle: Cycle
     try:
         _verify_vote(data, election.fixed, credential, election)
     except BallotFaultError as error:
-        return ballot_fault(error)
+        return invalid_ballot_refusal(error)
     if ballot.question.repeat == "last":
         return Recorded()
     votes = {**election.votes, unit: (data,)}
     after = replace(ballot, votes={**ballot.votes, unit: {}})
     if not _credentials_on_roll(election, ballot.roll).keys() <= votes.keys():
         return Recorded()
-    return Recorded(close(after, replace(election, votes=votes), cycle, "all-voted"))
+    return Recorded(close_secret_ballot(after, replace(election, votes=votes), cycle, "all-voted"))
 
 
-def judge_tracker_checked(data: s.TrackerChecked, context: Matter, cycle: Cycle) -> Judgement:
+def judge_tracker_checked(data: s.TrackerChecked, context: EventContext, cycle: Cycle) -> Judgement:
     """Validate a member's confirmation that it found its own vote's tracker; each tracker is confirmed once."""
     election = cycle.elections.get(data.ballot)
     if election is None:
@@ -172,7 +178,7 @@ def _verify_vote(
     earlier_votes = [vote for votes in election.votes.values() for vote in votes]
     if any(vote.tracker == tracker for vote in earlier_votes):
         raise BallotFaultError("/data/vote", Shape.VOTE_THAT_IS_NEW, Shape.COPY_OF_AN_EARLIER_ONE)
-    if credential_of(fixed.election, data.vote) != credential:
+    if verified_vote_credential(fixed.election, data.vote) != credential:
         raise BallotFaultError("ballot/credential", Shape.CREDENTIAL_OF_MEMBER, Shape.ANOTHER_VALUE)
 
 

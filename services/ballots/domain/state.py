@@ -9,7 +9,7 @@ from typing import Literal
 
 from services.ballots.domain.decisions import Decisions, UnitTitle
 from services.ballots.domain.elections import Election
-from services.ballots.domain.eligibility import OFFICES, Considered
+from services.ballots.domain.eligibility import OFFICES, EligibilityFacts
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding.registry import Frame
@@ -114,7 +114,7 @@ class Cycle:
     """The ballots service's state of one cycle."""
 
     frame: Frame
-    considered: Considered = field(default_factory=Considered)
+    considered: EligibilityFacts = field(default_factory=EligibilityFacts)
     decisions: Decisions = field(default_factory=Decisions)
     conferences: Mapping[str, Conference] = field(default_factory=dict)
     ballots: Mapping[str, Ballot] = field(default_factory=dict)
@@ -151,6 +151,6 @@ class Cycle:
         )
 
 
-def start(subject: str) -> Cycle:
+def initial_cycle(subject: str) -> Cycle:
     """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))

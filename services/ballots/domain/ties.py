@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import Matter, Seat, member_fault
-from services.ballots.domain.nominations import eligibility_fault
-from services.ballots.domain.outcome import chosen
+from services.ballots.domain.event_context import EventContext, OfficeOccupancy, check_membership
+from services.ballots.domain.nominations import check_eligibility
+from services.ballots.domain.outcome import winner_events
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -15,7 +15,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_tie_decided(data: b.TieDecided, context: Matter, cycle: Cycle, seat: Seat) -> Judgement:
+def judge_tie_decided(
+    data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+) -> Judgement:
     """Validate the one-time resolution of a tie and derive the events that elect or propose the chosen units."""
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
@@ -30,7 +32,7 @@ def judge_tie_decided(data: b.TieDecided, context: Matter, cycle: Cycle, seat: S
     )
     if refusal is not None:
         return refusal
-    events = chosen(ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes)
+    events = winner_events(ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes)
     return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
 
 
@@ -45,7 +47,7 @@ def _is_superseded(ballot: Ballot, cycle: Cycle) -> bool:
 
 
 def _check_may_resolve(
-    data: b.TieDecided, tied: b.TieLeftOpen, context: Matter, cycle: Cycle
+    data: b.TieDecided, tied: b.TieLeftOpen, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     if tied.left_to is None:
         return state_fault(Fact.NOBODY_DECIDES_A_TIE, Fact.CONFERENCE_AS_TIE_STEP)
@@ -78,7 +80,7 @@ def _check_may_resolve(
 
 
 def _check_chosen_units(
-    data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, context: Matter
+    data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, context: EventContext
 ) -> Refused | None:
     """
     Check that the chosen units are distinct, were in the tie, and do not outnumber the places.
@@ -92,7 +94,7 @@ def _check_chosen_units(
             expected = ", ".join(tied.among)
             return Refused(Code.NOT_A_NOMINEE, {"given": unit, "expected": expected})
         received = ballot.about not in OFFICES and heirs(context.registry, unit, context.day)
-        if not received and (refusal := member_fault(context, unit)):
+        if not received and (refusal := check_membership(context, unit)):
             return refusal
     if len(data.chosen) > tied.places:
         facts = {"allowed": tied.places, "given": len(data.chosen)}
@@ -100,7 +102,9 @@ def _check_chosen_units(
     return None
 
 
-def _check_office_available(data: b.TieDecided, ballot: Ballot, seat: Seat) -> Refused | None:
+def _check_office_available(
+    data: b.TieDecided, ballot: Ballot, seat: OfficeOccupancy
+) -> Refused | None:
     """Check that the office is still vacant and that no chosen unit has since taken the other office."""
     if (holder := seat.taken(len(data.chosen))) is not None:
         what = Fact.OFFICE_OF_YEAR(ballot.about, ballot.for_year, holder)
@@ -111,13 +115,15 @@ def _check_office_available(data: b.TieDecided, ballot: Ballot, seat: Seat) -> R
     return None
 
 
-def _check_title_eligibility(data: b.TieDecided, ballot: Ballot, context: Matter) -> Refused | None:
+def _check_title_eligibility(
+    data: b.TieDecided, ballot: Ballot, context: EventContext
+) -> Refused | None:
     if ballot.about in OFFICES:
         return None
-    refusals = (eligibility_fault(unit, ballot.about, context) for unit in data.chosen)
+    refusals = (check_eligibility(unit, ballot.about, context) for unit in data.chosen)
     return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def _role_refusal(context: Matter, *required: str) -> Refused:
+def _role_refusal(context: EventContext, *required: str) -> Refused:
     facts = {"required": list(required), "held": sorted(context.roles)}
     return Refused(Code.ROLE_REQUIRED, facts)

@@ -5,11 +5,16 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from services.ballots.domain.drafting import fixing
+from services.ballots.domain.crypto_records import (
+    GROUP,
+    invalid_ballot_refusal,
+    parse_election,
+    verified_trustees,
+)
+from services.ballots.domain.drafting import fix_election_parameters
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import Matter, Seat
-from services.ballots.domain.records import GROUP, ballot_fault, election_in, trustees_in
-from services.ballots.domain.secret_count import enough, published_result
+from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+from services.ballots.domain.secret_count import decrypt_result, has_enough_decryptions
 from services.ballots.domain.state import Cycle
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -34,7 +39,7 @@ _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.
 
 
 def judge_trustee_event(
-    data: s.TrusteeEvent, context: Matter, cycle: Cycle, seat: Seat
+    data: s.TrusteeEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """Validate a trustee's event: the publisher must hold the key share, and every proof must verify."""
     election = cycle.elections.get(data.ballot)
@@ -57,16 +62,16 @@ def judge_trustee_event(
             case _:
                 return _judge_key_generation(data, place, context, cycle, election, seat)
     except BallotFaultError as error:
-        return ballot_fault(error)
+        return invalid_ballot_refusal(error)
 
 
 def _judge_key_generation(
     data: _KeyEvent,
     place: Place,
-    context: Matter,
+    context: EventContext,
     cycle: Cycle,
     election: Election,
-    seat: Seat,
+    seat: OfficeOccupancy,
 ) -> Judgement:
     """
     Validate a key generation message.
@@ -110,7 +115,9 @@ def _judge_key_generation(
             check_confirmed(GROUP, place, _peer_public_keys(place, election), data)
             complete = replace(keys, confirmed={**keys.confirmed, data.owner: data})
             if complete.complete:
-                return fixing(replace(election, keys=complete), context, cycle, seat)
+                return fix_election_parameters(
+                    replace(election, keys=complete), context, cycle, seat
+                )
     return Recorded()
 
 
@@ -129,12 +136,16 @@ def _judge_drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
         path = f"trustee {data.owner}/fingerprint"
         raise BallotFaultError(path, fixed.fingerprint, data.fingerprint)
     text = written({"factor": data.factor, "proof": data.proof.model_dump()})
-    read_drill(GROUP, fixed.uuid, trustees_in(election.keys), data.owner, text)
+    read_drill(GROUP, fixed.uuid, verified_trustees(election.keys), data.owner, text)
     return Recorded()
 
 
 def _judge_partial_decryption(
-    data: s.PartiallyDecrypted, context: Matter, cycle: Cycle, election: Election, seat: Seat
+    data: s.PartiallyDecrypted,
+    context: EventContext,
+    cycle: Cycle,
+    election: Election,
+    seat: OfficeOccupancy,
 ) -> Judgement:
     """
     Validate a trustee's single partial decryption, and derive the result once there are enough.
@@ -150,18 +161,18 @@ def _judge_partial_decryption(
     if data.owner in election.decrypted:
         return _duplicate_refusal(data)
     tally = tally_in(encrypted.tally, encrypted.counted)
-    parsed_election, trustees = election_in(fixed.election), trustees_in(election.keys)
+    parsed_election, trustees = parse_election(fixed.election), verified_trustees(election.keys)
     read_partial_decryption(parsed_election, trustees, tally, data.owner, data.decryption)
     decryptions = {**election.decrypted, data.owner: data.decryption}
     after = replace(election, decrypted=decryptions)
-    if not enough(after):
+    if not has_enough_decryptions(after):
         return Recorded()
-    events = published_result(after, fixed, tally, cycle, seat, version=context.version)
+    events = decrypt_result(after, fixed, tally, cycle, seat, version=context.version)
     return Recorded(events)
 
 
 def _judge_share_destruction(
-    data: s.KeyShareDestroyed, context: Matter, cycle: Cycle, election: Election
+    data: s.KeyShareDestroyed, context: EventContext, cycle: Cycle, election: Election
 ) -> Judgement:
     """Allow a key share's destruction only after the complaint period of every ballot that used it has ended."""
     keys = election.keys

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from services.ballots.domain.drafting import presiding_fault
-from services.ballots.domain.event_context import Matter, Seat
+from services.ballots.domain.drafting import check_presiding
+from services.ballots.domain.event_context import EventContext, OfficeOccupancy
 from services.ballots.domain.evolve import opinion_counts
-from services.ballots.domain.outcome import conclude, participants
+from services.ballots.domain.outcome import conclude_ballot, count_participants
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -18,13 +18,13 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_ballot_extended(data: b.BallotExtended, context: Matter, cycle: Cycle) -> Judgement:
+def judge_ballot_extended(data: b.BallotExtended, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
 
     An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
     """
-    ballot = presided(data.ballot, context, cycle)
+    ballot = find_presided_ballot(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
@@ -33,14 +33,14 @@ def judge_ballot_extended(data: b.BallotExtended, context: Matter, cycle: Cycle)
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.EXTENSIONS_OF(ballot.extensions, ballot.name)}
         )
-    if participants(ballot) >= ballot.quorum:
+    if count_participants(ballot) >= ballot.quorum:
         return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED)
     if data.closes <= ballot.closes:
         return _invalid_date_refusal("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
     return Recorded()
 
 
-def judge_ballot_voided(data: b.BallotVoided, context: Matter, cycle: Cycle) -> Judgement:
+def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate the voiding of an open ballot, or of a secret ballot without a result, by the presiding unit.
 
@@ -53,17 +53,17 @@ def judge_ballot_voided(data: b.BallotVoided, context: Matter, cycle: Cycle) -> 
             return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
         opened = cycle.ballots.get(data.ballot)
         return (
-            presiding_fault(election.draft.conference, context, cycle)
+            check_presiding(election.draft.conference, context, cycle)
             or (None if opened is None else _check_may_void(opened, context, cycle))
             or Recorded()
         )
-    ballot = presided(data.ballot, context, cycle)
+    ballot = find_presided_ballot(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
     return _check_may_void(ballot, context, cycle) or Recorded()
 
 
-def _check_may_void(ballot: Ballot, context: Matter, cycle: Cycle) -> Refused | None:
+def _check_may_void(ballot: Ballot, context: EventContext, cycle: Cycle) -> Refused | None:
     """Refuse to void a ballot that another current member opened, if it has enough votes to conclude."""
     registry, day = context.registry, context.day
     members = registry.members(context.frame.cluster, day)
@@ -74,12 +74,12 @@ def _check_may_void(ballot: Ballot, context: Matter, cycle: Cycle) -> Refused | 
         board_intact = all(member.unit in heirs(registry, member.unit, day) for member in board)
         too_late = board_intact and bool(ballot.counts)
     else:
-        too_late = participants(ballot) >= ballot.quorum
+        too_late = count_participants(ballot) >= ballot.quorum
     return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
 
 
 def judge_vote_cast(
-    data: b.VoteCast | b.VoteCorrected, context: Matter, cycle: Cycle, seat: Seat
+    data: b.VoteCast | b.VoteCorrected, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
     Validate a roll-call vote by an attending member on the voter roll.
@@ -91,13 +91,13 @@ def judge_vote_cast(
     ballot = _find_open_ballot(data.ballot, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if refusal := roll_call_fault(ballot, context):
+    if refusal := check_roll_call_open(ballot, context):
         return refusal
     unit = context.event.unit or ""
     conference = cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
-    if refusal := marks_fault(data.marks, unit, ballot):
+    if refusal := check_marks(data.marks, unit, ballot):
         return refusal
     if isinstance(data, b.VoteCorrected):
         if unit not in ballot.votes:
@@ -111,7 +111,7 @@ def judge_vote_cast(
 
 
 def judge_written_opinion(
-    data: b.WrittenOpinionReceived, context: Matter, cycle: Cycle, seat: Seat
+    data: b.WrittenOpinionReceived, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
     if data.ballot in cycle.elections:
@@ -132,7 +132,7 @@ def judge_written_opinion(
         return state_fault(Fact.UNIT_ATTENDS(data.member), Fact.ABSENT)
     if data.member in {*ballot.written, *ballot.votes, *(ballot.issued or ())}:
         return Refused(Code.ALREADY_COUNTED, {"unit": data.member})
-    if refusal := marks_fault(data.marks, data.member, ballot):
+    if refusal := check_marks(data.marks, data.member, ballot):
         return refusal
     if opinion_counts(ballot) and ballot.mode == "roll-call" and ballot.question.repeat == "first":
         after = replace(ballot, written={**ballot.written, data.member: data.marks})
@@ -140,16 +140,16 @@ def judge_written_opinion(
     return Recorded()
 
 
-def roll_call_fault(ballot: Ballot, context: Matter) -> Refused | None:
+def check_roll_call_open(ballot: Ballot, context: EventContext) -> Refused | None:
     """Refuse a roll-call vote if the ballot uses another mode or its closing time has passed."""
     if ballot.mode != "roll-call":
         return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL})
     if ballot.closes is not None and context.event.rx >= ballot.closes:
-        return closed_fault(ballot, ballot.closes)
+        return ballot_closed_refusal(ballot, ballot.closes)
     return None
 
 
-def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
+def check_marks(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
     """Refuse a vote that marks a non-nominee, makes a forbidden self-vote, or chooses too many nominees."""
     for nominee in marks:
         if nominee not in ballot.nominees:
@@ -162,7 +162,9 @@ def marks_fault(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
     return None
 
 
-def _close_if_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) -> tuple[Own, ...]:
+def _close_if_all_voted(
+    ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy, version: int
+) -> tuple[Own, ...]:
     """
     Return the events that close a first-vote-counts ballot early if every eligible voter has voted.
 
@@ -173,10 +175,10 @@ def _close_if_all_voted(ballot: Ballot, cycle: Cycle, seat: Seat, version: int) 
     expected = ballot.roll if conference is None else ballot.roll & conference.attending
     if ballot.by_hand or not expected <= ballot.votes.keys() | ballot.written.keys():
         return ()
-    return conclude(ballot, cycle, seat, "all-voted", version=version)
+    return conclude_ballot(ballot, cycle, seat, "all-voted", version=version)
 
 
-def presided(name: str, context: Matter, cycle: Cycle) -> Ballot | Refused:
+def find_presided_ballot(name: str, context: EventContext, cycle: Cycle) -> Ballot | Refused:
     """Return the named open ballot, or a refusal if it belongs to a conference that the publisher does not preside over."""
     ballot = _find_open_ballot(name, cycle)
     if isinstance(ballot, Refused) or ballot.conference is None:
@@ -193,11 +195,11 @@ def _find_open_ballot(name: str, cycle: Cycle) -> Ballot | Refused:
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": name})
     if ballot.state != "open":
-        return closed_fault(ballot, ballot.closed_at)
+        return ballot_closed_refusal(ballot, ballot.closed_at)
     return ballot
 
 
-def closed_fault(ballot: Ballot, when: datetime | None) -> Refused:
+def ballot_closed_refusal(ballot: Ballot, when: datetime | None) -> Refused:
     """Return the refusal for an event that arrives after *ballot* has closed."""
     facts = {"ballot": ballot.name, "closed": when.isoformat() if when is not None else ""}
     return Refused(Code.BALLOT_CLOSED, facts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.hands import may_raise_hands
+from services.ballots.domain.show_of_hands import show_of_hands_voters
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import HASH, TEXT, Offer
@@ -13,14 +13,14 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.ballots.domain.elections import Election
-    from services.ballots.domain.event_context import Matter
+    from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Ballot, Cycle
 
 _PLACEHOLDER_DIGEST: Final = "A" * 43
 _PLACEHOLDER_PROOF: Final = s.Proof(challenge="0", response="0")
 
 
-def voting_offers(context: Matter, cycle: Cycle, unit: str) -> Iterator[Offer]:
+def voting_offers(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield the candidate voting actions of *unit* in every drafted, open or counted ballot."""
     subject = context.frame.subject
     for ballot in cycle.ballots.values():
@@ -49,7 +49,7 @@ def _show_of_hands_offers(ballot: Ballot, cycle: Cycle, subject: str, unit: str)
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is None or conference.presiding != unit:
         return
-    if voters := may_raise_hands(ballot, cycle):
+    if voters := show_of_hands_voters(ballot, cycle):
         recorded = b.HandsRecorded(
             ballot=ballot.name,
             voters=tuple(sorted(voters)),

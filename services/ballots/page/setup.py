@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
 
 VERSION: Final = 2
-Standing: TypeAlias = Literal["counts", "replaced", "void"]
+VoteStatus: TypeAlias = Literal["counts", "replaced", "void"]
 """The status of a cast vote: counted, replaced by a later vote, or void."""
 
 
@@ -29,7 +29,7 @@ class Voter:
 
 
 @dataclass(frozen=True, slots=True)
-class Running:
+class RunningBallot:
     """A secret ballot that currently accepts registrations or votes."""
 
     subject: str
@@ -53,13 +53,13 @@ class BoxedVote:
 
     unit: str
     sequence: int
-    state: Standing
+    state: VoteStatus
     checked: bool
     text: str
 
 
 @dataclass(frozen=True, slots=True)
-class Looked:
+class VoteLookup:
     """The result of looking up a tracker in the election with *fingerprint*, as of log *position*."""
 
     fingerprint: str
@@ -72,7 +72,7 @@ class Looked:
 
 
 @dataclass(frozen=True, slots=True)
-class Setup:
+class BallotSetup:
     """
     The public data of one secret ballot, as sent to the voting page.
 

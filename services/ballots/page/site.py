@@ -31,11 +31,11 @@ BallotLister: TypeAlias = Callable[[], list[dict[str, Any]]]
 VoteFinder: TypeAlias = Callable[[str, str, str], dict[str, Any] | None]
 """A function that looks up a vote by cycle subject, ballot name and tracker; it returns ``None`` for an unknown ballot."""
 
-Answering: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[AsgiResponse]]
+ResponseRunner: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[AsgiResponse]]
 """A function that runs a response builder, first loading a closed year's state if the builder needs it."""
 
 
-async def at_once(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
+async def respond_immediately(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
     """Build the response immediately, for callers that keep every year's state in memory."""
     return answer()
 
@@ -56,7 +56,7 @@ def page_routes(
     find_vote: VoteFinder,
     running: BallotLister,
     door_url: str,
-    respond: Answering = at_once,
+    respond: ResponseRunner = respond_immediately,
 ) -> list[tuple[str, ASGIApp]]:
     """
     Return the voting page's routes.
@@ -107,7 +107,9 @@ def _static_file_endpoint(name: str, content: bytes, headers: Mapping[str, str])
     return _get_endpoint(lambda _scope: response, headers)
 
 
-def _setup_endpoint(find: SetupFinder, headers: Mapping[str, str], respond: Answering) -> ASGIApp:
+def _setup_endpoint(
+    find: SetupFinder, headers: Mapping[str, str], respond: ResponseRunner
+) -> ASGIApp:
     def setup(scope: Scope) -> AsgiResponse:
         subject, ballot = _query_parameter(scope, "nam"), _query_parameter(scope, "phieu")
         return _json_or_not_found(find(subject, ballot), subject, ballot, headers)
@@ -116,7 +118,7 @@ def _setup_endpoint(find: SetupFinder, headers: Mapping[str, str], respond: Answ
 
 
 def _vote_lookup_endpoint(
-    find_vote: VoteFinder, headers: Mapping[str, str], respond: Answering
+    find_vote: VoteFinder, headers: Mapping[str, str], respond: ResponseRunner
 ) -> ASGIApp:
     def box(scope: Scope) -> AsgiResponse:
         subject, ballot, tracker = (
@@ -168,7 +170,7 @@ def _invalid_tracker_response(tracker: str, headers: Mapping[str, str]) -> AsgiR
 def _get_endpoint(
     answer: Callable[[Scope], AsgiResponse],
     headers: Mapping[str, str],
-    respond: Answering = at_once,
+    respond: ResponseRunner = respond_immediately,
 ) -> ASGIApp:
     """Wrap *answer* as an ASGI application for GET and HEAD; exceptions propagate for the server to log."""
 

@@ -6,7 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 from services.door.admission import NotAdmittedError
-from services.door.statements import heard_from
+from services.door.statements import verify_statement
 from thidua.client.evidence import DownloadStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
 from thidua.refusals import Code
@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.door.door import Door
-    from services.door.evidence.store import Use
+    from services.door.evidence.store import FileUsage
 
 
-class Speaking:
+class EvidenceAuthorizer:
     """The access checks for evidence requests. A failed check raises :class:`NotAdmittedError`."""
 
     def __init__(self, door: Door, clock: WallClock) -> None:
@@ -33,7 +33,7 @@ class Speaking:
 
         A unit may upload its own files to its cluster's cycles, and an authority to the cycles that it runs.
         """
-        statement, key = await heard_from(self._door, self._clock, header, UploadStatement)
+        statement, key = await verify_statement(self._door, self._clock, header, UploadStatement)
         owner = key.owner
         is_authority = owner == f"/authorities/{statement.subject.partition('/')[0]}"
         if owner != f"/{'authorities' if is_authority else 'units'}/{statement.unit}":
@@ -55,9 +55,9 @@ class Speaking:
             raise NotAdmittedError(Code.UPLOAD_FORBIDDEN, facts)
         return statement
 
-    async def download(self, header: str | None, sha256: str, uses: Iterable[Use]) -> None:
+    async def download(self, header: str | None, sha256: str, uses: Iterable[FileUsage]) -> None:
         """Raise an error unless the requester owns the file, belongs to its cluster, or is that cluster's authority."""
-        statement, key = await heard_from(self._door, self._clock, header, DownloadStatement)
+        statement, key = await verify_statement(self._door, self._clock, header, DownloadStatement)
         if statement.hash != sha256:
             facts: dict[str, object] = {
                 "path": "Authorization/hash",

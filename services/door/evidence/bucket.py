@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import fsspec
 from botocore.exceptions import BotoCoreError, ClientError
 
-from services.door.evidence.store import StoreAwayError, Use, checked
+from services.door.evidence.store import FileUsage, StoreUnavailableError, verified_chunks
 from thidua.client.evidence import CHUNK
 
 if TYPE_CHECKING:
@@ -52,22 +52,22 @@ class BucketStore:
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """Yield the content of a stored file in chunks, verifying its hash."""
-        return checked(sha256, self._read_chunks(self._place(sha256)))
+        return verified_chunks(sha256, self._read_chunks(self._place(sha256)))
 
-    def note(self, use: Use) -> None:
+    def note(self, use: FileUsage) -> None:
         """Record that a unit uses a file in a cycle."""
         path = f"{self._root}/uses/{use.place}"
         self._create(path, lambda: self._files.pipe_file(path, use.text(), mode="create"))
 
-    def uses(self) -> list[Use]:
+    def uses(self) -> list[FileUsage]:
         """Return all usage records, or raise :class:`StoreUnavailableError` if the bucket does not exist."""
         bucket = self._root.partition("/")[0]
         with _translate_errors():
             # Listing a missing bucket returns an empty list instead of an error.
             if not self._files.exists(bucket):
-                raise StoreAwayError(f"there is no bucket {bucket}")
+                raise StoreUnavailableError(f"there is no bucket {bucket}")
             paths: Iterable[str] = self._files.find(f"{self._root}/uses")
-            return sorted(Use.read(self._files.cat_file(path)) for path in paths)
+            return sorted(FileUsage.read(self._files.cat_file(path)) for path in paths)
 
     def _create(self, path: str, write: Callable[[], None]) -> None:
         """Create an object, leaving it unchanged if it already exists."""
@@ -102,4 +102,4 @@ def _translate_errors() -> Iterator[None]:
     except (FileExistsError, FileNotFoundError):
         raise
     except (OSError, BotoCoreError, ClientError) as error:
-        raise StoreAwayError(type(error).__name__) from error
+        raise StoreUnavailableError(type(error).__name__) from error

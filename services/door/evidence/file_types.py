@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from pathlib import Path
 
-ENDINGS: Final = {
+EXTENSIONS: Final = {
     "pdf": ("pdf",),
     "png": ("png",),
     "jpg": ("jpg", "jpeg", "jpe"),
@@ -67,7 +67,7 @@ _MAX_DIRECTORY_BYTES: Final = 1 << 20
 """The maximum size in bytes of a ZIP directory that is read. A real document needs a few kilobytes."""
 
 
-def kind_of(path: Path) -> str | None:
+def detect_file_type(path: Path) -> str | None:
     """Detect a file's type from its content, returning ``None`` if the type is not supported."""
     with path.open("rb") as file:
         head = file.read(_HEAD_BYTES)
@@ -83,9 +83,9 @@ def kind_of(path: Path) -> str | None:
     return "pdf" if _PDF in head[: _PDF_HEADER_WINDOW + len(_PDF)] else None
 
 
-def fits(name: str, kind: str) -> bool:
+def extension_matches(name: str, kind: str) -> bool:
     """Return whether a file name's extension matches the detected file type."""
-    return name.rpartition(".")[2].lower() in ENDINGS[kind]
+    return name.rpartition(".")[2].lower() in EXTENSIONS[kind]
 
 
 def _office_type(path: Path, head: bytes) -> str | None:

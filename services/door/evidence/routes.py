@@ -17,15 +17,15 @@ from starlette.requests import ClientDisconnect
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence import tus
-from services.door.evidence.announcing import Announcing
-from services.door.evidence.authorization import Speaking
-from services.door.evidence.keeping import Keeping
+from services.door.evidence.announcer import EvidenceAnnouncer
+from services.door.evidence.authorization import EvidenceAuthorizer
 from services.door.evidence.scanning import scanner
-from services.door.evidence.signatures import Signatures
+from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.spool import Spool
+from services.door.evidence.storage_worker import StorageWorker
 from services.door.evidence.store import StoreFullError, upload_id
-from services.door.evidence.uploads import Taking
-from services.door.responses import busy, problem_of
+from services.door.evidence.uploads import UploadHandler
+from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
 from thidua.refusals import Code
 from thidua.service.tasks import ended
@@ -33,7 +33,7 @@ from thidua.service.tasks import ended
 if TYPE_CHECKING:
     from services.door.door import Door
     from services.door.evidence.settings import EvidenceSettings
-    from services.door.evidence.store import Use
+    from services.door.evidence.store import FileUsage
 
 log = structlog.get_logger(__name__)
 
@@ -80,20 +80,22 @@ def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
     clock = WallClock()
     folder = settings.evidence_folder
     spool = Spool(folder / "uploads", settings.kinds)
-    worker = Keeping(spool, settings.store(folder), scanner(settings.evidence_scan))
-    signatures = Signatures(worker.store, spool.folder, settings.roots)
-    announcer = Announcing(door, settings.required_key, folder, signatures)
+    worker = StorageWorker(spool, settings.store(folder), scanner(settings.evidence_scan))
+    signatures = SignatureReader(worker.store, spool.folder, settings.roots)
+    announcer = EvidenceAnnouncer(door, settings.required_key, folder, signatures)
     door.metrics.watch_disk({"evidence": folder})
     door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.all()))
-    uploads = Taking(settings, worker, announcer)
+    uploads = UploadHandler(settings, worker, announcer)
     routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
-    routes.include_router(_upload_routes(uploads, Speaking(door, clock), clock, settings))
-    routes.include_router(_file_routes(worker, signatures, Speaking(door, clock), settings))
+    routes.include_router(_upload_routes(uploads, EvidenceAuthorizer(door, clock), clock, settings))
+    routes.include_router(
+        _file_routes(worker, signatures, EvidenceAuthorizer(door, clock), settings)
+    )
     return routes
 
 
 def _background_tasks(
-    worker: Keeping, announcer: Announcing, clock: WallClock
+    worker: StorageWorker, announcer: EvidenceAnnouncer, clock: WallClock
 ) -> Callable[[Any], Any]:
     """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
@@ -126,7 +128,10 @@ def _background_tasks(
 
 
 def _upload_routes(
-    uploads: Taking, authorizer: Speaking, clock: WallClock, settings: EvidenceSettings
+    uploads: UploadHandler,
+    authorizer: EvidenceAuthorizer,
+    clock: WallClock,
+    settings: EvidenceSettings,
 ) -> APIRouter:
     routes = APIRouter(prefix=UPLOADS, route_class=TusRoute)
 
@@ -213,7 +218,10 @@ def _upload_routes(
 
 
 def _file_routes(
-    worker: Keeping, signatures: Signatures, authorizer: Speaking, settings: EvidenceSettings
+    worker: StorageWorker,
+    signatures: SignatureReader,
+    authorizer: EvidenceAuthorizer,
+    settings: EvidenceSettings,
 ) -> APIRouter:
     routes = APIRouter(prefix="/v1/evidence", route_class=TusRoute)
     signature_lock = asyncio.Lock()
@@ -234,7 +242,7 @@ def _file_routes(
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
         return Response(status_code=200 if worker.uses_of(sha256) else 404)
 
-    async def uses_for(sha256: str, authorization: str | None) -> list[Use]:
+    async def uses_for(sha256: str, authorization: str | None) -> list[FileUsage]:
         """Return a file's usage records after checking that the requester may download it."""
         uses = worker.uses_of(sha256)
         if not uses:
@@ -249,7 +257,7 @@ def _file_routes(
         async with signature_lock:
             results = await asyncio.to_thread(signatures.inspect, uses[0])
         if results is None:
-            raise busy()
+            raise busy_error()
         headers = {"cache-control": "private, no-store"}
         return JSONResponse(
             {"signatures": [signature._asdict() for signature in results]}, headers=headers
@@ -274,7 +282,7 @@ def _file_routes(
 
 
 def _error_response(error: NotAdmittedError) -> Response:
-    status, document = problem_of(error)
+    status, document = error_response(error)
     path = document["path"]
     if path == "Tus-Resumable":
         status = 412

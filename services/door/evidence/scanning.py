@@ -41,7 +41,7 @@ _EICAR: Final = (
 """The EICAR antivirus test string, split up so that scanners do not flag this source file."""
 
 
-class ScannerAwayError(RetryError):
+class ScannerUnavailableError(RetryError):
     """The malware scanner is unavailable, so the file stays in quarantine."""
 
     def __init__(self, reason: str) -> None:
@@ -54,7 +54,7 @@ class ScannerAwayError(RetryError):
         )
 
 
-class NoVerdictError(ScannerAwayError):
+class NoVerdictError(ScannerUnavailableError):
     """The malware scanner gave no verdict on this file, but may still handle others."""
 
 
@@ -120,7 +120,7 @@ def _run_command(command: list[str], path: Path) -> bool:
     except subprocess.TimeoutExpired as error:
         raise NoVerdictError(type(error).__name__) from error
     except OSError as error:
-        raise ScannerAwayError(type(error).__name__) from error
+        raise ScannerUnavailableError(type(error).__name__) from error
     if result.returncode not in (0, 1):
         raise NoVerdictError(f"exit status {result.returncode}")
     return result.returncode == 0
@@ -145,7 +145,7 @@ def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
     try:
         clamd = socket.create_connection((host, port), timeout=TIMEOUT_SECONDS)
     except OSError as error:
-        raise ScannerAwayError(type(error).__name__) from error
+        raise ScannerUnavailableError(type(error).__name__) from error
     with clamd:
         try:
             # clamd closes the connection when a stream is too long, and then reports that in its reply.

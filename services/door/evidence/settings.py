@@ -7,7 +7,7 @@ from typing import Annotated
 
 from pydantic import Field, SecretStr, field_validator
 
-from services.door.evidence.file_types import ENDINGS
+from services.door.evidence.file_types import EXTENSIONS
 from services.door.evidence.store import EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
 from thidua.service.settings import Settings
@@ -43,8 +43,8 @@ class EvidenceSettings(Settings):
     @field_validator("evidence_types")
     @classmethod
     def _check_types(cls, value: str) -> str:
-        if not set(value.split(",")) <= ENDINGS.keys():
-            msg = f"some of: {','.join(ENDINGS)}"
+        if not set(value.split(",")) <= EXTENSIONS.keys():
+            msg = f"some of: {','.join(EXTENSIONS)}"
             raise ValueError(msg)
         return value
 

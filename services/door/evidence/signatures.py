@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
 
 import structlog
 
-from services.door.evidence.store import StoreDamagedError, room
+from services.door.evidence.store import StoreDamagedError, translate_disk_full
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.door.evidence.store import EvidenceStore, Use
+    from services.door.evidence.store import EvidenceStore, FileUsage
     from thidua.contracts.units import SignatureState
 
 log = structlog.get_logger(__name__)
@@ -40,7 +40,7 @@ class Signature(NamedTuple):
     signed: str | None = None
 
 
-class Signatures:
+class SignatureReader:
     """A reader of the signatures in the PDFs in *store*, which trusts the root certificates in the PEM file *roots*."""
 
     def __init__(self, store: EvidenceStore, folder: Path, roots: Path | None) -> None:
@@ -48,12 +48,12 @@ class Signatures:
         self._folder = folder
         self._roots = roots
 
-    def inspect(self, use: Use) -> tuple[Signature, ...] | None:
+    def inspect(self, use: FileUsage) -> tuple[Signature, ...] | None:
         """Return a file's signatures as validated at the time it was stored, or ``None`` on timeout. This call blocks."""
         if use.kind != "pdf":
             return ()
         try:
-            with room(self._folder), TemporaryFile(dir=self._folder) as file:
+            with translate_disk_full(self._folder), TemporaryFile(dir=self._folder) as file:
                 return (
                     self._run_validator(file, use.at_ms) if self._download(use.sha256, file) else ()
                 )

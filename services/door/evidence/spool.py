@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, Literal
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.file_types import fits, kind_of
-from services.door.evidence.store import room, sync_folder, upload_id, write_through
+from services.door.evidence.file_types import detect_file_type, extension_matches
+from services.door.evidence.store import sync_folder, translate_disk_full, upload_id, write_through
 from thidua.client.evidence import sha256_of
 from thidua.refusals import Code
 
@@ -154,7 +154,7 @@ class Spool:
 
     def write(self, part: BinaryIO, chunk: bytes) -> None:
         """Append a chunk to a partial file, raising :class:`StoreFullError` if the disk is full."""
-        with room(self.folder):
+        with translate_disk_full(self.folder):
             view = memoryview(chunk)
             while view:
                 view = view[part.write(view) or 0 :]
@@ -174,8 +174,8 @@ class Spool:
                 "given": actual[:_HASH_PREFIX_LENGTH],
             }
             raise self.refuse(upload, Code.EVIDENCE_HASH_MISMATCH, facts)
-        kind = kind_of(part)
-        if kind not in self.kinds or not fits(upload.name, kind):
+        kind = detect_file_type(part)
+        if kind not in self.kinds or not extension_matches(upload.name, kind):
             facts = {"given": kind or "?", "expected": list(self.kinds)}
             raise self.refuse(upload, Code.EVIDENCE_TYPE, facts)
         part.rename(self._path(upload.id, "whole"))
@@ -203,7 +203,7 @@ class Spool:
 
     def _write(self, name: str, kind: str, content: object) -> None:
         temporary = self.folder / f"{name}.{kind}.{os.getpid()}"
-        with room(self.folder):
+        with translate_disk_full(self.folder):
             write_through(temporary, [json.dumps(content, ensure_ascii=False).encode()])
             temporary.replace(self._path(name, kind))
             sync_folder(self.folder)

@@ -34,7 +34,7 @@ class StoreFullError(RetryError):
         super().__init__(f"no room left in {where}")
 
 
-class StoreAwayError(RetryError):
+class StoreUnavailableError(RetryError):
     """The evidence store is unreachable."""
 
     remedy = "Check THIDUA_EVIDENCE_BUCKET and the related settings. Uploaded files wait until the store is reachable."
@@ -54,7 +54,7 @@ class StoreDamagedError(StopError):
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Use:
+class FileUsage:
     """
     A record that a unit submitted a file in a cycle.
 
@@ -90,7 +90,7 @@ class Use:
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
     @classmethod
-    def read(cls, raw: bytes) -> Use:
+    def read(cls, raw: bytes) -> FileUsage:
         """Parse a record from its stored JSON."""
         return cls(**json.loads(raw))
 
@@ -125,10 +125,10 @@ class EvidenceStore(Protocol):
         Raise :class:`StoreDamagedError` before the last chunk if the content does not match its hash.
         """
 
-    def note(self, use: Use) -> None:
+    def note(self, use: FileUsage) -> None:
         """Record that a unit uses a file in a cycle. An existing record is left unchanged."""
 
-    def uses(self) -> list[Use]:
+    def uses(self) -> list[FileUsage]:
         """Return all usage records in chronological order."""
 
 
@@ -157,18 +157,18 @@ class FolderStore:
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """Yield the content of a stored file in chunks, verifying its hash."""
-        return checked(sha256, pieces(self._place(sha256)))
+        return verified_chunks(sha256, pieces(self._place(sha256)))
 
-    def note(self, use: Use) -> None:
+    def note(self, use: FileUsage) -> None:
         """Record that a unit uses a file in a cycle."""
         path = self.folder / "uses" / use.place
         if not path.exists():
             self._write(path, [use.text()], f"{use.sha256}-use")
 
-    def uses(self) -> list[Use]:
+    def uses(self) -> list[FileUsage]:
         """Return all usage records in chronological order."""
         return sorted(
-            Use.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
+            FileUsage.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
         )
 
     def _place(self, sha256: str) -> Path:
@@ -177,7 +177,7 @@ class FolderStore:
     def _write(self, path: Path, content: Iterable[bytes], name: str) -> None:
         # The process id keeps the temporary files of concurrent writers of the same content apart.
         temporary = self.folder / "writing" / f"{name}.{os.getpid()}"
-        with room(self.folder):
+        with translate_disk_full(self.folder):
             write_through(temporary, content)
             path.parent.mkdir(parents=True, exist_ok=True)
             temporary.replace(path)
@@ -185,7 +185,7 @@ class FolderStore:
                 sync_folder(folder)
 
 
-class room:  # noqa: N801 - a context manager, named like a function
+class translate_disk_full:  # noqa: N801 - a context manager, named like a function
     """A context manager that converts disk-full errors to :class:`StoreFullError` and lets others propagate."""
 
     def __init__(self, where: Path | str) -> None:
@@ -218,7 +218,7 @@ def sync_folder(folder: Path) -> None:
         os.close(descriptor)
 
 
-def checked(sha256: str, content: Iterable[bytes]) -> Iterator[bytes]:
+def verified_chunks(sha256: str, content: Iterable[bytes]) -> Iterator[bytes]:
     """Yield the chunks of *content*, withholding the last one until the SHA-256 hash has been verified."""
     digest = hashlib.sha256()
     previous: bytes | None = None

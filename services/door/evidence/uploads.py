@@ -7,7 +7,7 @@ import hashlib
 from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.file_types import ENDINGS
+from services.door.evidence.file_types import EXTENSIONS
 from services.door.evidence.store import upload_id
 from thidua.client.evidence import CHUNK
 from thidua.refusals import Code, problem
@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from typing import BinaryIO
 
-    from services.door.evidence.announcing import Announcing
-    from services.door.evidence.keeping import Keeping
+    from services.door.evidence.announcer import EvidenceAnnouncer
     from services.door.evidence.settings import EvidenceSettings
     from services.door.evidence.spool import Upload
+    from services.door.evidence.storage_worker import StorageWorker
     from services.door.evidence.tus import Checksum
     from thidua.client.evidence import UploadStatement
 
@@ -29,11 +29,11 @@ IDLE_SECONDS: Final = 30.0
 """The idle timeout in seconds for an upload connection. The bytes received so far are kept."""
 
 
-class Taking:
+class UploadHandler:
     """The handler for units' upload requests."""
 
     def __init__(
-        self, settings: EvidenceSettings, keeping: Keeping, announcing: Announcing
+        self, settings: EvidenceSettings, keeping: StorageWorker, announcing: EvidenceAnnouncer
     ) -> None:
         self._settings = settings
         self._keeping = keeping
@@ -59,7 +59,7 @@ class Taking:
                 {"given": statement.size, "expected": limits.evidence_max_bytes},
             )
         ending = statement.name.rpartition(".")[2].lower()
-        if not any(ending in ENDINGS[kind] for kind in limits.kinds):
+        if not any(ending in EXTENSIONS[kind] for kind in limits.kinds):
             facts: dict[str, object] = {"given": f".{ending}", "expected": list(limits.kinds)}
             raise NotAdmittedError(Code.EVIDENCE_TYPE, facts)
         used = self._keeping.bytes_used(statement.unit, name) + statement.size

@@ -10,7 +10,7 @@ from typing import Annotated, Any, Final
 import typer
 from redis.exceptions import ResponseError
 
-from services.door.recent_events import Receipts
+from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import (
     PUBLISHER,
     digest_of,
@@ -61,7 +61,7 @@ class Access:
 
     async def granted(self) -> frozenset[str]:
         """The units that may publish straight into Redis, by the log."""
-        event_log, receipts = await log_from_start(self.client), Receipts()
+        event_log, receipts = await log_from_start(self.client), RecentEvents()
         while page := await event_log.read(receipts.position, PAGE):
             for entry in page:
                 receipts.take(entry)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, get_args
 import typer
 from pydantic import ValidationError
 
-from services.door.recent_events import Receipts
+from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import write_private
 from services.tools.operations.redis_connection import ask_redis, log_from_start
 from services.tools.vault import backup as safekeeping
@@ -86,9 +86,9 @@ class Log:
     client: Any
     names: Names
 
-    async def receipts(self) -> Receipts:
+    async def receipts(self) -> RecentEvents:
         """The fold of the whole log."""
-        receipts = Receipts()
+        receipts = RecentEvents()
         async for entry in self._entries():
             receipts.take(entry)
         return receipts
@@ -113,7 +113,7 @@ class Log:
             after = page[-1].position
 
 
-def handed_in(path: Path, receipts: Receipts, origin: str) -> Disclosure:
+def handed_in(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
     """
     The rows of a file that who committed has signed with a key in force.
 
@@ -134,7 +134,7 @@ def handed_in(path: Path, receipts: Receipts, origin: str) -> Disclosure:
     return disclosure
 
 
-def _vouched(path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: Receipts) -> None:
+def _vouched(path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEvents) -> None:
     key = receipts.key(parsed.kid)
     if key is None or key.status != "active" or key.owner != disclosure.by:
         raise NotHandedInError(

@@ -11,7 +11,7 @@ from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-MOST_MEMBERS: Final = 64
+MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
 
 
@@ -47,8 +47,8 @@ def membership_started(data: u.MembershipStarted, context: RegistryContext) -> J
     ]
     if any(membership.unit == data.unit for membership in overlapping):
         return Refused(Code.OVERLAP, {"what": Fact.MEMBERSHIP_IN(data.cluster), "given": data.unit})
-    if len({membership.unit for membership in overlapping}) >= MOST_MEMBERS:
-        return state_fault(Fact.MEMBER_COUNT(MOST_MEMBERS), Fact.FEWER_MEMBERS_THAN(MOST_MEMBERS))
+    if len({membership.unit for membership in overlapping}) >= MAX_MEMBERS:
+        return state_fault(Fact.MEMBER_COUNT(MAX_MEMBERS), Fact.FEWER_MEMBERS_THAN(MAX_MEMBERS))
     return Recorded()
 
 

@@ -12,13 +12,13 @@ from services.units.domain.event_context import (
     check_unit_exists,
     first_duplicate,
 )
-from services.units.domain.table import check_points_range
-from services.units.domain.verified import (
+from services.units.domain.score_checks import (
     check_measured_points,
     check_not_own_unit,
     check_prescribed_points,
     check_scorable,
 )
+from services.units.domain.scoring_table import check_points_range
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault

@@ -8,19 +8,19 @@ from services.units.domain import (
     classes,
     clusters,
     crosscheck,
+    cycle_lifecycle,
     departments,
+    erasure,
     keys,
-    log,
-    papers,
+    log_administration,
     periods,
-    persons,
     protests,
     ranking,
     regulation,
     reports,
     rulebook,
-    sheets,
-    year,
+    score_sheets,
+    signed_documents,
 )
 from services.units.domain.event_context import (
     CycleContext,
@@ -68,17 +68,17 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
 ) -> Judgement:
     match data:
         case u.LogOpened():
-            return log.log_opened(data, context)
+            return log_administration.log_opened(data, context)
         case u.LogRestored():
-            return log.log_restored(data, context)
+            return log_administration.log_restored(data, context)
         case u.JudgeActivatedV2():
-            return log.judge_activated(data, context)
+            return log_administration.judge_activated(data, context)
         case u.ClockAdvanced():
-            return log.clock_advanced(data, context)
+            return log_administration.clock_advanced(data, context)
         case u.ClockCorrected():
-            return log.clock_corrected(context)
+            return log_administration.clock_corrected(context)
         case u.AuthorityEstablished():
-            return log.authority_established(data, context)
+            return log_administration.authority_established(data, context)
         case u.CalendarPublishedV2():
             return regulation.calendar_published(data, context)
         case u.BaseSalarySet():
@@ -108,7 +108,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.DelegateAppointed():
             return keys.delegate_appointed(data, context)
         case u.PersonalDataErased():
-            return persons.personal_data_erased(data, context, view)
+            return erasure.personal_data_erased(data, context, view)
         case u.AccessGranted():
             return keys.access_granted(data, context)
         case u.AccessRevoked():
@@ -130,19 +130,19 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
 ) -> Judgement:
     match data:
         case u.CycleOpened():
-            return year.cycle_opened(context)
+            return cycle_lifecycle.cycle_opened(context)
         case u.CycleClosed():
-            return year.cycle_closed(context)
+            return cycle_lifecycle.cycle_closed(context)
         case u.RulebookAdoptedV2():
             return rulebook.rulebook_adopted(data, context)
         case u.ExceptionGranted():
-            return year.exception_granted(data, context)
+            return cycle_lifecycle.exception_granted(data, context)
         case u.UnitSuspended():
-            return year.unit_suspended(data, context)
+            return cycle_lifecycle.unit_suspended(data, context)
         case u.SuspensionLifted():
-            return year.suspension_lifted(data, context)
+            return cycle_lifecycle.suspension_lifted(data, context)
         case u.ParticipationRegistered():
-            return year.participation_registered(data, context)
+            return cycle_lifecycle.participation_registered(data, context)
         case u.ReportSubmittedV2():
             return reports.report_submitted(data, context)
         case u.ReportWithdrawn():
@@ -152,13 +152,13 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.EvidenceStoredV2():
             return reports.evidence_stored(data, context)
         case u.ScoreSheetSubmittedV2():
-            return sheets.score_sheet_submitted(data, context)
+            return score_sheets.score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():
             return crosscheck.cross_check_planned(data, context)
         case u.CrossCheckRecordedV2():
             return crosscheck.cross_check_recorded(data, context)
         case u.PointsAdjusted():
-            return sheets.points_adjusted(data, context)
+            return score_sheets.points_adjusted(data, context)
         case u.ScoreProtestedV2():
             return protests.score_protested(data, context)
         case u.ProtestResolved():
@@ -170,9 +170,9 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.ScoreCorrectedV2():
             return ranking.score_corrected(data, context, view)
         case u.MidYearReviewHeld():
-            return year.mid_year_review_held(data, context)
+            return cycle_lifecycle.mid_year_review_held(data, context)
         case u.PaperAttached():
-            return papers.paper_attached(data, context)
+            return signed_documents.paper_attached(data, context)
         case c.ClassesAdopted():
             return classes.classes_adopted(data, context)
         case c.UnitClassed():

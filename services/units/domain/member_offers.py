@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.reports import ladder_points, report_deadline
-from services.units.domain.table import ZERO, find_band
+from services.units.domain.scoring_table import ZERO, find_band
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 _REPORT_KINDS: Final = get_args(u.ReportSubmittedV2.model_fields["kind"].annotation)
 
-MOST_PAPERS: Final = 100
+MAX_DOCUMENT_OFFERS: Final = 100
 """
 Maximum number of documents offered for signing; more than a unit has in a year.
 
@@ -190,6 +190,6 @@ def signed_document_offers(context: CycleContext, publisher: str | None) -> Iter
         for event, published_by in context.cycle.signable().items()
         if published_by == publisher
     ]
-    for event in events[-MOST_PAPERS:]:
+    for event in events[-MAX_DOCUMENT_OFFERS:]:
         attached = u.PaperAttached(event=event, document=HASH)
         yield Offer(attached, context.frame.subject, frozenset({"document"}))

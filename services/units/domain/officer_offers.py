@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.classes import class_offers
 from services.units.domain.member_offers import signed_document_offers
-from services.units.domain.table import ZERO
+from services.units.domain.scoring_table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import (

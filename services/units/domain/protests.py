@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.units.domain.event_context import CycleContext, check_publisher
-from services.units.domain.verified import (
+from services.units.domain.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_prescribed_points,

@@ -8,13 +8,13 @@ from types import MappingProxyType
 from typing import Final, cast
 
 from services.units.domain.event_context import CycleContext, check_publisher
-from services.units.domain.state import Cycle, with_points
-from services.units.domain.table import ZERO, group_sums
-from services.units.domain.verified import (
+from services.units.domain.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_prescribed_points,
 )
+from services.units.domain.scoring_table import ZERO, group_sums
+from services.units.domain.state import Cycle, with_points
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest
 from thidua.contracts import units as u
@@ -58,7 +58,7 @@ def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycl
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
     left_out = tuple(unit for unit in context.members if unit not in considered)
     return _record_with_ranking(
-        ranked(
+        compute_ranking(
             context.cycle,
             rulebook,
             considered,
@@ -112,7 +112,7 @@ def score_corrected(
         return Refused(Code.ALREADY_DONE, {"what": f"{data.unit} {data.criterion}"})
     corrected = with_points(context.cycle, data.unit, data.criterion, data.points)
     return _record_with_ranking(
-        ranked(
+        compute_ranking(
             corrected,
             rulebook,
             units,
@@ -144,7 +144,7 @@ def _record_with_ranking(ranking: u.RankingConsolidatedV2, context: CycleContext
     return Recorded(follows=(Own(in_oldest(ranking), context.frame.subject),))
 
 
-def ranked(
+def compute_ranking(
     cycle: Cycle,
     rulebook: u.RulebookAdoptedV2,
     units: Iterable[str],

@@ -8,7 +8,7 @@ from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from services.units.domain.reports import report_deadline
-from services.units.domain.table import ZERO
+from services.units.domain.scoring_table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (
@@ -27,7 +27,7 @@ from thidua.refusals.fact_steps import Fact
 _FULL_PERCENT: Final = Decimal(100)
 _MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000)}
 """Maximum total of a scoring table by judge version; with bonus points it must still fit the points type."""
-MOST_GROUPS: Final = {1: 12, 2: 16}
+MAX_GROUPS: Final = {1: 12, 2: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
@@ -95,8 +95,8 @@ def _find_table_error(table: ScoringTable, version: int) -> str | None:
             criterion, table.step, heading=criterion.code not in scored
         ):
             return Fact.CRITERION_FAULT(criterion.code, error)
-    if len({criterion.group for criterion in scored.values()}) > MOST_GROUPS[version]:
-        return Fact.TOO_MANY_GROUPS(MOST_GROUPS[version])
+    if len({criterion.group for criterion in scored.values()}) > MAX_GROUPS[version]:
+        return Fact.TOO_MANY_GROUPS(MAX_GROUPS[version])
     return None
 
 

@@ -64,7 +64,7 @@ class SignableEvent:
 
 
 @dataclass(frozen=True)
-class Checked:
+class CrossCheckResult:
     """The result of a unit's cross-check: the checking team and the current points, including resolved protests."""
 
     team: str
@@ -100,7 +100,7 @@ class Cycle:
     evidence: frozenset[tuple[str, str]] = frozenset()
     sheets: Mapping[str, Mapping[str, u.Mark]] = field(default_factory=dict)
     plan: u.CrossCheckPlanned | None = None
-    checks: Mapping[str, Checked] = field(default_factory=dict)
+    checks: Mapping[str, CrossCheckResult] = field(default_factory=dict)
     adjustments: Mapping[tuple[str, str], u.PointsAdjusted] = field(default_factory=dict)
     protests: Mapping[tuple[str, str], Protest] = field(default_factory=dict)
     scoring_closed: bool = False
@@ -239,7 +239,7 @@ def _with_report(
 def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
     self_scores = {code: mark.points for code, mark in cycle.sheets.get(record.unit, {}).items()}
     findings = {finding.criterion: finding.points for finding in record.findings}
-    checked = Checked(record.team, {**self_scores, **findings})
+    checked = CrossCheckResult(record.team, {**self_scores, **findings})
     return replace(cycle, checks={**cycle.checks, record.unit: checked})
 
 

@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.awards import reward
+from services.ballots.domain.awards import reward_amount
 from tests.ballots.decisions.year_2020 import (
     CHAIR,
     CYCLE,
@@ -174,7 +174,7 @@ def test_a_reward_is_always_a_multiple_of_the_step_and_never_below_the_exact_pro
     multiple: Decimal, factor: int, salary: int, step: int
 ) -> None:
     title = TITLES["co-bo"].model_copy(update={"multiple": multiple, "factor": factor})
-    given_reward = reward(title, salary, step)
+    given_reward = reward_amount(title, salary, step)
     exact = Fraction(multiple) * salary * factor
     assert given_reward % step == 0
     assert exact <= given_reward < exact + step

@@ -8,8 +8,8 @@ from typing import Final
 
 import pytest
 
-from services.ballots.domain.awards import reward
-from services.ballots.domain.council import passed
+from services.ballots.domain.awards import reward_amount
+from services.ballots.domain.council import council_approved
 from services.ballots.domain.decisions import CouncilVote
 from tests.ballots.decisions.year_2020 import (
     CERTIFICATE,
@@ -77,13 +77,13 @@ def suggested(unit: str, title: str = "ctdcp") -> b.StateTitleProposed:
 def test_a_reward_is_rounded_up_to_the_step(
     title: str, salary: int, step: int, expected: int
 ) -> None:
-    assert reward(TITLES[title], salary, step) == expected
+    assert reward_amount(TITLES[title], salary, step) == expected
 
 
 def test_three_tenths_of_the_salary_of_2024_are_710_000_by_the_rule() -> None:
     lesser = TITLES["co-bo"].model_copy(update={"multiple": Decimal("0.3")})
-    assert reward(lesser, 2_340_000, 10_000) == 710_000
-    assert reward(lesser, 2_340_000, 1) == 702_000
+    assert reward_amount(lesser, 2_340_000, 10_000) == 710_000
+    assert reward_amount(lesser, 2_340_000, 1) == 702_000
 
 
 def test_e29_seven_awards_of_47_680_000_dong() -> None:
@@ -298,22 +298,25 @@ def test_e30_units_are_notified_of_what_was_decided() -> None:
 
 def test_the_councils_threshold_is_a_share_of_all_its_members() -> None:
     rules = regulation().council
-    assert passed(CouncilVote(date(2021, 1, 28), 13, chair_agrees=False), rules)
-    assert not passed(CouncilVote(date(2021, 1, 28), 11, chair_agrees=True), rules)
+    assert council_approved(CouncilVote(date(2021, 1, 28), 13, chair_agrees=False), rules)
+    assert not council_approved(CouncilVote(date(2021, 1, 28), 11, chair_agrees=True), rules)
 
 
 def test_a_tied_council_follows_its_chair_where_the_regulation_says_so() -> None:
     rules = regulation().council
     for agrees in (True, False):
-        assert passed(CouncilVote(date(2021, 1, 28), 12, chair_agrees=agrees), rules) is agrees
+        assert (
+            council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=agrees), rules)
+            is agrees
+        )
     strict = rules.model_copy(update={"tie": "fails"})
-    assert not passed(CouncilVote(date(2021, 1, 28), 12, chair_agrees=True), strict)
+    assert not council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=True), strict)
 
 
 def test_a_threshold_of_two_thirds_at_least_has_no_tie() -> None:
     rules = Council(members=24, quorum=Share(num=1, den=2), threshold=Share(num=2, den=3))
-    assert passed(CouncilVote(date(2021, 1, 28), 16, chair_agrees=False), rules)
-    assert not passed(CouncilVote(date(2021, 1, 28), 15, chair_agrees=True), rules)
+    assert council_approved(CouncilVote(date(2021, 1, 28), 16, chair_agrees=False), rules)
+    assert not council_approved(CouncilVote(date(2021, 1, 28), 15, chair_agrees=True), rules)
 
 
 def test_e28_the_figures_of_the_council_agree_with_each_other() -> None:

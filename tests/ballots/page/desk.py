@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
-from services.ballots.page.setup import BoxedVote, Looked, Setup, Voter
+from services.ballots.page.setup import BallotSetup, BoxedVote, VoteLookup, Voter
 from services.ballots.page.site import page_routes
 from tests.shared.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
 from tests.shared.voting.making import found
@@ -108,7 +108,7 @@ class Desk(Served):
         position = len(self.events) if self.read_to is None else self.read_to
         known = position >= len(self.events)
         vote = self.box.get(tracker) if known else None
-        return Looked(self.held.election.fingerprint, position, vote).document()
+        return VoteLookup(self.held.election.fingerprint, position, vote).document()
 
     def _accept(self, kid: str, data: Any) -> dict[str, Any] | None:
         unit = kid.partition("/")[0]
@@ -179,7 +179,7 @@ def desk(
         Voter(unit, name, str(credential.public), 0)
         for (unit, name), credential in zip(UNITS.items(), held.credentials, strict=True)
     ]
-    setup = Setup(
+    setup = BallotSetup(
         subject=SUBJECT,
         ballot=BALLOT,
         matter=("Cờ thi đua của Bộ", "Ministry's emulation flag"),

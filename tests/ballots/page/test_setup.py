@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.ballots.page.finding import find_running, find_setup, find_vote
+from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
 from tests.ballots import conference_2020 as conf
 from tests.ballots.decisions.year_2020 import CHAIR, CYCLE, MINISTRY, UNITS, accept
 from tests.ballots.secret.phieu_kin import (
@@ -29,7 +29,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.testing.story import local
 
 if TYPE_CHECKING:
-    from services.ballots.page.setup import BoxedVote, Setup
+    from services.ballots.page.setup import BallotSetup, BoxedVote
     from tests.ballots.secret.phieu_kin import Held
 
 
@@ -39,7 +39,7 @@ def told(held: Held, *, sandbox: bool = False) -> dict[str, Any]:
     return setup.document(origin="so/p0", sandbox=sandbox, door_url="https://so.vn")
 
 
-def seen(held: Held, subject: str = CYCLE, name: str = NAME) -> Setup | None:
+def seen(held: Held, subject: str = CYCLE, name: str = NAME) -> BallotSetup | None:
     return find_setup(held.story.fold, local(VOTED), subject, name)
 
 
@@ -87,7 +87,7 @@ def test_a_ballot_is_listed_while_somebody_can_do_something_for_it() -> None:
 
 
 def running(held: Held) -> list[tuple[str, str]]:
-    found = find_running(held.story.fold)
+    found = find_running_ballots(held.story.fold)
     assert all(one.matter[0] == "Cờ thi đua của Bộ" and one.subject == CYCLE for one in found)
     return [(one.ballot, one.state) for one in found]
 

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.outcome import Ranks, decide
+from services.ballots.domain.outcome import Ranks, compute_outcome
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, told
 from tests.ballots.decisions.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
@@ -269,7 +269,7 @@ def test_an_outcome_never_passes_over_who_has_more_votes_nor_whom_the_threshold_
     opened = replace(story.state.ballots["co-bo"], places=places, tie=tie)
     given_votes = dict(zip(STANDING, votes, strict=True))
     ranks = Ranks({unit: rank for rank, unit in enumerate(UNITS, 1)})
-    found = decide(opened, given_votes, 7, ranks, version=2)
+    found = compute_outcome(opened, given_votes, 7, ranks, version=2)
     reached = {unit for unit in STANDING if tie or share.reached(given_votes[unit], 7)}
     assert set(found.reached) == reached
     assert set(found.passed) <= reached

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from services.ballots.domain.conference import divergences
+from services.ballots.domain.conference import find_divergences
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, call, outcome, proposed, question, told
 from tests.ballots.decisions import year_2020 as year
@@ -195,7 +195,7 @@ def test_units_of_an_open_tie_are_still_in_the_running_and_nobody_has_passed_the
     story = voted()
     excluded = call("bang-khen-bo", "SLA")
     assert refusal(story, AT, excluded, CHAIR).code is Code.EXCLUSIVE_TITLE
-    assert divergences(story.state) == frozenset()
+    assert find_divergences(story.state) == frozenset()
     accept(story, AT, decision("HGI"), CHAIR)
     accept(story, AT, excluded, CHAIR)
 

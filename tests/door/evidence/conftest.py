@@ -10,7 +10,7 @@ from pydantic import SecretStr
 
 from services.tools.operations.init import kept_key
 from tests.door.evidence.sender import Sender
-from tests.door.house import House, a_house, settle_a_year
+from tests.door.stack import DoorStack, play_until_cross_check, running_stack
 from thidua.signing import Algorithm
 
 if TYPE_CHECKING:
@@ -46,16 +46,18 @@ async def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def house(folder: Path) -> AsyncIterator[House]:
+async def house(folder: Path) -> AsyncIterator[DoorStack]:
     """Yield a sandbox in the middle of a year whose gateway accepts evidence files."""
     judges = ("units", "ballots", "pledges")
     settings = store_settings(folder)
-    async with a_house(folder, origin="sandbox/three-2023", judges=judges, **settings) as house:
-        await settle_a_year(house)
+    async with running_stack(
+        folder, origin="sandbox/three-2023", judges=judges, **settings
+    ) as house:
+        await play_until_cross_check(house)
         yield house
 
 
 @pytest.fixture
-def sender(house: House) -> Sender:
+def sender(house: DoorStack) -> Sender:
     """Return an upload client for a member unit."""
     return Sender(house, "SOA")

@@ -7,14 +7,14 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from tests.door.house import CYCLE
+from tests.door.stack import CYCLE
 from thidua.client.evidence import DownloadStatement, UploadStatement, say
 from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     import httpx
 
-    from tests.door.house import House
+    from tests.door.stack import DoorStack
 
 UPLOADS = "/v1/evidence/uploads"
 TUS = {"tus-resumable": "1.0.0"}
@@ -25,7 +25,7 @@ STORED = "thidua.units.evidence-stored.v2"
 class Sender:
     """A client for one unit's requests to the evidence store."""
 
-    house: House
+    house: DoorStack
     unit: str
 
     def said(self, content: bytes, **changed: Any) -> dict[str, str]:

@@ -57,7 +57,7 @@ def signed(*fields: str) -> bytes:
     return content
 
 
-def added_to(content: bytes) -> bytes:
+def edited_after_signing(content: bytes) -> bytes:
     """Return a signed PDF with text added afterwards in an incremental update, as a PDF editor would save it."""
     writer, output = IncrementalPdfFileWriter(io.BytesIO(content)), io.BytesIO()
     text = generic.StreamObject(stream_data=b"BT ET BT ET")
@@ -66,7 +66,7 @@ def added_to(content: bytes) -> bytes:
     return output.getvalue()
 
 
-def revoking(
+def revocation_list(
     days_ago: int, *, serial: int = 0, issuer: x509.Name = certificates.AUTHORITY
 ) -> bytes:
     """Return a revocation list, valid for a week, that revokes the test signer's certificate or the one with *serial*."""

@@ -12,12 +12,12 @@ import pytest
 from pydantic import SecretStr
 
 from services.door.app import DoorSettings, create_app
-from services.door.evidence.store import FolderStore, Use
+from services.door.evidence.store import FileUsage, FolderStore
 from services.tools.scenarios.sandbox import JUDGES
 from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
-from tests.door.house import CYCLE, House, alive
+from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def said(house: House) -> list[tuple[bool, dict[str, Any]]]:
+async def said(house: DoorStack) -> list[tuple[bool, dict[str, Any]]]:
     """Every ``evidence-stored`` of the log, and whether it stands."""
     found = []
     for entry in await house.entries():
@@ -39,7 +39,7 @@ async def said(house: House) -> list[tuple[bool, dict[str, Any]]]:
     return found
 
 
-async def said_of(house: House, sha256: str) -> list[tuple[bool, str, str]]:
+async def said_of(house: DoorStack, sha256: str) -> list[tuple[bool, str, str]]:
     """Unit and cycle of each event about a file."""
     return [
         (stands, payload["data"]["unit"], payload["subject"])
@@ -48,14 +48,14 @@ async def said_of(house: House, sha256: str) -> list[tuple[bool, str, str]]:
     ]
 
 
-def another_door(house: House, folder: Path) -> AbstractAsyncContextManager[None]:
+def another_door(house: DoorStack, folder: Path) -> AbstractAsyncContextManager[None]:
     """A second replica over the same log and store, as after a restart."""
     settings = DoorSettings(
         origin=house.founding.origin,
         redis_url=SecretStr(house.server.url),
         **store_settings(folder),
     )
-    return alive(create_app(settings))
+    return running_app(create_app(settings))
 
 
 def kept(folder: Path, content: bytes, subject: str = CYCLE, unit: str = "SOA") -> str:
@@ -65,11 +65,13 @@ def kept(folder: Path, content: bytes, subject: str = CYCLE, unit: str = "SOA") 
     source.write_bytes(content)
     store = FolderStore(folder / "evidence")
     store.put(sha256, source)
-    store.note(Use(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf"))
+    store.note(FileUsage(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf"))
     return sha256
 
 
-async def test_each_units_use_of_the_same_file_is_said_once_without_its_name(house: House) -> None:
+async def test_each_units_use_of_the_same_file_is_said_once_without_its_name(
+    house: DoorStack,
+) -> None:
     content = pdf(4000, "shared")
     for unit in ("SOA", "SOB", "SOA"):
         sender = Sender(house, unit)
@@ -86,7 +88,9 @@ async def test_each_units_use_of_the_same_file_is_said_once_without_its_name(hou
         assert payload["data"]["evidence"]["name"].endswith(".pdf")
 
 
-async def test_who_knows_only_the_hash_of_anothers_file_must_send_its_bytes(house: House) -> None:
+async def test_who_knows_only_the_hash_of_anothers_file_must_send_its_bytes(
+    house: DoorStack,
+) -> None:
     content = pdf(4100, "secret")
     owner = Sender(house, "SOA")
     _, place = await owner.put(content)
@@ -97,7 +101,7 @@ async def test_who_knows_only_the_hash_of_anothers_file_must_send_its_bytes(hous
 
 
 async def test_a_file_waits_for_a_scanner_that_gives_no_verdict_and_nobody_sees_it(
-    house: House, folder: Path
+    house: DoorStack, folder: Path
 ) -> None:
     content = pdf(4200, "HOLD-ON")
     sha256 = hashlib.sha256(content).hexdigest()
@@ -117,7 +121,7 @@ async def test_a_file_waits_for_a_scanner_that_gives_no_verdict_and_nobody_sees_
 
 
 async def test_a_door_that_starts_says_what_the_store_holds_and_the_log_has_not_heard(
-    house: House, folder: Path
+    house: DoorStack, folder: Path
 ) -> None:
     sha256 = kept(folder, pdf(4300, "killed"))
     async with AsyncExitStack() as stack:
@@ -140,7 +144,7 @@ async def test_a_door_that_starts_says_what_the_store_holds_and_the_log_has_not_
 
 
 async def test_what_the_log_refuses_is_not_said_again_at_every_start(
-    house: House, folder: Path
+    house: DoorStack, folder: Path
 ) -> None:
     nowhere = "BNV/KHOI-3/1999"
     sha256 = kept(folder, pdf(4400, "refused"), subject=nowhere)
@@ -155,7 +159,7 @@ async def test_what_the_log_refuses_is_not_said_again_at_every_start(
     assert await said_of(house, sha256) == [(False, "SOA", nowhere)]
 
 
-async def test_an_auditor_comes_to_the_same_log(house: House) -> None:
+async def test_an_auditor_comes_to_the_same_log(house: DoorStack) -> None:
     entries = await house.entries()
     root = house.founding.root.verifying_key.spki
     again = Rejudging(JUDGES, origin=house.founding.origin, root_spki=root).run(entries)

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.door.evidence.file_types import ENDINGS, fits, kind_of
+from services.door.evidence.file_types import EXTENSIONS, detect_file_type, extension_matches
 from tests.door.evidence.files import (
     EXE,
     HEIC,
@@ -52,8 +52,8 @@ MACROS = archive(word__document_xml=b"<w/>", word__vbaProject_bin=b"x")
 def test_a_file_is_known_by_its_bytes(tmp_path: Path, content: bytes, kind: str) -> None:
     path = tmp_path / "x"
     path.write_bytes(content)
-    assert kind_of(path) == kind
-    assert kind in ENDINGS
+    assert detect_file_type(path) == kind
+    assert kind in EXTENSIONS
 
 
 @pytest.mark.parametrize(
@@ -75,14 +75,14 @@ def test_what_is_no_known_document_or_carries_macros_is_of_no_kind(
 ) -> None:
     path = tmp_path / "x"
     path.write_bytes(content)
-    assert kind_of(path) is None
+    assert detect_file_type(path) is None
 
 
 def test_an_archive_that_claims_an_endless_list_of_parts_is_not_opened(tmp_path: Path) -> None:
     path = tmp_path / "x"
     at = DOCX.rindex(b"PK\5\6") + 12
     path.write_bytes(DOCX[:at] + struct.pack("<I", 1 << 30) + DOCX[at + 4 :])
-    assert kind_of(path) is None
+    assert detect_file_type(path) is None
 
 
 @given(st.binary(max_size=400), st.sampled_from([b"", b"PK\3\4", b"RIFF", DOCX[:60]]))
@@ -91,14 +91,14 @@ def test_no_bytes_whatever_make_looking_at_a_file_fail(
 ) -> None:
     path = tmp_path_factory.getbasetemp() / "any"
     path.write_bytes(head + content)
-    assert kind_of(path) in {None, *ENDINGS}
+    assert detect_file_type(path) in {None, *EXTENSIONS}
 
 
 def test_the_ending_says_the_kind() -> None:
-    assert fits("Báo cáo năm.PDF", "pdf")
-    assert fits("anh.JPEG", "jpg")
-    assert not fits("bao-cao.pdf.exe", "pdf")
-    assert not fits("bao-cao.docx", "pdf")
+    assert extension_matches("Báo cáo năm.PDF", "pdf")
+    assert extension_matches("anh.JPEG", "jpg")
+    assert not extension_matches("bao-cao.pdf.exe", "pdf")
+    assert not extension_matches("bao-cao.docx", "pdf")
 
 
 @pytest.mark.parametrize(

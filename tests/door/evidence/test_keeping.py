@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.keeping import RELOAD_MS, Keeping
-from services.door.evidence.scanning import NoVerdictError, ScannerAwayError, UnscannedError
+from services.door.evidence.scanning import NoVerdictError, ScannerUnavailableError, UnscannedError
 from services.door.evidence.spool import Spool, Upload
+from services.door.evidence.storage_worker import RELOAD_MS, StorageWorker
 from services.door.evidence.store import FolderStore, StoreFullError
 from tests.door.evidence.files import pdf
 from thidua.client.evidence import UploadStatement
@@ -62,7 +62,7 @@ def test_what_was_killed_between_its_last_byte_and_its_hash_is_finished(
     spool: Spool, store: FolderStore
 ) -> None:
     upload = begun(spool, pdf(5000))
-    keeping = Keeping(spool, store, None)
+    keeping = StorageWorker(spool, store, None)
     keeping.tick(NOW)
     assert [use.key for use in store.uses()] == [upload.key]
     assert list(spool.folder.iterdir()) == []
@@ -73,9 +73,9 @@ def test_what_was_killed_between_the_store_and_its_end_is_kept_once_with_its_fir
     spool: Spool, store: FolderStore
 ) -> None:
     begun(spool, pdf(5000))
-    Keeping(spool, store, None).tick(NOW)
+    StorageWorker(spool, store, None).tick(NOW)
     begun(spool, pdf(5000))
-    again = Keeping(spool, store, None)
+    again = StorageWorker(spool, store, None)
     again.tick(NOW + 5000)
     assert [use.at_ms for use in store.uses()] == [NOW]
     assert [use.at_ms for use in again.uses.values()] == [NOW]
@@ -86,7 +86,7 @@ def test_wrong_bytes_left_by_a_kill_are_refused_and_remembered_for_a_while(
 ) -> None:
     upload = begun(spool, pdf(5000))
     (spool.folder / f"{upload.id}.part").write_bytes(pdf(5000, "other"))
-    keeping = Keeping(spool, store, None)
+    keeping = StorageWorker(spool, store, None)
     keeping.tick(NOW)
     fault = spool.fault(upload.id)
     assert fault is not None
@@ -100,7 +100,7 @@ def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
     spool: Spool, store: FolderStore
 ) -> None:
     upload = begun(spool, pdf(5000), come=10, until_ms=NOW)
-    keeping = Keeping(spool, store, None)
+    keeping = StorageWorker(spool, store, None)
     keeping.tick(NOW)
     assert spool.offset(upload) == 10
     keeping.tick(NOW + 1)
@@ -111,7 +111,7 @@ def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
 def test_a_full_store_makes_a_file_wait_and_says_so(spool: Spool, tmp_path: Path) -> None:
     store = FullStore(tmp_path)
     begun(spool, pdf(5000))
-    keeping = Keeping(spool, store, None)
+    keeping = StorageWorker(spool, store, None)
     keeping.tick(NOW)
     assert (keeping.fault, keeping.uses) == ("room", {})
     store.full = False
@@ -122,10 +122,10 @@ def test_a_full_store_makes_a_file_wait_and_says_so(spool: Spool, tmp_path: Path
 
 def test_without_a_verdict_a_file_waits(spool: Spool, store: FolderStore) -> None:
     def away(_path: Path) -> bool:
-        raise ScannerAwayError("stub")
+        raise ScannerUnavailableError("stub")
 
     upload = begun(spool, pdf(5000))
-    keeping = Keeping(spool, store, away)
+    keeping = StorageWorker(spool, store, away)
     keeping.tick(NOW)
     assert (keeping.fault, store.uses()) == ("scanner", [])
     assert spool.whole(upload) is not None
@@ -142,7 +142,7 @@ def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
             raise NoVerdictError("stub")
         return True
 
-    keeping = Keeping(spool, store, scan)
+    keeping = StorageWorker(spool, store, scan)
     keeping.tick(NOW)
 
     assert keeping.fault == "scanner"
@@ -157,7 +157,7 @@ def test_what_the_scanner_does_not_look_into_is_refused_and_its_sender_told(
         raise UnscannedError(path)
 
     upload = begun(spool, pdf(5000))
-    keeping = Keeping(spool, store, scan)
+    keeping = StorageWorker(spool, store, scan)
     keeping.tick(NOW)
 
     fault = spool.fault(upload.id)
@@ -173,7 +173,7 @@ def test_one_damaged_file_keeps_no_other_from_being_stored(
     place = store._place(damaged.sha256)
     place.parent.mkdir(parents=True)
     place.write_bytes(b"rotten")
-    Keeping(spool, store, None).tick(NOW)
+    StorageWorker(spool, store, None).tick(NOW)
     assert [use.key for use in store.uses()] == [sound.key]
     assert place.read_bytes() == b"rotten"
     assert spool.whole(damaged) is not None
@@ -182,10 +182,10 @@ def test_one_damaged_file_keeps_no_other_from_being_stored(
 def test_what_another_replica_stored_is_known_after_a_while(
     spool: Spool, store: FolderStore
 ) -> None:
-    here = Keeping(spool, store, None)
+    here = StorageWorker(spool, store, None)
     here.tick(NOW)
     begun(spool, pdf(5000))
-    Keeping(spool, store, None).tick(NOW)
+    StorageWorker(spool, store, None).tick(NOW)
     assert here.uses == {}
     here.tick(NOW + RELOAD_MS)
     assert len(here.uses) == 1
@@ -195,7 +195,7 @@ def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
     spool: Spool, store: FolderStore
 ) -> None:
     begun(spool, pdf(5000))
-    keeping = Keeping(spool, store, None)
+    keeping = StorageWorker(spool, store, None)
     keeping.tick(NOW)
     coming = begun(spool, pdf(700), come=1)
     assert keeping.bytes_used("LCA", "") == 5700

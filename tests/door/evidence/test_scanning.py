@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from services.door.evidence.scanning import ScannerAwayError, UnscannedError, scanner
+from services.door.evidence.scanning import ScannerUnavailableError, UnscannedError, scanner
 from tests.door.evidence.files import EICAR, PDF
 from thidua.errors import SettingsError
 from thidua.service.embedded_redis import free_port
@@ -138,7 +138,7 @@ def test_a_clamd_without_a_verdict_makes_the_file_wait(
 ) -> None:
     scan = scanner(clamd(answer))
     assert scan is not None
-    with pytest.raises(ScannerAwayError):
+    with pytest.raises(ScannerUnavailableError):
         scan(clean)
 
 
@@ -146,14 +146,14 @@ def test_a_clamd_without_a_verdict_makes_the_file_wait(
 def test_a_command_without_a_verdict_makes_the_file_wait(setting: str, clean: Path) -> None:
     scan = scanner(setting)
     assert scan is not None
-    with pytest.raises(ScannerAwayError):
+    with pytest.raises(ScannerUnavailableError):
         scan(clean)
 
 
 def test_a_clamd_that_is_not_there_makes_the_file_wait(clean: Path) -> None:
     scan = scanner(f"tcp://127.0.0.1:{free_port()}")
     assert scan is not None
-    with pytest.raises(ScannerAwayError):
+    with pytest.raises(ScannerUnavailableError):
         scan(clean)
 
 

@@ -13,11 +13,19 @@ from cryptography import x509
 from pydantic import SecretStr
 
 from services.door.evidence import pdf_signatures, signatures
-from services.door.evidence.signatures import Signature, Signatures
-from services.door.evidence.store import FolderStore, Use
+from services.door.evidence.signatures import Signature, SignatureReader
+from services.door.evidence.store import FileUsage, FolderStore
 from services.door.settings import DoorSettings
 from tests.door.evidence.sender import STORED, Sender
-from tests.door.evidence.signed_files import OFFICE, ROOT, SIGNER, added_to, plain, revoking, signed
+from tests.door.evidence.signed_files import (
+    OFFICE,
+    ROOT,
+    SIGNER,
+    edited_after_signing,
+    plain,
+    revocation_list,
+    signed,
+)
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
 from thidua.signing import parse_jws
@@ -25,14 +33,14 @@ from thidua.signing import parse_jws
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.door.house import House
+    from tests.door.stack import DoorStack
 
 ONE = signed("Giám đốc")
 STATES = {
     "signed by one": (ONE, ["intact"]),
     "signed by one after the other": (signed("Giám đốc", "Văn thư"), ["intact", "intact"]),
     "changed afterwards": (ONE.replace(b"BT ET", b"BT EX", 1), ["changed"]),
-    "with more text afterwards": (added_to(ONE), ["partial"]),
+    "with more text afterwards": (edited_after_signing(ONE), ["partial"]),
 }
 FILES = {
     "not signed": (plain(), []),
@@ -63,8 +71,8 @@ def found_in(
     sha256 = hashlib.sha256(content).hexdigest()
     store = FolderStore(folder / "store")
     store.put(sha256, source)
-    use = Use(WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf")
-    return Signatures(store, folder, roots).inspect(use)
+    use = FileUsage(WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf")
+    return SignatureReader(store, folder, roots).inspect(use)
 
 
 @pytest.mark.parametrize("name", STATES)
@@ -90,17 +98,17 @@ def test_an_issuer_is_trusted_once_the_operator_has_installed_its_root(tmp_path:
 
 
 LISTS = {
-    "revoked yesterday": (revoking(1), True),
-    "in a list that nobody renewed": (revoking(400), True),
-    "in the second list": (revoking(1, serial=7) + revoking(1), True),
+    "revoked yesterday": (revocation_list(1), True),
+    "in a list that nobody renewed": (revocation_list(400), True),
+    "in the second list": (revocation_list(1, serial=7) + revocation_list(1), True),
     "its issuer is revoked": (
-        revoking(1, serial=x509.load_pem_x509_certificate(ROOT).serial_number),
+        revocation_list(1, serial=x509.load_pem_x509_certificate(ROOT).serial_number),
         True,
     ),
-    "revoked after the file was stored": (revoking(-1), False),
-    "another certificate": (revoking(1, serial=7), False),
+    "revoked after the file was stored": (revocation_list(-1), False),
+    "another certificate": (revocation_list(1, serial=7), False),
     "the same number of another issuer": (
-        revoking(1, issuer=x509.Name.from_rfc4514_string("CN=Other CA")),
+        revocation_list(1, issuer=x509.Name.from_rfc4514_string("CN=Other CA")),
         False,
     ),
 }
@@ -147,7 +155,7 @@ def test_a_machine_that_is_too_busy_to_look_says_nothing_of_the_file(
 
 @pytest.mark.asyncio(loop_scope="module")
 async def test_the_log_says_what_a_signature_is_worth_and_only_those_concerned_learn_whose_it_is(
-    house: House,
+    house: DoorStack,
 ) -> None:
     sender = Sender(house, "SOA")
     _, place = await sender.put(ONE)

@@ -15,19 +15,19 @@ from moto.server import ThreadedMotoServer
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import (
     EvidenceStore,
+    FileUsage,
     FolderStore,
-    StoreAwayError,
     StoreDamagedError,
     StoreFullError,
-    Use,
-    room,
+    StoreUnavailableError,
+    translate_disk_full,
 )
 from tests.door.evidence.files import pdf
 from thidua.service.embedded_redis import free_port
 
 FILE = pdf(3_000_000)
 SHA = hashlib.sha256(FILE).hexdigest()
-USE = Use(1_600_000_000_000, SHA, "BVHTTDL/BGPB/2020", "LCA", len(FILE), "pdf", "Báo cáo.pdf")
+USE = FileUsage(1_600_000_000_000, SHA, "BVHTTDL/BGPB/2020", "LCA", len(FILE), "pdf", "Báo cáo.pdf")
 
 
 @pytest.fixture(scope="module")
@@ -138,7 +138,11 @@ def test_a_full_disk_is_one_named_error_and_leaves_what_is_kept(
 ) -> None:
     store = FolderStore(tmp_path / "store")
     store.put(SHA, source)
-    with pytest.raises(StoreFullError), room("disk"), Path("/dev/full").open("wb") as full:
+    with (
+        pytest.raises(StoreFullError),
+        translate_disk_full("disk"),
+        Path("/dev/full").open("wb") as full,
+    ):
         full.write(b"x" * 100_000)
     assert b"".join(store.read(SHA)) == FILE
 
@@ -164,11 +168,11 @@ def test_a_second_writer_whom_the_bucket_refuses_without_a_reason_finds_the_firs
 
 
 def test_a_misspelt_bucket_is_named(s3: str) -> None:
-    with pytest.raises(StoreAwayError, match="no-such-bucket"):
+    with pytest.raises(StoreUnavailableError, match="no-such-bucket"):
         bucket_at(s3, "no-such-bucket").uses()
 
 
 def test_a_bucket_that_does_not_answer_is_one_named_error(source: Path) -> None:
     gone = bucket_at(f"http://127.0.0.1:{free_port()}", "nowhere")
-    with pytest.raises(StoreAwayError):
+    with pytest.raises(StoreUnavailableError):
         gone.put(SHA, source)

@@ -14,7 +14,7 @@ from services.door.evidence.spool import Spool
 from services.door.evidence.store import StoreFullError
 from tests.door.evidence.files import EICAR, EXE, PNG, pdf
 from tests.door.evidence.sender import TUS, UPLOADS, Sender
-from tests.door.house import AUTHORITY, CYCLE, House
+from tests.door.stack import AUTHORITY, CYCLE, DoorStack
 from thidua.signing import Algorithm
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def sha256(content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-async def test_the_door_says_what_its_uploads_can_do(house: House) -> None:
+async def test_the_door_says_what_its_uploads_can_do(house: DoorStack) -> None:
     answer = await house.http.options(UPLOADS)
     assert answer.status_code == 204
     assert answer.headers["tus-version"] == "1.0.0"
@@ -72,7 +72,7 @@ async def test_a_file_sent_in_parts_over_a_broken_line_is_whole_and_recorded(
 
 
 async def test_a_key_that_only_prepares_uploads_for_its_unit(
-    house: House, monkeypatch: pytest.MonkeyPatch
+    house: DoorStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     clerk = house.publisher("SOB", Algorithm.ES256, kid="SOB/van-thu")
     asked = {**house.registration(clerk), "use": "prepare"}
@@ -87,7 +87,7 @@ async def test_a_key_that_only_prepares_uploads_for_its_unit(
     await Sender(house, "SOB").becomes(place, content, "recorded")
 
 
-async def test_an_authority_uploads_to_the_cycles_that_it_runs(house: House) -> None:
+async def test_an_authority_uploads_to_the_cycles_that_it_runs(house: DoorStack) -> None:
     sender, content = Sender(house, AUTHORITY), pdf(1000, "decision")
     _, place = await sender.put(content)
     await sender.becomes(place, content, "recorded")
@@ -250,7 +250,7 @@ async def test_a_statement_that_does_not_hold_is_refused_by_name(sender: Sender)
         assert answer.headers["tus-resumable"] == "1.0.0"
 
 
-async def test_a_unit_outside_the_cluster_puts_no_file_into_its_cycle(house: House) -> None:
+async def test_a_unit_outside_the_cluster_puts_no_file_into_its_cycle(house: DoorStack) -> None:
     answer = await Sender(house, "SOE").begin(b"any")
     assert (answer.status_code, answer.json()["code"]) == (403, "UPLOAD_FORBIDDEN")
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import FastAPI
 
 from services.archive.store import Archive, SealedLog
-from services.door.responses import judged
+from services.door.responses import logged_event_response
 from services.portal.site import add_site
 from services.reporting.database import open_engine
 from services.reporting.following import Projector
@@ -208,7 +208,7 @@ class OpenDesk(Served):
         self._projector.apply(fresh)
         for position, raw in fresh:
             entry = read_entry(position, raw)
-            self._receipts[hash_in(entry)] = judged(hash_in(entry), entry, CLUSTER)
+            self._receipts[hash_in(entry)] = logged_event_response(hash_in(entry), entry, CLUSTER)
 
 
 def _founded(folder: Path) -> tuple[Founding, PureDoor]:

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import pytest
 
-from services.door.recent_events import Receipts, UnloggedAnswer
-from services.door.responses import rehearsed
+from services.door.recent_events import RecentEvents, UnloggedAnswer
+from services.door.responses import dry_run_response
 from services.portal.desk.conference import sitting
 from services.portal.documents import blocks as a
 from services.portal.documents.boxes import Boxes
@@ -161,13 +161,13 @@ def test_a_conference_shows_who_was_proposed_without_a_ballot(
 def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
     kind: str, log: list[tuple[int, bytes]], events: list[Event]
 ) -> None:
-    receipts = Receipts()
+    receipts = RecentEvents()
     for position, raw in log:
         receipts.take(read_entry(position, raw))
     facts = {"required": ["chair", "deputy"], "held": ["member"]}
     trial = {"outcome": "refused", "rx": "", "by": "units/2"}
     told = UnloggedAnswer("ROLE_REQUIRED", facts, trial)
-    _, refused = rehearsed("x", told, receipts.terms(events[-1].subject))
+    _, refused = dry_run_response("x", told, receipts.terms(events[-1].subject))
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
     duties = say_duties(duties_of(log, leading, None, None))
     for text in (refused["detail_vi"], refused["fix_vi"], duties):

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from services.units.domain.event_context import CycleContext, check_membership, check_participation
 from services.units.domain.reports import ladder_points
-from services.units.domain.table import check_points_range, find_band
+from services.units.domain.scoring_table import check_points_range, find_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, ScoringTable
 from thidua.deciding import Refused, state_fault

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain import JUDGE, Cycle
 from tests.units import year_2020 as year
-from tests.units.telling import assert_refused, joined
+from tests.units.scenarios import assert_refused, joined
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u

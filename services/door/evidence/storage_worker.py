@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.file_types import kind_of
-from services.door.evidence.scanning import NoVerdictError, ScannerAwayError, UnscannedError
+from services.door.evidence.file_types import detect_file_type
+from services.door.evidence.scanning import NoVerdictError, ScannerUnavailableError, UnscannedError
 from services.door.evidence.store import (
-    StoreAwayError,
+    FileUsage,
     StoreDamagedError,
     StoreFullError,
-    Use,
+    StoreUnavailableError,
 )
 from thidua.refusals import Code
 
@@ -29,13 +29,13 @@ RELOAD_MS: Final = 60_000
 REJECTION_RETENTION_MS: Final = 7 * 86_400_000
 """The time in milliseconds for which the reason for a rejected upload is kept."""
 _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
-    ScannerAwayError: "scanner",
+    ScannerUnavailableError: "scanner",
     StoreFullError: "room",
-    StoreAwayError: "store",
+    StoreUnavailableError: "store",
 }
 
 
-class Keeping:
+class StorageWorker:
     """
     The worker that moves completed uploads into the store once the malware scanner reports them clean.
 
@@ -47,9 +47,9 @@ class Keeping:
         self.spool = spool
         self.store = store
         self.scan = scan
-        self.uses: dict[str, Use] = {}
+        self.uses: dict[str, FileUsage] = {}
         self.fault: str | None = None
-        self._by_file: dict[str, list[Use]] = {}
+        self._by_file: dict[str, list[FileUsage]] = {}
         self._reloaded_ms = 0
 
     def reload(self, now_ms: int) -> None:
@@ -58,7 +58,7 @@ class Keeping:
             self._cache_use(use)
         self._reloaded_ms = now_ms
 
-    def uses_of(self, sha256: str) -> list[Use]:
+    def uses_of(self, sha256: str) -> list[FileUsage]:
         """Return the records of which units submitted a file in which cycles."""
         return self._by_file.get(sha256, [])
 
@@ -83,7 +83,7 @@ class Keeping:
                 is_complete = self.spool.offset(upload) == upload.size
                 if is_complete or now_ms > upload.until_ms:
                     self._process(upload, now_ms)
-        except (ScannerAwayError, StoreFullError, StoreAwayError) as error:
+        except (ScannerUnavailableError, StoreFullError, StoreUnavailableError) as error:
             self.fault = _BLOCKING_REASONS[type(error)]
             if self.fault != previous_fault:
                 log.warning("evidence_waits", reason=self.fault, error=str(error))
@@ -123,13 +123,13 @@ class Keeping:
             raise self.spool.refuse(upload, Code.EVIDENCE_UNSCANNED, facts) from None
         if not clean:
             raise self.spool.refuse(upload, Code.EVIDENCE_INFECTED, facts)
-        use = Use(
+        use = FileUsage(
             now_ms,
             upload.sha256,
             upload.subject,
             upload.unit,
             upload.size,
-            kind_of(path) or "",
+            detect_file_type(path) or "",
             upload.name,
         )
         self.store.put(upload.sha256, path)
@@ -138,7 +138,7 @@ class Keeping:
         self._cache_use(use)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
-    def _cache_use(self, use: Use) -> None:
+    def _cache_use(self, use: FileUsage) -> None:
         if use.id not in self.uses:
             self.uses[use.id] = use
             self._by_file.setdefault(use.sha256, []).append(use)

@@ -12,7 +12,7 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, Considered, Ranking
+from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, EligibilityFacts, Ranking
 from thidua.contracts import EventData, taken_by
 from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
@@ -33,7 +33,7 @@ _MAX_FINDINGS_BYTES: Final = 40_000
 _FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
 
 
-def determine(view: View[Cycle], subject: str) -> tuple[Own, ...]:
+def due_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
     """
     Return the eligibility events that are due in a cycle.
 
@@ -62,7 +62,7 @@ def determine(view: View[Cycle], subject: str) -> tuple[Own, ...]:
 
 
 def _new_eligibility_events(
-    considered: Considered, ranking: Ranking, registry: Registry, frame: Frame, judge: int
+    considered: EligibilityFacts, ranking: Ranking, registry: Registry, frame: Frame, judge: int
 ) -> Sequence[EventData]:
     """Compute eligibility under the given judge version and return its events, or none if the result is unchanged."""
     last = considered.determined
@@ -138,7 +138,7 @@ def _eligibility_row(
 
 
 def _evaluate_rules(
-    considered: Considered, registry: Registry, frame: Frame, unit: str, version: int
+    considered: EligibilityFacts, registry: Registry, frame: Frame, unit: str, version: int
 ) -> Iterator[b.Finding]:
     """Yield a finding for *unit* on each eligibility rule that the rulebook requires."""
     required = frame.rulebook.requirements if frame.rulebook is not None else Requirements()
@@ -163,7 +163,7 @@ def _evaluate_rules(
         yield _apply_exception(considered, unit, findings)
 
 
-def _apply_exception(considered: Considered, unit: str, finding: b.Finding) -> b.Finding:
+def _apply_exception(considered: EligibilityFacts, unit: str, finding: b.Finding) -> b.Finding:
     """Return *finding*, or a passing finding if the unit was granted an exception to the failed rule."""
     exception = considered.exceptions.get((unit, finding.rule))
     if finding.holds or exception is None:
@@ -173,7 +173,7 @@ def _apply_exception(considered: Considered, unit: str, finding: b.Finding) -> b
     )
 
 
-def _registration_finding(considered: Considered, unit: str) -> b.Finding:
+def _registration_finding(considered: EligibilityFacts, unit: str) -> b.Finding:
     registered = considered.registered.get(unit)
     if registered is None:
         return _failed_finding("registration", Fact.NOT_REGISTERED)
@@ -182,7 +182,7 @@ def _registration_finding(considered: Considered, unit: str) -> b.Finding:
     )
 
 
-def _pledge_finding(considered: Considered, unit: str, version: int) -> b.Finding:
+def _pledge_finding(considered: EligibilityFacts, unit: str, version: int) -> b.Finding:
     signature, pledge = considered.signatures.get(unit), considered.pledge
     if pledge is not None and unit in pledge.declined:
         return _failed_finding("pledge", Fact.DECLINED_PLEDGE, pledge.event)
@@ -198,14 +198,14 @@ def _pledge_finding(considered: Considered, unit: str, version: int) -> b.Findin
     )
 
 
-def _ranking_finding(considered: Considered, unit: str) -> b.Finding:
+def _ranking_finding(considered: EligibilityFacts, unit: str) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.ranks:
         return _failed_finding("ranking", NOT_RANKED, ranking.event if ranking else None)
     return _passed_finding("ranking", f"xếp hạng {ranking.ranks[unit]}", ranking.event)
 
 
-def _suspension_finding(considered: Considered, unit: str, *, strict: bool) -> b.Finding:
+def _suspension_finding(considered: EligibilityFacts, unit: str, *, strict: bool) -> b.Finding:
     suspended, lifted = considered.suspended.get(unit), considered.lifted.get(unit)
     if suspended is not None and strict:
         return _failed_finding(
@@ -221,7 +221,7 @@ def _suspension_finding(considered: Considered, unit: str, *, strict: bool) -> b
     return _passed_finding("not-suspended", "không bị tạm dừng xét")
 
 
-def _minimum_total_finding(considered: Considered, unit: str, minimum: Decimal) -> b.Finding:
+def _minimum_total_finding(considered: EligibilityFacts, unit: str, minimum: Decimal) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.totals:
         return _failed_finding("minimum-total", NOT_RANKED)

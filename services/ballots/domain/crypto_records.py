@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from services.ballots.domain.elections import Keys
+from services.ballots.domain.elections import KeyGenerationState
 from thidua.deciding import Refused
 from thidua.refusals import Code
 from thidua.voting import election as text
@@ -18,26 +18,26 @@ GROUP: Group = BELENIOS_2048
 
 
 @lru_cache(maxsize=32)
-def election_in(election: str) -> text.Election:
+def parse_election(election: str) -> text.Election:
     """Parse an election's logged text and prepare it for verifying many votes."""
     return text.read_election(election).prepared()
 
 
 @lru_cache(maxsize=256)
-def credential_of(election: str, vote: str) -> str:
+def verified_vote_credential(election: str, vote: str) -> str:
     """
     Verify every proof in an encrypted *vote* and return its credential, or raise BallotFaultError.
 
     This is the most expensive check (80 ms for the longest list). The result is cached for a vote that is
     judged again because the log has advanced.
     """
-    parsed_election = election_in(election)
+    parsed_election = parse_election(election)
     ballot = read_ballot(parsed_election, vote)
     check_ballot(parsed_election, ballot)
     return str(ballot.credential)
 
 
-def trustees_in(keys: Keys) -> Trustees:
+def verified_trustees(keys: KeyGenerationState) -> Trustees:
     """
     Return the trustees of a completed key generation, verifying every signature and proof again.
 
@@ -52,7 +52,7 @@ def _parse_trustees(trustees: str) -> Trustees:
     return read_trustees(GROUP, trustees)
 
 
-def ballot_fault(error: BallotFaultError) -> Refused:
+def invalid_ballot_refusal(error: BallotFaultError) -> Refused:
     """Convert a verification error to a refusal with the path and expected value, never a voter's choice."""
     facts = {"path": error.path, "expected": error.expected, "given": error.given}
     return Refused(Code.BALLOT_INVALID, facts)

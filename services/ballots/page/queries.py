@@ -5,7 +5,14 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.ballots.page.setup import BoxedVote, Looked, Running, Setup, Standing, Voter
+from services.ballots.page.setup import (
+    BallotSetup,
+    BoxedVote,
+    RunningBallot,
+    VoteLookup,
+    Voter,
+    VoteStatus,
+)
 from thidua.clock import local_day
 from thidua.deciding.state import registry_of
 from thidua.voting.group import BELENIOS_2048
@@ -27,7 +34,7 @@ _OFFICE_LABELS: Final = {
 }
 
 
-def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) -> Setup | None:
+def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) -> BallotSetup | None:
     """
     Return the public data of the secret ballot *name* in the cycle *subject*.
 
@@ -44,7 +51,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
     parameters = json.loads(fixed.election)
     registry = fold.registry(registry_of(subject))
     units: Sequence[str] = parameters["x_roll"]
-    return Setup(
+    return BallotSetup(
         subject=subject,
         ballot=name,
         matter=_question_labels(registry, subject, election.draft.about),
@@ -70,10 +77,12 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
     )
 
 
-def find_running(fold: Folded[Cycle]) -> list[Running]:
+def find_running_ballots(fold: Folded[Cycle]) -> list[RunningBallot]:
     """Return the secret ballots that accept registrations or votes, ignoring closed years."""
     return [
-        Running(subject, name, _question_labels(registry, subject, election.draft.about), state)
+        RunningBallot(
+            subject, name, _question_labels(registry, subject, election.draft.about), state
+        )
         for subject in fold.active()
         if not fold.cycle(subject).frame.closed
         for registry in [fold.registry(registry_of(subject))]
@@ -85,7 +94,7 @@ def find_running(fold: Folded[Cycle]) -> list[Running]:
 
 def find_vote(
     fold: Folded[Cycle], position: int, subject: str, name: str, tracker: str
-) -> Looked | None:
+) -> VoteLookup | None:
     """
     Look up the vote with *tracker* in the secret ballot *name*, or return ``None`` if there is no such ballot.
 
@@ -94,15 +103,15 @@ def find_vote(
     election = fold.cycle(subject).elections.get(name) if subject in fold.subjects() else None
     if election is None or election.fixed is None:
         return None
-    return Looked(election.fixed.fingerprint, position, _find_by_tracker(election, tracker))
+    return VoteLookup(election.fixed.fingerprint, position, _find_by_tracker(election, tracker))
 
 
 def _find_by_tracker(election: Election, tracker: str) -> BoxedVote | None:
     for unit, votes in election.votes.items():
         for vote in votes:
             if vote.tracker == tracker:
-                state_if_valid: Standing = "counts" if vote is votes[-1] else "replaced"
-                state: Standing = "void" if election.voided else state_if_valid
+                state_if_valid: VoteStatus = "counts" if vote is votes[-1] else "replaced"
+                state: VoteStatus = "void" if election.voided else state_if_valid
                 checked = tracker in election.checked
                 return BoxedVote(unit, vote.sequence, state, checked, vote.vote)
     return None

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections import Counter
 
-from services.ballots.domain.event_context import Matter
+from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.state import Ballot, Cycle
-from services.ballots.domain.voting import marks_fault, presided, roll_call_fault
+from services.ballots.domain.voting import check_marks, check_roll_call_open, find_presided_ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_hands_recorded(data: b.HandsRecorded, context: Matter, cycle: Cycle) -> Judgement:
+def judge_hands_recorded(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a recorded show of hands by the usual voting rules; it never replaces a vote that a member signed.
 
@@ -22,10 +22,10 @@ def judge_hands_recorded(data: b.HandsRecorded, context: Matter, cycle: Cycle) -
     """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})
-    ballot = presided(data.ballot, context, cycle)
+    ballot = find_presided_ballot(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    if refusal := roll_call_fault(ballot, context):
+    if refusal := check_roll_call_open(ballot, context):
         return refusal
     if ballot.conference is None:
         return state_fault(Fact.NO_HANDS_IN_WRITING, b.VoteCast.word())
@@ -36,7 +36,7 @@ def judge_hands_recorded(data: b.HandsRecorded, context: Matter, cycle: Cycle) -
     return _check_voters(data, ballot, cycle) or _check_raised_hands(data, ballot) or Recorded()
 
 
-def may_raise_hands(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
+def show_of_hands_voters(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
     """
     Return the units whose votes may be recorded by show of hands.
 
@@ -48,7 +48,7 @@ def may_raise_hands(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
 
 
 def _check_voters(data: b.HandsRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
-    allowed_voters = may_raise_hands(ballot, cycle)
+    allowed_voters = show_of_hands_voters(ballot, cycle)
     for unit in data.voters:
         if unit not in allowed_voters:
             answered = unit in ballot.votes or unit in ballot.written
@@ -66,7 +66,7 @@ def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None
         if refusal := _check_no_duplicates(hands):
             return refusal
     for voter, marks in data.votes().items():
-        if refusal := marks_fault(marks, voter, ballot):
+        if refusal := check_marks(marks, voter, ballot):
             return Refused(refusal.code, {**refusal.facts, "voter": voter})
     return None
 

@@ -7,8 +7,8 @@ from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from services.units.domain.ranking import adjustment_total
-from services.units.domain.table import check_points_range
-from services.units.domain.verified import check_scorable
+from services.units.domain.score_checks import check_scorable
+from services.units.domain.scoring_table import check_points_range
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion

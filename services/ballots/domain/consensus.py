@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.conference import ranking_fault
-from services.ballots.domain.council import quota_exceeded
-from services.ballots.domain.event_context import Matter, member_fault, title_of
-from services.ballots.domain.nominations import eligibility_fault
-from services.ballots.domain.opening import exclusion_fault, roll_of
-from services.ballots.domain.outcome import ranks_of
+from services.ballots.domain.conference import check_current_ranking
+from services.ballots.domain.council import quota_exceeded_refusal
+from services.ballots.domain.event_context import EventContext, check_membership, find_title
+from services.ballots.domain.nominations import check_eligibility
+from services.ballots.domain.opening import check_no_exclusive_title, voter_roll
+from services.ballots.domain.outcome import current_ranks
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
@@ -16,7 +16,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_title_agreed(data: b.TitleAgreed, context: Matter, cycle: Cycle) -> Judgement:
+def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a consensus on a title and derive a proposal for each unit, in ranking order.
 
@@ -26,16 +26,16 @@ def judge_title_agreed(data: b.TitleAgreed, context: Matter, cycle: Cycle) -> Ju
     conference = cycle.conferences.get(data.conference)
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
-    title = title_of(context, data.title)
+    title = find_title(context, data.title)
     if isinstance(title, Refused):
         return title
-    roll = roll_of(context, cycle)
+    roll = voter_roll(context, cycle)
     refusal = _check_conference(data, context, cycle, conference, roll) or _check_units(
         data, title, context, cycle
     )
     if refusal is not None:
         return refusal
-    ranks = ranks_of(cycle)
+    ranks = current_ranks(cycle)
     earlier_proposals = sum(proposal.title == data.title for proposal in cycle.proposals)
     ordered = sorted(data.units, key=lambda unit: (ranks[unit], unit))
     places = [ranks[unit] for unit in ordered]
@@ -55,7 +55,7 @@ def judge_title_agreed(data: b.TitleAgreed, context: Matter, cycle: Cycle) -> Ju
 
 def _check_conference(
     data: b.TitleAgreed,
-    context: Matter,
+    context: EventContext,
     cycle: Cycle,
     conference: Conference,
     roll: frozenset[str],
@@ -83,20 +83,20 @@ def _check_conference(
     if rulebook is not None and present < rulebook.voting.quorum.needed(len(roll)):
         needed = rulebook.voting.quorum.needed(len(roll))
         return Refused(Code.NO_QUORUM, {"present": present, "needed": needed})
-    return ranking_fault(conference.accepted or 0, cycle)
+    return check_current_ranking(conference.accepted or 0, cycle)
 
 
 def _check_units(
-    data: b.TitleAgreed, title: Title, context: Matter, cycle: Cycle
+    data: b.TitleAgreed, title: Title, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     """Check that the units are distinct, eligible members, fit the quota and are not in line for a conflicting title."""
     if len(set(data.units)) != len(data.units):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
     for unit in data.units:
         refusal = (
-            member_fault(context, unit)
-            or eligibility_fault(unit, data.title, context)
-            or exclusion_fault(unit, title, context, cycle)
+            check_membership(context, unit)
+            or check_eligibility(unit, data.title, context)
+            or check_no_exclusive_title(unit, title, context, cycle)
         )
         if refusal is not None:
             return refusal
@@ -110,5 +110,5 @@ def _check_units(
     return (
         None
         if quota is None or proposal_count <= quota
-        else quota_exceeded(data.title, quota, proposal_count)
+        else quota_exceeded_refusal(data.title, quota, proposal_count)
     )

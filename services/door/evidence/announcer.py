@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
-from services.door.admission import Admissible, NotAdmittedError
-from services.door.evidence.store import StoreAwayError, StoreFullError
+from services.door.admission import AuthenticatedEvent, NotAdmittedError
+from services.door.evidence.store import StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import event_of, taken_by
@@ -33,8 +33,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.door.door import Door
-    from services.door.evidence.signatures import Signatures
-    from services.door.evidence.store import Use
+    from services.door.evidence.signatures import SignatureReader
+    from services.door.evidence.store import FileUsage
     from thidua.log import Entry
     from thidua.signing import SigningKey
 
@@ -47,7 +47,7 @@ UseKey = tuple[str, str, str]
 """The subject, unit and file hash that identify one ``evidence-stored`` event."""
 
 
-class Announcing:
+class EvidenceAnnouncer:
     """
     The publisher of events for stored evidence files. It submits them in order, one at a time.
 
@@ -55,7 +55,9 @@ class Announcing:
     refusal codes.
     """
 
-    def __init__(self, door: Door, key: SigningKey, folder: Path, signatures: Signatures) -> None:
+    def __init__(
+        self, door: Door, key: SigningKey, folder: Path, signatures: SignatureReader
+    ) -> None:
         self._door = door
         self._key = key
         self._signatures = signatures
@@ -71,7 +73,7 @@ class Announcing:
         """Allow a refused file to be announced again, since the reason for the refusal may no longer apply."""
         self.refused.pop(key, None)
 
-    async def tick(self, uses: list[Use]) -> None:
+    async def tick(self, uses: list[FileUsage]) -> None:
         """Announce each of *uses* that is not yet in the log, stopping early if an event gets no decision."""
         await self._catch_up()
         todo = [u for u in uses if u.key not in self.recorded and u.key not in self.refused]
@@ -90,7 +92,7 @@ class Announcing:
                     return
                 await self._catch_up()
 
-    async def _announce(self, use: Use, kid: str) -> bool:
+    async def _announce(self, use: FileUsage, kid: str) -> bool:
         """Submit the event for one file and return whether it reached the log, which the next event depends on."""
         receipts = self._door.receipts
         seq, _, last = (await self._door.log.chain(f"units/{kid}")).partition(" ")
@@ -100,7 +102,7 @@ class Announcing:
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
         try:
             signatures = await asyncio.to_thread(self._signatures.inspect, use)
-        except (StoreAwayError, StoreFullError):
+        except (StoreUnavailableError, StoreFullError):
             # The storage task reports this error. The file is announced once it can be read again.
             return False
         states = None if signatures is None else tuple(signature.state for signature in signatures)
@@ -118,7 +120,7 @@ class Announcing:
         )
         event_hash = parse_jws(jws).hash
         if self._sent != event_hash:
-            event = Admissible(
+            event = AuthenticatedEvent(
                 hash=event_hash,
                 kid=kid,
                 jws=jws.encode(),

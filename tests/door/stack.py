@@ -61,7 +61,7 @@ REPORT: Final = "thidua.units.report-submitted.v1"
 
 
 @dataclass(slots=True)
-class House:
+class DoorStack:
     """A test stack: one log, an HTTP client for its gateway, and its publishers. ``now`` is the sandbox time."""
 
     server: RedisServer
@@ -185,9 +185,9 @@ def payload_of(jws: str) -> dict[str, Any]:
 
 
 @asynccontextmanager
-async def a_house(
+async def running_stack(
     folder: Path, *, origin: str, judges: tuple[str, ...] = (), **settings: Any
-) -> AsyncIterator[House]:
+) -> AsyncIterator[DoorStack]:
     """Start a new log on its own server, with a gateway that uses *settings* and the deciding services in *judges*."""
     with own_redis() as server:
         founding = plan(
@@ -207,10 +207,10 @@ async def a_house(
             transport = httpx.ASGITransport(app=app)
             http = httpx.AsyncClient(transport=transport, base_url="http://door", timeout=60)
             await stack.enter_async_context(http)
-            house = House(server, founding, http, redis, app)
+            house = DoorStack(server, founding, http, redis, app)
             for judge in judges:
-                await stack.enter_async_context(deciding(house, judge))
-            await stack.enter_async_context(alive(app))
+                await stack.enter_async_context(running_service(house, judge))
+            await stack.enter_async_context(running_app(app))
             root = Publisher(origin, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
             seq, last = (await house.log.chain(f"units/{founding.root_kid}")).split()
             root.heads["units"] = ChainHead(int(seq), last)
@@ -219,19 +219,19 @@ async def a_house(
 
 
 @asynccontextmanager
-async def deciding(house: House, service: str) -> AsyncIterator[None]:
+async def running_service(house: DoorStack, service: str) -> AsyncIterator[None]:
     """Run a deciding service for the duration of the block."""
     settings = BallotsSettings(
         origin=house.founding.origin,
         redis_url=SecretStr(house.server.url),
         signing_key=SecretStr(house.founding.services[service].to_pem().decode()),
     )
-    async with alive(APPS[service](settings)):
+    async with running_app(APPS[service](settings)):
         yield
 
 
 @asynccontextmanager
-async def alive(app: Any) -> AsyncIterator[None]:
+async def running_app(app: Any) -> AsyncIterator[None]:
     """Run an ASGI app's lifespan in a separate task for the duration of the block."""
     to_app: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
     from_app: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
@@ -247,7 +247,7 @@ async def alive(app: Any) -> AsyncIterator[None]:
         await asyncio.wait_for(task, PATIENCE)
 
 
-async def settle_a_year(house: House) -> None:
+async def play_until_cross_check(house: DoorStack) -> None:
     """
     Play the three-unit scenario up to the planning of the cross-check.
 
@@ -255,7 +255,7 @@ async def settle_a_year(house: House) -> None:
     """
     batch: list[tuple[str, str]] = []
     for line in _scenario_lines():
-        for wire_type, data in said_by(house, line):
+        for wire_type, data in events_for_line(house, line):
             before = payload_of(batch[-1][1])["type"] if batch else wire_type
             publisher_changed = batch and batch[-1][0] != line.publisher
             if publisher_changed or service_of(before) != service_of(wire_type):
@@ -291,7 +291,7 @@ def _copy_line(line: Line, when: Line, **data: Any) -> Line:
     return line.model_copy(update={"data": {**line.data, **data}, "time": when.time})
 
 
-def said_by(house: House, line: Line) -> list[tuple[str, dict[str, Any]]]:
+def events_for_line(house: DoorStack, line: Line) -> list[tuple[str, dict[str, Any]]]:
     """Return the events for a scenario line. Registering a unit also registers its key."""
     events = [(line.type, line.data)]
     if line.type == UNIT_REGISTERED:
@@ -301,7 +301,7 @@ def said_by(house: House, line: Line) -> list[tuple[str, dict[str, Any]]]:
     return events
 
 
-async def _flush(house: House, batch: list[tuple[str, str]]) -> None:
+async def _flush(house: DoorStack, batch: list[tuple[str, str]]) -> None:
     moment, house.now = house.now, None
     response = await house.post(json.dumps([jws for _, jws in batch]))
     house.now = moment
