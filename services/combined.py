@@ -20,7 +20,7 @@ class ReportingMetrics(ProjectorMetrics, ArchiveMetrics):
 def create_app(settings: ReportingSettings | None = None) -> FastAPI:
     """Create the app that runs projector, archive and portal in one process. *settings* default to the environment."""
     settings = settings or ReportingSettings.from_environment()
-    side, engine = LogSide.of(settings, "reporting"), engine_of(settings)
+    side, engine = LogSide.from_settings(settings, "reporting"), engine_of(settings)
     metrics = ReportingMetrics()
     metrics.watch_disk(settings.disks)
     projecting = Projecting(side, engine, settings.archive_dir, metrics)

@@ -37,7 +37,11 @@ POLL_SECONDS: Final = 0.5
 def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
     """Create the app of the standalone archive process, which runs the write gate and only reads the read models."""
     settings = settings or ReportingSettings.from_environment()
-    side, engine, metrics = LogSide.of(settings, "archive"), engine_of(settings), ArchiveMetrics()
+    side, engine, metrics = (
+        LogSide.from_settings(settings, "archive"),
+        engine_of(settings),
+        ArchiveMetrics(),
+    )
     metrics.watch_disk(settings.disks)
     sealed = Sealed(side, engine, settings, metrics)
     return FollowingProcess("archive", side, engine, (sealed,), metrics).app()

@@ -143,7 +143,7 @@ class Cosigning(Asking):
             except ArchiveFaultError as error:
                 log.warning("witness_signed_wrongly", witness=name, reason=str(error))
         if cosigned != checkpoint:
-            await asyncio.to_thread(self._writer_archive.cosigned, cosigned)
+            await asyncio.to_thread(self._writer_archive.store_cosigned, cosigned)
         quorum = self.policy.check(cosigned)
         level = log.info if quorum.reached else log.warning
         level(

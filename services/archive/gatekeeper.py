@@ -116,14 +116,18 @@ class Gatekeeper:
             or (await self.log.outline()).fault()
         )
         if reason is None:
-            await asyncio.to_thread(self.archive.note, run_id, is_open=True, reason=None)
+            await asyncio.to_thread(
+                self.archive.store_gate_state, run_id, is_open=True, reason=None
+            )
             await self.log.open_gate(run_id)
             log.info("gate_opened", run_id=run_id, sealed=self.archive.position)
             return True
         await self.log.open_gate(CLOSED)
         stored_gate = self.archive.gate()
         if (stored_gate.run_id, stored_gate.is_open, stored_gate.reason) != (run_id, False, reason):
-            await asyncio.to_thread(self.archive.note, run_id, is_open=False, reason=reason)
+            await asyncio.to_thread(
+                self.archive.store_gate_state, run_id, is_open=False, reason=reason
+            )
             log.critical("gate_stays_closed", run_id=run_id, reason=reason)
         return False
 
@@ -159,7 +163,7 @@ class Gatekeeper:
         # The full comparison then reports the position.
         return not mismatch or await self.compare_and_open((await self.log.gate()).run_id)
 
-    async def keep(self, *, every: float = 0.5) -> None:
+    async def run(self, *, every: float = 0.5) -> None:
         """Check, patrol and trim periodically until cancelled, continuing while Redis is unreachable."""
         while True:
             try:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from thidua.tlog.tiles import TileFolder
 
 FILE: Final = "sealed-state.sqlite3"
-EVERY: Final = 1_000
+SAVE_INTERVAL: Final = 1_000
 """The number of entries between saves of the state, and so the most that a killed writer has to read again."""
 _FORMAT: Final = 1
 _ID_BYTES: Final = 10
@@ -74,9 +74,9 @@ class SealedState:
         self._saved_position = authentic.position
         authentic.ids = self
 
-    def keep(self, authentic: Authenticity, tree: bytes, *, at_once: bool = False) -> None:
+    def save(self, authentic: Authenticity, tree: bytes, *, at_once: bool = False) -> None:
         """Save the state of *authentic*, if *at_once* is set or enough entries have passed. *tree* is the current root hash."""
-        if authentic.position - self._saved_position < (1 if at_once else EVERY):
+        if authentic.position - self._saved_position < (1 if at_once else SAVE_INTERVAL):
             return
         with _sqlite_errors_as_os_errors(), self._open() as connection:
             connection.executemany(

@@ -104,7 +104,7 @@ class Sealing:
             await asyncio.sleep(STANDBY_SECONDS)
             with suppress(RedisError, OSError):
                 await self.begin()
-        await self._gatekeeper.keep()
+        await self._gatekeeper.run()
 
     async def _seal_batch(self, entries: list[RawEntry]) -> None:
         """

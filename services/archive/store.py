@@ -190,7 +190,7 @@ class Archive(SealedLog):
         with self._thread_lock:
             if self._writer is not None:
                 with suppress(OSError):
-                    self._state.keep(self._authentic, self._status.root, at_once=True)
+                    self._state.save(self._authentic, self._status.root, at_once=True)
             self._state.close()
             self._writer = None
             if self._lock_descriptor is not None:
@@ -218,7 +218,7 @@ class Archive(SealedLog):
                     writer.add(verified)
                     self._sign_checkpoint(writer)
                 if fault is None:
-                    self._state.keep(self._authentic, self._status.root)
+                    self._state.save(self._authentic, self._status.root)
             except (OSError, ArchiveFaultError, ArchiveUnreadableError):
                 # Memory and disk may differ now: reload the state from disk.
                 self._load_from_disk()
@@ -231,7 +231,7 @@ class Archive(SealedLog):
                 log.critical("archive_alarm", position=self.position + 1, reason=str(fault))
                 raise fault
 
-    def note(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
+    def store_gate_state(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
         """Store the write gate's state after a comparison of log and archive."""
         with self._thread_lock:
             self._set_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
@@ -240,7 +240,7 @@ class Archive(SealedLog):
         """Return the error that an operator must investigate before the write gate can reopen, or ``None``."""
         return self._gate.alarm
 
-    def cosigned(self, checkpoint: Checkpoint) -> None:
+    def store_cosigned(self, checkpoint: Checkpoint) -> None:
         """Store one of this archive's checkpoints with its additional cosignatures."""
         with self._thread_lock:
             raw = checkpoint.note.encode()
@@ -299,11 +299,11 @@ class Archive(SealedLog):
         for position, raw in files.entries(authentic.position):
             authentic.take(read_entry(position, raw), signatures=False)
             if position % _STARTUP_SAVE_INTERVAL == 0:
-                self._state.keep(authentic, files.root(position))
+                self._state.save(authentic, files.root(position))
         self._authentic = authentic
         self._writer = writer
         self._status = Status(size, writer.root())
-        self._state.keep(authentic, self._status.root)
+        self._state.save(authentic, self._status.root)
 
     def _set_gate_state(self, gate: GateState) -> None:
         self._gate = gate

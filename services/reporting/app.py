@@ -34,7 +34,7 @@ def create_projector(settings: ReadingSettings | None = None) -> FastAPI:
     """Create the app of the standalone projector process, which reads the archive and holds no key."""
     settings = settings or ReadingSettings.from_environment()
     side, engine, metrics = (
-        LogSide.of(settings, "projector"),
+        LogSide.from_settings(settings, "projector"),
         engine_of(settings),
         ProjectorMetrics(),
     )

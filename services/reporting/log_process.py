@@ -52,7 +52,7 @@ class LogSide:
     tracing: Tracing | None = None
 
     @classmethod
-    def of(cls, settings: Settings, who: str) -> Self:
+    def from_settings(cls, settings: Settings, who: str) -> Self:
         """Create the connections from *settings*. *who* is the process's client name in Redis."""
         url, names = settings.redis_url.get_secret_value(), Names(settings.partition)
         log = RedisLog(new_client(url), names)

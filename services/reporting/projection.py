@@ -40,8 +40,8 @@ class Projection:
         self.tables = tables
         self.steps: dict[type[EventData], Step] = {}
         self.fillers: set[type[EventData]] = set()
-        self.steps_of_all: list[Step] = []
-        self.steps_of_refused: list[Step] = []
+        self.handlers_for_all: list[Step] = []
+        self.handlers_for_refused: list[Step] = []
 
     def on(
         self, *kinds: type[D], fills: bool = True
@@ -52,24 +52,24 @@ class Projection:
         Pass ``fills=False`` if handling such an event may leave the read model empty.
         """
 
-        def register(step: Callable[[ProjectedEntry, D, Rows], None]) -> None:
+        def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
             for kind in kinds:
                 if kind in self.steps:
                     msg = f"{self.name} projects {kind.__name__} twice"
                     raise TypeError(msg)
-                self.steps[kind] = step
+                self.steps[kind] = handler
                 if fills:
                     self.fillers.add(kind)
 
         return register
 
-    def on_all(self, step: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
+    def on_all(self, handler: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
         """Register the decorated function as a handler for every log entry, including refused ones."""
-        self.steps_of_all.append(step)
+        self.handlers_for_all.append(handler)
 
-    def on_refused(self, step: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
+    def on_refused(self, handler: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
         """Register the decorated function as a handler for every refused log entry."""
-        self.steps_of_refused.append(step)
+        self.handlers_for_refused.append(handler)
 
 
 class Plan:
@@ -78,13 +78,15 @@ class Plan:
     def __init__(self, projections: Iterable[Projection]) -> None:
         self.projections = tuple(projections)
         self.tables = tuple(table for p in self.projections for table in p.tables)
-        self._steps_for_all = tuple(step for p in self.projections for step in p.steps_of_all)
-        self._steps_for_refused = self._steps_for_all + tuple(
-            step for p in self.projections for step in p.steps_of_refused
+        self._handlers_for_all = tuple(
+            handler for p in self.projections for handler in p.handlers_for_all
+        )
+        self._handlers_for_refused = self._handlers_for_all + tuple(
+            handler for p in self.projections for handler in p.handlers_for_refused
         )
         kinds = {kind for p in self.projections for kind in p.steps}
-        self._steps: Mapping[type, tuple[Step, ...]] = {
-            kind: self._steps_for_all
+        self._handlers: Mapping[type, tuple[Step, ...]] = {
+            kind: self._handlers_for_all
             + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
             for kind in kinds
         }
@@ -92,12 +94,12 @@ class Plan:
     def project(self, entry: ProjectedEntry, rows: Rows) -> None:
         """Update all read models with *entry*."""
         data, is_recorded = entry.data, entry.outcome == "recorded"
-        for step in (
-            self._steps.get(type(data), self._steps_for_all)
+        for handler in (
+            self._handlers.get(type(data), self._handlers_for_all)
             if is_recorded
-            else self._steps_for_refused
+            else self._handlers_for_refused
         ):
-            step(entry, data, rows)
+            handler(entry, data, rows)
 
     def project_batch(self, entries: Iterable[ProjectedEntry], rows: Rows) -> None:
         """

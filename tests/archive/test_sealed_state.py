@@ -95,7 +95,7 @@ def test_an_id_that_was_used_before_the_start_is_still_used(tmp_path: Path, log:
 def test_a_writer_that_was_killed_has_the_next_one_read_the_last_entries_alone(
     tmp_path: Path, log: SignedLog, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(sealed_state, "EVERY", 170)
+    monkeypatch.setattr(sealed_state, "SAVE_INTERVAL", 170)
     killed, _ = started(tmp_path, log)
     for begins in range(0, SEALED, 50):
         killed.seal(list(enumerate(log.entries[begins : begins + 50], begins + 1)))
