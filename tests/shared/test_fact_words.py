@@ -193,7 +193,7 @@ def test_what_stands_on_the_wire_stays_as_the_judge_said_it() -> None:
         "Việc này chỉ thực hiện được với điều kiện: niêm phong hòm phiếu."
     )
     assert told["detail_en"] == (
-        "At present: the box is not sealed. This is possible only on the condition: box sealed."
+        "Current state: the box is not sealed. Required condition: box sealed."
     )
 
 

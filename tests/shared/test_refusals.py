@@ -106,8 +106,8 @@ def test_every_fault_of_a_form_is_told_where_it_is_in_both_languages() -> None:
         "“/data/*” không có trong mẫu; “/data/rank” không hợp lệ (is_instance_of)."
     )
     assert told["detail_en"] == (
-        "“/data/delegate” should be a text; “/data/role_vi” is missing; "
-        "“/data/*” is no member of the schema; “/data/rank” is not valid (is_instance_of)."
+        "“/data/delegate” should be a string; “/data/role_vi” is missing; "
+        "“/data/*” is not a field of the schema; “/data/rank” is not valid (is_instance_of)."
     )
     assert told["path"] == "/data/delegate"
     alone = problem(Code.SCHEMA_INVALID, {"path": "/data/absent", "expected": ["HGI", "CBA"]})

@@ -1,4 +1,4 @@
-"""Refusals: every code, the facts beside it, and the words that tell them to people."""
+"""Refusal codes for rejected events, the facts that accompany them, and their user-facing messages."""
 
 from thidua.refusals.catalogue import CATALOGUE, ELSEWHERE, Code, Refusal, Stage, Words, problem
 

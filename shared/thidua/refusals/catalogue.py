@@ -1,8 +1,8 @@
 """
-The refusal catalogue: every reason for which an event is not accepted, in Vietnamese and English.
+The refusal catalogue: every reason for rejecting an event, with its Vietnamese and English messages.
 
-Codes are permanent on the wire. What a judge says is a code and facts; the words are made here,
-at the border, so that a better wording never changes a log.
+Codes are permanent on the wire. A judge (decider) returns only a code and facts; the messages are rendered
+here when a refusal is reported, so rewording one never changes a log.
 """
 
 from __future__ import annotations
@@ -25,20 +25,20 @@ if TYPE_CHECKING:
 
 
 class Stage(StrEnum):
-    """How far an event came before it was refused, and so what the log keeps of it."""
+    """The processing stage at which an event was refused, which determines what the log stores about it."""
 
     ANSWERED = "answered"
-    """Answered only: the event stays out of the log and does not use its ``seq``."""
+    """Reported to the sender only: the event is not logged and does not consume its ``seq``."""
     FILE = "file"
-    """Answered about a file of evidence or a draft; there is no event."""
+    """A refusal of an evidence file or a draft; no event is involved."""
     FORM = "form"
-    """Stands in the log as said (hash and fault paths, never values)."""
+    """Failed schema validation: the log stores the event's hash and the error paths, never the values."""
     RULE = "rule"
-    """Stands in the log with its signed bytes and the reason."""
+    """Broke a business rule: the log stores the event's signed bytes and the reason."""
 
 
 class Code(StrEnum):
-    """Name of a refusal; permanent once published."""
+    """The identifier of a reason for refusing an event; permanent once published."""
 
     JWS_MALFORMED = "JWS_MALFORMED"
     TOO_LARGE = "TOO_LARGE"
@@ -150,7 +150,7 @@ class Code(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Words:
-    """A refusal put into words with its facts filled in."""
+    """The title, detail and suggested fix of a refusal in both languages, with its facts filled in."""
 
     title_vi: str
     title_en: str
@@ -163,11 +163,10 @@ class Words:
 @dataclass(frozen=True, slots=True)
 class Refusal:
     """
-    One refusal: its HTTP status, whether the same bytes may succeed later, and its texts.
+    A catalogue entry: a refusal's HTTP status, whether a retry of the same bytes may succeed, and its messages.
 
-    Everything that stands in the log as refused is answered with 422; the code says why.
-
-    ``detail_*`` and ``fix_*`` are templates over ``facts``, the names a judge should give.
+    Every refusal that is stored in the log has status 422; the code gives the reason. ``detail_*`` and
+    ``fix_*`` are templates whose placeholders are listed in ``facts``, the values a judge should supply.
     """
 
     code: Code
@@ -189,13 +188,13 @@ class Refusal:
         terms: Terms = CLUSTER,
     ) -> Words:
         """
-        The texts with *facts* filled in; a missing fact leaves a dash, nothing ever raises.
+        Render the refusal's messages with *facts* filled in; a missing fact becomes a dash and never raises.
 
-        A fact that is no name is put into words (:mod:`thidua.refusals.fact_words`), in Vietnamese with its days as
-        documents write them. *called* gives what a name or a day is called where the texts are read, *terms* are those of
-        the cluster that it is about.
+        Facts other than names are translated (:mod:`thidua.refusals.fact_words`), and the Vietnamese text
+        formats dates as official documents do. *called* maps a name or date to its display form. *terms* is
+        the terminology of the cluster concerned.
         """
-        quoted = _quoted(self.detail_vi)
+        quoted = _quoted_placeholders(self.detail_vi)
 
         def called_vi(text: str) -> str:
             return in_document_form(text) or called(text)
@@ -204,12 +203,14 @@ class Refusal:
         en: dict[str, str] = {}
         for name in self.facts:
             fact = facts.get(name, facts.get(ELSEWHERE.get(name, "")))
-            vi[name], en[name] = _said("" if name in quoted else name, fact, called, terms)
+            vi[name], en[name] = _translate_fact(
+                "" if name in quoted else name, fact, called, terms
+            )
             if name not in quoted:
                 limit = in_document_form(str(fact), limit=True) if name == "deadline" else None
-                vi[name] = limit or _said(name, fact, called_vi, terms).vi
+                vi[name] = limit or _translate_fact(name, fact, called_vi, terms).vi
         vi["faults"], en["faults"] = faults_in(
-            facts, lambda fact: _said("", fact, called, terms).vi
+            facts, lambda fact: _translate_fact("", fact, called, terms).vi
         )
         return Words(
             title_vi=terms.say(self.title_vi),
@@ -221,50 +222,50 @@ class Refusal:
         )
 
 
-_LONGEST_FACT: Final = 200
+_MAX_FACT_LENGTH: Final = 200
 _MISSING: Final = "—"
-_NAME: Final = re.compile(r"“\{(\w+)\}”")
+_QUOTED_PLACEHOLDER: Final = re.compile(r"“\{(\w+)\}”")
 ELSEWHERE: Final = {"fault": "needed", "other": "holds"}
-"""Facts that some refusals have under another name; what stands in a log keeps its names."""
+"""Alternative names under which some refusals store a fact; names already in a log cannot be changed."""
 
 
 @lru_cache(maxsize=256)
-def _quoted(template: str) -> frozenset[str]:
-    """The facts in quotation marks: names and values that stand as they were given."""
-    return frozenset(_NAME.findall(template))
+def _quoted_placeholders(template: str) -> frozenset[str]:
+    """Return the placeholders that *template* puts in quotation marks; their values are shown untranslated."""
+    return frozenset(_QUOTED_PLACEHOLDER.findall(template))
 
 
-def _shown(fact: object) -> str:
+def _format_fact(fact: object) -> str:
     if fact is None:
         return _MISSING
     if isinstance(fact, (list, tuple, set, frozenset)):
-        parts = [_shown(part) for part in fact]
-        return _cut(", ".join(sorted(parts) if isinstance(fact, (set, frozenset)) else parts))
-    return _cut(str(fact))
+        parts = [_format_fact(part) for part in fact]
+        return _sanitise(", ".join(sorted(parts) if isinstance(fact, (set, frozenset)) else parts))
+    return _sanitise(str(fact))
 
 
-def _said(name: str, fact: object, called: Callable[[str], str], terms: Terms) -> Said:
-    """A fact in words, as a name when *name* is empty."""
+def _translate_fact(name: str, fact: object, called: Callable[[str], str], terms: Terms) -> Said:
+    """Render a refusal fact in both languages; if *name* is empty, treat the value as a name and do not translate it."""
     if fact is None:
         return Said(_MISSING, _MISSING)
     if isinstance(fact, (list, tuple, set, frozenset)):
-        parts = [_said(name, part, called, terms) for part in fact]
+        parts = [_translate_fact(name, part, called, terms) for part in fact]
         if isinstance(fact, (set, frozenset)):
             parts.sort()
         if name and not parts:
-            return _said(name, "", called, terms)
+            return _translate_fact(name, "", called, terms)
         vi, en = (", ".join(text) for text in ([p.vi for p in parts], [p.en for p in parts]))
-        return Said(_cut(vi), _cut(en))
-    text = _cut(str(fact))
+        return Said(_sanitise(vi), _sanitise(en))
+    text = _sanitise(str(fact))
     words = said(name, text, called, terms) if name else None
-    plain = _cut(called(text)) if isinstance(fact, str) else text
+    plain = _sanitise(called(text)) if isinstance(fact, str) else text
     return words or Said(plain, plain)
 
 
-def _cut(text: str) -> str:
-    # Facts may quote what a stranger sent: no control characters, no endless text.
-    clean = "".join(char if char.isprintable() else " " for char in text[: _LONGEST_FACT + 1])
-    return clean if len(clean) <= _LONGEST_FACT else f"{clean[: _LONGEST_FACT - 1]}…"
+def _sanitise(text: str) -> str:
+    # Facts may quote untrusted input, so remove control characters and limit the length.
+    clean = "".join(char if char.isprintable() else " " for char in text[: _MAX_FACT_LENGTH + 1])
+    return clean if len(clean) <= _MAX_FACT_LENGTH else f"{clean[: _MAX_FACT_LENGTH - 1]}…"
 
 
 def problem(
@@ -279,12 +280,12 @@ def problem(
     terms: Terms = CLUSTER,
 ) -> dict[str, Any]:
     """
-    The RFC 9457 problem document for *code*.
+    Return the RFC 9457 problem document for the refusal *code*.
 
-    All members are always present, ``null`` where nothing is known.
-
-    *path* is a JSON pointer into the event, *rule* the article the refusal rests on, *event* the
-    event hash, *terms* are those of the cluster that it is about. ``facts`` repeats the facts for machines (``expected_seq`` of ``CHAIN_EXPECTED``).
+    All fields are always present, and ``null`` if unknown. *path* is a JSON pointer into the event, *rule*
+    the article on which the refusal is based, *event* the event hash, and *terms* the terminology of the
+    cluster concerned. The ``facts`` field repeats the facts in machine-readable form (such as
+    ``expected_seq`` of ``CHAIN_EXPECTED``).
     """
     facts = dict(facts or {})
     refusal = CATALOGUE[code]
@@ -302,28 +303,30 @@ def problem(
         "detail_vi": words.detail_vi,
         "title_en": words.title_en,
         "detail_en": words.detail_en,
-        "path": path if path is not None else _text(facts.get("path")),
-        "given": _text(given if given is not None else facts.get("given")),
-        "expected": _text(expected if expected is not None else facts.get("expected")),
+        "path": path if path is not None else _format_optional_fact(facts.get("path")),
+        "given": _format_optional_fact(given if given is not None else facts.get("given")),
+        "expected": _format_optional_fact(
+            expected if expected is not None else facts.get("expected")
+        ),
         "fix_vi": words.fix_vi,
         "fix_en": words.fix_en,
         "retryable": refusal.retryable,
-        "rule": rule if rule is not None else _text(facts.get("rule")),
+        "rule": rule if rule is not None else _format_optional_fact(facts.get("rule")),
         "event": event,
-        "facts": {name: _plain(fact) for name, fact in facts.items()},
+        "facts": {name: _to_json_value(fact) for name, fact in facts.items()},
     }
 
 
-def _text(fact: object) -> str | None:
-    return None if fact is None else _shown(fact)
+def _format_optional_fact(fact: object) -> str | None:
+    return None if fact is None else _format_fact(fact)
 
 
-def _plain(fact: object) -> str | int | bool | list[Any] | None:
+def _to_json_value(fact: object) -> str | int | bool | list[Any] | None:
     if fact is None or isinstance(fact, (bool, int)):
         return fact
     if isinstance(fact, (list, tuple)):
-        return [_plain(part) for part in fact]
-    return _shown(fact)
+        return [_to_json_value(part) for part in fact]
+    return _format_fact(fact)
 
 
 def _refusal(
@@ -339,7 +342,7 @@ def _refusal(
 
 
 _ROWS: Final = (
-    # Answered only.
+    # Reported to the sender only, not logged.
     _refusal(
         Code.JWS_MALFORMED,
         Stage.ANSWERED,
@@ -371,7 +374,7 @@ _ROWS: Final = (
         en=(
             "The message is too large",
             "Its size is {given}; allowed: {expected}.",
-            "Send fewer events at once; upload files as evidence, the event names them by hash only.",
+            "Send fewer events at once; upload files as evidence and refer to them by hash in the event.",
         ),
     ),
     _refusal(
@@ -388,7 +391,7 @@ _ROWS: Final = (
         en=(
             "The content is not valid JSON",
             "Expected: {expected}. Given: {given}.",
-            'Check it with a JSON tool; use UTF-8. Write a decimal number as a text, such as "57.5".',
+            'Check it with a JSON tool; use UTF-8. Write a decimal number as a string, such as "57.5".',
         ),
     ),
     _refusal(
@@ -402,8 +405,8 @@ _ROWS: Final = (
             "Giữ lại một trường và ký lại.",
         ),
         en=(
-            "A member is written twice",
-            "The member “{path}” occurs more than once in one object.",
+            "A field appears twice",
+            "The field “{path}” occurs more than once in one object.",
             "Keep one of them and sign again.",
         ),
     ),
@@ -437,7 +440,7 @@ _ROWS: Final = (
         en=(
             "The signature header is wrong",
             "Expected: {expected}. Given: {given}.",
-            "The header has exactly alg, kid and typ “thidua-event+jws”.",
+            "The header must have exactly alg, kid and typ “thidua-event+jws”.",
         ),
     ),
     _refusal(
@@ -453,8 +456,8 @@ _ROWS: Final = (
             "Kiểm tra mã truy cập hoặc chứng thư máy khách do người vận hành cấp rồi gửi lại đúng nội dung này.",
         ),
         en=(
-            "The client did not prove who it is",
-            "Beside the signature, an event of “{publisher}” needs: {expected}.",
+            "The client is not authenticated",
+            "In addition to the signature, an event of “{publisher}” needs: {expected}.",
             "Check the token or the client certificate the operator gave you and send the same event again.",
         ),
     ),
@@ -502,7 +505,7 @@ _ROWS: Final = (
             "Chuyển bản soạn cho người giữ khóa ký của đơn vị, hoặc nhờ người đó đăng ký cho mình một khóa ký.",
         ),
         en=(
-            "This key prepares and does not sign",
+            "This key can prepare drafts but cannot sign",
             "Key “{kid}” is for uploading files and for handing drafts to whoever signs.",
             "Hand the draft to a holder of a signing key of the unit, or have them register a signing key for you.",
         ),
@@ -520,9 +523,9 @@ _ROWS: Final = (
             "Ký đúng các byte sẽ gửi bằng đúng khóa. Với ES256: r và s (64 byte), s ở nửa dưới.",
         ),
         en=(
-            "The signature does not hold",
+            "The signature is invalid",
             "The signature does not match key “{kid}”. Expected: {expected}. Given: {given}.",
-            "Sign the very bytes you send with that key. For ES256: r and s in 64 bytes, low s.",
+            "Sign the exact bytes you send with that key. For ES256: r and s in 64 bytes, low s.",
         ),
     ),
     _refusal(
@@ -571,9 +574,9 @@ _ROWS: Final = (
             "Dùng loại sự kiện có trong danh mục, dạng thidua.<phần việc>.<tên>.v<số>.",
         ),
         en=(
-            "No service takes this event type",
+            "No service accepts this event type",
             "The type “{given}” belongs to no service.",
-            "Use a type of the catalogue, of the form thidua.<service>.<name>.v<n>.",
+            "Use a type from the catalogue, of the form thidua.<service>.<name>.v<n>.",
         ),
     ),
     _refusal(
@@ -589,9 +592,9 @@ _ROWS: Final = (
             "Sửa trường này theo mẫu CloudEvents của danh mục và ký lại.",
         ),
         en=(
-            "The event's envelope is not right",
-            "Member “{path}”: expected {expected}; given {given}.",
-            "Correct the member after the CloudEvents model of the catalogue and sign again.",
+            "The event's envelope is invalid",
+            "Field “{path}”: expected {expected}; given {given}.",
+            "Correct the field to match the CloudEvents model in the catalogue and sign again.",
         ),
     ),
     _refusal(
@@ -609,7 +612,7 @@ _ROWS: Final = (
             "Nếu số đã đúng, ghi lại prev như trên và ký lại; nếu không, gửi các sự kiện còn thiếu trước.",
         ),
         en=(
-            "It is not this event's turn",
+            "The event is out of sequence",
             "Key “{kid}”: number {expected_seq} after {expected_prev} is next; given {given_seq}.",
             "If the number is right, set prev as above and sign again; otherwise send the missing events first.",
         ),
@@ -627,9 +630,9 @@ _ROWS: Final = (
             "Lấy số tiếp theo từ sổ và ký lại. Mỗi hệ thống dùng một khóa riêng.",
         ),
         en=(
-            "The number was used for another event",
+            "The sequence number was used for another event",
             "Number {seq} of key “{kid}” is another event, at position {recorded_position}.",
-            "Ask the log for the next number and sign again. Give each system a key of its own.",
+            "Fetch the next sequence number and sign again. Give each system a key of its own.",
         ),
     ),
     _refusal(
@@ -645,7 +648,7 @@ _ROWS: Final = (
         ),
         en=(
             "The sandbox clock would go backward",
-            "The event's time should be: {expected}. The event says {given}.",
+            "The event's time should be: {expected}. Given: {given}.",
             "Send the events in order of time.",
         ),
     ),
@@ -662,7 +665,7 @@ _ROWS: Final = (
         ),
         en=(
             "Writing is not possible just now",
-            "The event was not taken.",
+            "The event was not accepted.",
             "Send the same event again in {seconds} seconds.",
         ),
     ),
@@ -679,7 +682,7 @@ _ROWS: Final = (
         ),
         en=(
             "Too many requests",
-            "The event was not taken: more were sent than is allowed.",
+            "The event was not accepted: the rate limit was exceeded.",
             "Send the same event again in {seconds} seconds.",
         ),
     ),
@@ -695,8 +698,8 @@ _ROWS: Final = (
             "Hãy gửi lại đúng nội dung này sau {seconds} giây.",
         ),
         en=(
-            "The log is being compared",
-            "The log is closed while it is compared with its archive. The event was not taken.",
+            "The log is being checked against its archive",
+            "The log is closed while it is compared with its archive. The event was not accepted.",
             "Send the same event again in {seconds} seconds.",
         ),
     ),
@@ -730,7 +733,7 @@ _ROWS: Final = (
         en=(
             "There is no receipt yet",
             "There is no receipt for the event “{given}”.",
-            "If it was sent just now, ask again in a few seconds; otherwise send it again.",
+            "If it was sent just now, try again in a few seconds; otherwise send it again.",
         ),
     ),
     _refusal(
@@ -764,7 +767,7 @@ _ROWS: Final = (
         en=(
             "A parameter of the request is wrong",
             "The parameter “{path}” should be: {expected}. Given: {given}.",
-            "Correct it as /v1/openapi.json says and ask again.",
+            "Correct it according to /v1/openapi.json and repeat the request.",
         ),
     ),
     _refusal(
@@ -779,8 +782,8 @@ _ROWS: Final = (
             "Dùng {expected}.",
         ),
         en=(
-            "The method is not used here",
-            "This address does not take {given}.",
+            "The method is not allowed",
+            "This address does not accept {given}.",
             "Use {expected}.",
         ),
     ),
@@ -796,12 +799,12 @@ _ROWS: Final = (
             "Gửi lại đúng nội dung này, hoặc chia thành nhiều lần gửi nhỏ hơn.",
         ),
         en=(
-            "The request came too slowly",
-            "It was not whole after {seconds} seconds; nothing of it was taken.",
-            "Send the same again, or in smaller requests.",
+            "The request timed out",
+            "It was still incomplete after {seconds} seconds; none of it was accepted.",
+            "Send it again, or split it into smaller requests.",
         ),
     ),
-    # Files of evidence: answered beside the log.
+    # Evidence files: reported to the sender, not logged.
     _refusal(
         Code.UPLOAD_INVALID,
         Stage.FILE,
@@ -815,7 +818,7 @@ _ROWS: Final = (
         ),
         en=(
             "The upload request is malformed",
-            "“{path}” is not right; expected: {expected}.",
+            "“{path}” is invalid; expected: {expected}.",
             "Correct it and send the request again.",
         ),
     ),
@@ -832,8 +835,8 @@ _ROWS: Final = (
         ),
         en=(
             "The statement has expired, or lasts too long",
-            "Its limit is {given}; expected: {expected}.",
-            "See to your computer's clock and send it again; what was uploaded is kept.",
+            "Its expiry is {given}; expected: {expected}.",
+            "Check your computer's clock and send it again; the uploaded data is kept.",
         ),
     ),
     _refusal(
@@ -848,8 +851,8 @@ _ROWS: Final = (
             "Kiểm tra mã đơn vị, mã cụm và năm.",
         ),
         en=(
-            "The unit cannot put files into this cycle",
-            "Unit “{unit}” is no member of the cluster of “{subject}”.",
+            "The unit cannot upload files to this cycle",
+            "Unit “{unit}” is not a member of the cluster of “{subject}”.",
             "Check the codes of unit and cluster, and the year.",
         ),
     ),
@@ -864,7 +867,7 @@ _ROWS: Final = (
             "Chỉ đơn vị trong cụm và cơ quan chủ trì cụm tải được tệp.",
         ),
         en=(
-            "This file is not for you",
+            "You do not have access to this file",
             "“{given}” is neither a member of the file's cluster nor its authority.",
             "Only the cluster's members and the authority may fetch a file.",
         ),
@@ -882,9 +885,9 @@ _ROWS: Final = (
             "Hỏi vị trí bằng HEAD rồi gửi tiếp từ đó.",
         ),
         en=(
-            "The upload goes on elsewhere",
+            "The upload offset does not match",
             "The server has {expected} bytes; the request begins at {given}.",
-            "Ask where it stands with HEAD and go on from there.",
+            "Fetch the current offset with HEAD and resume from there.",
         ),
     ),
     _refusal(
@@ -898,7 +901,7 @@ _ROWS: Final = (
             "Gửi lại phần đó.",
         ),
         en=(
-            "A part was damaged on its way",
+            "A part was damaged in transit",
             "The checksum of the part does not match; the part was dropped.",
             "Send the part again.",
         ),
@@ -916,7 +919,7 @@ _ROWS: Final = (
         en=(
             "The file is being uploaded elsewhere",
             "Another connection is writing to this upload.",
-            "Wait a few seconds, ask where it stands and go on.",
+            "Wait a few seconds, fetch the current offset and resume.",
         ),
     ),
     _refusal(
@@ -949,9 +952,9 @@ _ROWS: Final = (
             "Liên hệ người vận hành để được tăng dung lượng.",
         ),
         en=(
-            "The unit's room is used up",
+            "The unit's storage quota is used up",
             "With this file unit “{unit}” uses {given} bytes; at most {expected}.",
-            "Ask the operator for more room.",
+            "Ask the operator for a larger quota.",
         ),
     ),
     _refusal(
@@ -966,9 +969,9 @@ _ROWS: Final = (
             "Lưu tài liệu thành một loại được nhận; đuôi tên phải đúng với nội dung.",
         ),
         en=(
-            "This type of file is not taken",
-            "The content is: {given}. Taken are: {expected}.",
-            "Save it as one of these types, with the name's ending to match.",
+            "This file type is not accepted",
+            "The content is: {given}. Accepted types: {expected}.",
+            "Save it as one of these types, with a matching file extension.",
         ),
     ),
     _refusal(
@@ -1003,7 +1006,7 @@ _ROWS: Final = (
         en=(
             "The file is infected",
             "The scanner found malware in “{file}”; the file was deleted.",
-            "Scan your computer, make the file anew and upload that one.",
+            "Scan your computer, recreate the file and upload the new copy.",
         ),
     ),
     _refusal(
@@ -1018,7 +1021,7 @@ _ROWS: Final = (
         ),
         en=(
             "The file is too large for the virus scanner",
-            "The scanner does not look into files as large as “{file}”; the file was not kept.",
+            "The scanner cannot scan files as large as “{file}”; the file was not kept.",
             "Make it smaller or split it, or ask the operator to raise the scanner's limits and send it again.",
         ),
     ),
@@ -1033,12 +1036,12 @@ _ROWS: Final = (
             "Hãy gửi tiếp sau ít phút; nếu vẫn vậy, báo người vận hành.",
         ),
         en=(
-            "The store has no room just now",
-            "The server cannot write the file; what was uploaded is kept.",
-            "Go on in a few minutes; if it stays so, tell the operator.",
+            "The evidence store is full",
+            "The server cannot write the file; the uploaded data is kept.",
+            "Resume in a few minutes; if the problem persists, contact the operator.",
         ),
     ),
-    # Drafts that wait for whoever signs: answered beside the log.
+    # Drafts awaiting a signature: reported to the sender, not logged.
     _refusal(
         Code.DRAFT_CHANGED,
         Stage.FILE,
@@ -1066,7 +1069,7 @@ _ROWS: Final = (
         ),
         en=(
             "This draft is signed and recorded",
-            "Nothing of it waits to be signed.",
+            "There is nothing left to sign.",
             "See what was signed under “Done”.",
         ),
     ),
@@ -1081,12 +1084,12 @@ _ROWS: Final = (
             "Ký hoặc xóa bớt ở mục “Chờ ký” rồi chuyển lại. Bản này vẫn còn trong trình duyệt.",
         ),
         en=(
-            "Too many drafts wait in your office",
-            "The door keeps at most {expected} of each office, 1 MB in all.",
+            "Your office has too many pending drafts",
+            "The door keeps at most {expected} per office, 1 MB in total.",
             "Sign or remove some under “To be signed”, then hand it over again. This browser still has it.",
         ),
     ),
-    # Form: stands in the log as said.
+    # Schema validation: logged with the hash and error paths only.
     _refusal(
         Code.SCHEMA_INVALID,
         Stage.FORM,
@@ -1100,7 +1103,7 @@ _ROWS: Final = (
         en=(
             "The content does not follow the schema",
             "{faults}.",
-            "Correct these members and send it as a new event. “thidua event validate” names every fault and the allowed values before you send.",
+            "Correct these fields and send it as a new event. “thidua event validate” lists every error and the allowed values before you send.",
         ),
     ),
     _refusal(
@@ -1131,7 +1134,7 @@ _ROWS: Final = (
         ),
         en=(
             "Text is not in composed form",
-            "The member “{path}” uses separate combining marks.",
+            "The field “{path}” uses separate combining marks.",
             "Normalise the text to Unicode NFC and send a new event.",
         ),
     ),
@@ -1146,8 +1149,8 @@ _ROWS: Final = (
             "Bỏ phiếu bằng trang bỏ phiếu kín hoặc “thidua ballot cast”.",
         ),
         en=(
-            "A plain vote in a secret ballot",
-            "The member “{path}” holds a choice that is not encrypted; the log does not keep it.",
+            "An unencrypted vote in a secret ballot",
+            "The field “{path}” contains a choice that is not encrypted; the log does not keep it.",
             "Vote on the secret ballot's page or with “thidua ballot cast”.",
         ),
     ),
@@ -1164,7 +1167,7 @@ _ROWS: Final = (
         ),
         en=(
             "The event id was used before",
-            "The id “{id}” stands in the log with other content.",
+            "The id “{id}” is already in the log with different content.",
             "Give this event a new id and send it again.",
         ),
     ),
@@ -1180,7 +1183,7 @@ _ROWS: Final = (
             "Chuyển cho đơn vị có vai trò đó gửi.",
         ),
         en=(
-            "This belongs to another role",
+            "A different role is required",
             "Who may send this: {required}. Roles of the sender: {held}.",
             "Have the unit with that role send it.",
         ),
@@ -1199,7 +1202,7 @@ _ROWS: Final = (
         en=(
             "There is no such unit",
             "No unit has the code “{given}” on {date}.",
-            "Look up the code on the Units page. The subject is never a unit: it is the authority, such as BVHTTDL, or for a matter of one year BVHTTDL/BGPB/2021.",
+            "Look up the code on the Units page. The subject is never a unit: it is the authority, such as BVHTTDL, or, for an event of one cycle, BVHTTDL/BGPB/2021.",
         ),
     ),
     _refusal(
@@ -1301,7 +1304,7 @@ _ROWS: Final = (
         en=(
             "It is too early",
             "This step begins at {earliest} (Vietnam time). Received at {received}.",
-            "Send a new event when the time has come.",
+            "Send a new event at or after that time.",
         ),
     ),
     _refusal(
@@ -1316,9 +1319,9 @@ _ROWS: Final = (
             "Chỉ gửi thành sự kiện mới khi đã có điều kiện đó.",
         ),
         en=(
-            "This step does not allow it",
-            "At present: {state}. This is possible only on the condition: {needed}.",
-            "Send a new event only once that condition holds.",
+            "The current state does not allow this",
+            "Current state: {state}. Required condition: {needed}.",
+            "Send a new event only once that condition is met.",
         ),
     ),
     _refusal(
@@ -1347,8 +1350,8 @@ _ROWS: Final = (
             "Không cần gửi lại. Nếu cần thay đổi, dùng sự kiện điều chỉnh.",
         ),
         en=(
-            "It was recorded before",
-            "There is already: {what}.",
+            "This is already recorded",
+            "Already recorded: {what}.",
             "Nothing more is needed. To change it, send a correcting event.",
         ),
     ),
@@ -1364,7 +1367,7 @@ _ROWS: Final = (
             "Kiểm tra mã và gửi thành sự kiện mới.",
         ),
         en=(
-            "What is referred to was not found",
+            "The referenced item was not found",
             "There is no {what} “{given}”.",
             "Check the name and send a new event.",
         ),
@@ -1381,7 +1384,7 @@ _ROWS: Final = (
             "Sửa ngày và gửi thành sự kiện mới.",
         ),
         en=(
-            "The date does not fit",
+            "The date is not allowed",
             "The date should be: {expected}. Given: {given}.",
             "Correct the date and send a new event.",
         ),
@@ -1397,8 +1400,8 @@ _ROWS: Final = (
             "Chọn khoảng khác và gửi thành sự kiện mới.",
         ),
         en=(
-            "It overlaps",
-            "What overlaps: {what}.",
+            "The ranges overlap",
+            "Overlap: {what}.",
             "Choose another range and send a new event.",
         ),
     ),
@@ -1448,7 +1451,7 @@ _ROWS: Final = (
         ),
         en=(
             "Possession of the key is not proven",
-            "The proof that came with key “{kid}” does not hold.",
+            "The proof that came with key “{kid}” is invalid.",
             "Make the proof with the new key itself, for this key name and this log.",
         ),
     ),
@@ -1465,7 +1468,7 @@ _ROWS: Final = (
         ),
         en=(
             "The rulebook is not consistent",
-            "To be looked at: {fault}.",
+            "Problem: {fault}.",
             "Correct the rulebook and send a new event.",
         ),
     ),
@@ -1482,7 +1485,7 @@ _ROWS: Final = (
         ),
         en=(
             "The scoring table does not add up",
-            "The maxima add up to {given}; the table says {expected}.",
+            "The maxima add up to {given}; the table's total is {expected}.",
             "Correct the maxima or the total and send a new event.",
         ),
     ),
@@ -1533,7 +1536,7 @@ _ROWS: Final = (
         ),
         en=(
             "The score is out of range",
-            "Criterion {criterion} takes {min} to {max}; given {given}.",
+            "Criterion {criterion} allows {min} to {max}; given {given}.",
             "Correct the score and send a new event.",
         ),
     ),
@@ -1617,8 +1620,8 @@ _ROWS: Final = (
         ),
         en=(
             "The cross-check teams overlap",
-            "Unit “{unit}” stands in two teams, or checks and is checked in one.",
-            "Arrange the teams anew and send a new event.",
+            "Unit “{unit}” is listed in two teams, or checks and is checked in one.",
+            "Rearrange the teams and send a new event.",
         ),
     ),
     _refusal(
@@ -1652,7 +1655,7 @@ _ROWS: Final = (
         ),
         en=(
             "Not eligible",
-            "“{nominee}” is not eligible: {rule}. Ground: {fact}.",
+            "“{nominee}” is not eligible: {rule}. Reason: {fact}.",
             "Meet the condition, or ask the authority for a reasoned exception.",
         ),
     ),
@@ -1702,7 +1705,7 @@ _ROWS: Final = (
         ),
         en=(
             "The ballot is closed",
-            "Ballot “{ballot}” is over ({closed}). The vote was not taken.",
+            "Ballot “{ballot}” has closed ({closed}). The vote was not accepted.",
             "Ask the counting board if you need an explanation.",
         ),
     ),
@@ -1717,7 +1720,7 @@ _ROWS: Final = (
             "Không cần gửi lại.",
         ),
         en=(
-            "The unit has voted",
+            "The unit has already voted",
             "Unit “{unit}” has a vote in this ballot; the rules do not let it be replaced.",
             "Nothing more is needed.",
         ),
@@ -1783,7 +1786,7 @@ _ROWS: Final = (
             "Dùng loại sự kiện đúng với hình thức bỏ phiếu.",
         ),
         en=(
-            "Another mode of voting",
+            "Wrong voting mode",
             "The ballot's mode is {mode}; this needs {needed}.",
             "Use the event type of the ballot's mode.",
         ),
@@ -1802,7 +1805,7 @@ _ROWS: Final = (
         ),
         en=(
             "The count does not add up",
-            "Rule {rule} does not hold: expected {expected}, given {given}.",
+            "Rule {rule} is violated: expected {expected}, given {given}.",
             "Recount issued, returned, valid and each choice, then send a new event.",
         ),
     ),
@@ -1818,7 +1821,7 @@ _ROWS: Final = (
         ),
         en=(
             "The counting board is not valid",
-            "What is wrong: {fault}.",
+            "Problem: {fault}.",
             "Elect a board of the right members and send a new event.",
         ),
     ),
@@ -1835,7 +1838,7 @@ _ROWS: Final = (
         ),
         en=(
             "The board's counts differ",
-            "Count {first} agrees with no count of somebody else. Other counts: {second}.",
+            "Count {first} does not match anyone else's count. Other counts: {second}.",
             "Recount together and send a new event.",
         ),
     ),
@@ -1854,7 +1857,7 @@ _ROWS: Final = (
         en=(
             "A record of a secret ballot is wrong",
             "At “{path}”: expected {expected}, given {given}.",
-            "Have your client make the record anew, then send a new event.",
+            "Have your client create the record again, then send a new event.",
         ),
     ),
     _refusal(
@@ -1870,8 +1873,8 @@ _ROWS: Final = (
         ),
         en=(
             "The list is too long for one secret ballot",
-            "There are {given} nominees; a ballot of this form holds {fits}.",
-            "Split it into several ballots, or use the form of a list.",
+            "There are {given} nominees; a ballot in this format allows {fits}.",
+            "Split it into several ballots, or use the list format.",
         ),
     ),
     _refusal(
@@ -1887,8 +1890,8 @@ _ROWS: Final = (
         ),
         en=(
             "The trustees are not arranged safely",
-            "The rule does not hold: {rule}. Given: {given}.",
-            "Arrange the groups anew: with holders to spare, and none that can open votes alone.",
+            "Rule violated: {rule}. Given: {given}.",
+            "Rearrange the groups so that there are spare key holders and no holder can decrypt votes alone.",
         ),
     ),
     _refusal(
@@ -1904,8 +1907,8 @@ _ROWS: Final = (
         ),
         en=(
             "There is a newer ranking",
-            "Present version: {expected}. Version referred to: {given}.",
-            "Use the present version and send a new event.",
+            "Current version: {expected}. Version referred to: {given}.",
+            "Use the current version and send a new event.",
         ),
     ),
     _refusal(
@@ -1991,7 +1994,7 @@ _ROWS: Final = (
             "Hoàn tất bước còn thiếu trước khi quyết định.",
         ),
         en=(
-            "The decision lacks its ground",
+            "The decision has no basis",
             "“{unit}”, “{title}”: missing {missing}.",
             "Complete the missing step before deciding.",
         ),
@@ -2008,9 +2011,9 @@ _ROWS: Final = (
             "Không cần gửi lại; câu trả lời đã ghi không thay đổi được.",
         ),
         en=(
-            "The unit has answered",
+            "The unit has already answered",
             "Unit “{unit}” has signed this pledge or declined to.",
-            "Nothing more is needed; a recorded answer is not changed.",
+            "Nothing more is needed; a recorded answer cannot be changed.",
         ),
     ),
     _refusal(

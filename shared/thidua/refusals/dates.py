@@ -1,4 +1,4 @@
-"""Days and moments that stand in facts, as Vietnamese documents write them."""
+"""Formatting of the dates and times in refusal facts in the style of Vietnamese official documents."""
 
 from __future__ import annotations
 
@@ -7,35 +7,35 @@ from contextlib import suppress
 from datetime import date, datetime, timedelta, timezone
 from typing import Final
 
-# The library's clock and its errors are built on this folder.
+# Defined here because the library's clock and error modules depend on this package.
 _VIETNAM: Final = timezone(timedelta(hours=7))
-_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d")
+_DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _MIDNIGHT: Final = re.compile(r"(\d{4}-\d\d-\d\d) (00|24):00")
-_MINUTE: Final = "%H giờ %M ngày %d/%m/%Y"
-_LOCAL: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d(:\d\d)?")
-_MOMENT: Final = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)")
+_MINUTE_FORMAT: Final = "%H giờ %M ngày %d/%m/%Y"
+_LOCAL_TIME_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d(:\d\d)?")
+_TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)")
 
 
 def in_document_form(text: str, *, limit: bool = False) -> str | None:
     """
-    A day or a moment in Vietnam's time as an office writes it; ``None`` when *text* is neither.
+    Format a date or timestamp in Vietnam time as official documents do; return ``None`` if *text* is neither.
 
-    The midnight that ends a *limit* is told by the last day on which something is in time.
+    If *limit* is true, a deadline at midnight is described by the last day that is still on time.
     """
-    # What a publisher gave may look like a day and be none.
+    # A publisher's value may look like a date without being a valid one.
     with suppress(ValueError, OverflowError):
-        if _DAY.fullmatch(text):
+        if _DATE_PATTERN.fullmatch(text):
             return f"{date.fromisoformat(text):%d/%m/%Y}"
         if midnight := _MIDNIGHT.fullmatch(text):
-            return _midnight(date.fromisoformat(midnight[1]), midnight[2], limit=limit)
-        if _LOCAL.fullmatch(text):
-            return f"{datetime.fromisoformat(text):{_MINUTE}}"
-        if _MOMENT.fullmatch(text):
-            return f"{datetime.fromisoformat(text).astimezone(_VIETNAM):{_MINUTE}}"
+            return _format_midnight(date.fromisoformat(midnight[1]), midnight[2], limit=limit)
+        if _LOCAL_TIME_PATTERN.fullmatch(text):
+            return f"{datetime.fromisoformat(text):{_MINUTE_FORMAT}}"
+        if _TIMESTAMP_PATTERN.fullmatch(text):
+            return f"{datetime.fromisoformat(text).astimezone(_VIETNAM):{_MINUTE_FORMAT}}"
     return None
 
 
-def _midnight(day: date, hour: str, *, limit: bool) -> str:
+def _format_midnight(day: date, hour: str, *, limit: bool) -> str:
     if not limit:
         return f"ngày {day:%d/%m/%Y}"
     if hour == "24":

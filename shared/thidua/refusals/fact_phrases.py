@@ -1,8 +1,9 @@
 """
-What the border asks of a message, a key, a file or a record of a secret ballot, and what came instead.
+Phrases for the expected and actual format of a message, a key, a file or a secret ballot record.
 
-A phrase is written once, here, and read in both directions: code that refuses puts it into a fact
-(``Shape.AT_MOST_BYTES(64)``), and what shows the refusal reads the fact back (:mod:`thidua.refusals.fact_words`).
+Each phrase is defined once, here, and used in both directions: code that refuses input puts it into a fact
+(``Shape.AT_MOST_BYTES(64)``), and :mod:`thidua.refusals.fact_words` parses the fact to translate it for
+display.
 """
 
 from __future__ import annotations
@@ -17,9 +18,9 @@ GAP: Final = re.compile(r"\{(\w+)\}")
 
 class Phrase(StrEnum):
     """
-    A phrase of a fact: its text, which stands in logs for ever, its Vietnamese, and plainer English where it needs some.
+    A phrase used in refusal facts: its permanent logged text, its Vietnamese, and optionally clearer English.
 
-    It is a string like any other. One with gaps, ``{…}``, is called with what belongs into them, in their order.
+    A phrase is an ordinary string. Call a phrase that has ``{…}`` placeholders with their values, in order.
     """
 
     vi: str
@@ -33,20 +34,20 @@ class Phrase(StrEnum):
         return phrase
 
     def __call__(self, *values: object) -> str:
-        """The text with its gaps filled."""
-        given = iter(values)
-        return GAP.sub(lambda gap: str(next(given, gap[0])), self.value)
+        """Return the phrase's text with its placeholders replaced by *values*, in order."""
+        remaining = iter(values)
+        return GAP.sub(lambda gap: str(next(remaining, gap[0])), self.value)
 
     @property
     def row(self) -> Row:
-        """Text, Vietnamese and English."""
+        """The phrase as a (logged text, Vietnamese, English) tuple."""
         return self.value, self.vi, self.en
 
 
 # fmt: off
 @unique
 class Shape(Phrase):
-    """Of what shape a value must be, and of what other shape it came."""
+    """Phrases that describe the format a value must have, or the format it actually had."""
 
     # Messages.
     EMPTY_TEXT = "", "(để trống)", "(empty)"
@@ -137,9 +138,9 @@ class Shape(Phrase):
     LIST = "a list", "một danh sách"
     OBJECT = "an object", "một đối tượng"
     TRUE_OR_FALSE = "true or false", "true hoặc false"
-    MEMBER = "a member", "có trường này"
-    NO_OTHER_MEMBERS = "no other members", "không có trường nào khác"
-    UNIQUE_MEMBER_NAMES = "unique member names", "mỗi tên trường một lần"
+    MEMBER = "a member", "có trường này", "a field"
+    NO_OTHER_MEMBERS = "no other members", "không có trường nào khác", "no other fields"
+    UNIQUE_MEMBER_NAMES = "unique member names", "mỗi tên trường một lần", "unique field names"
     NAME_TWICE = "a name twice", "một tên ghi hai lần"
     WHOLE_NUMBERS = "whole numbers", "số nguyên"
     FRACTION_OR_INFINITY = "a fraction or infinity", "phân số hoặc số vô hạn"
@@ -161,10 +162,10 @@ class Shape(Phrase):
     NUMBER_BELOW_Q = "a number below q", "số nhỏ hơn q"
     GREATER_ONE = "a greater one", "số lớn hơn"
     ANOTHER_GROUP = "another group", "nhóm khác"
-    PROOF_THAT_HOLDS = "a proof that holds", "chứng minh đúng"
+    PROOF_THAT_HOLDS = "a proof that holds", "chứng minh đúng", "a valid proof"
     ONE_THAT_DOES_NOT = "one that does not", "chứng minh sai"
     THIS_MEMBERS_SIGNATURE = "this member's signature", "chữ ký của thành viên này"
-    ONE_THAT_DOES_NOT_HOLD = "one that does not hold", "chữ ký sai"
+    ONE_THAT_DOES_NOT_HOLD = "one that does not hold", "chữ ký sai", "an invalid one"
     SIGNATURE_WITH_THE_CREDENTIAL = "a signature with the credential", "chữ ký bằng đúng thẻ cử tri"
     PROOF_BY_THIS_MEMBER = "a proof by this member", "chứng minh của thành viên này"
     CREDENTIAL_OF_MEMBER = "this member's", "thẻ cử tri của thành viên này", "this member's own"
@@ -177,7 +178,7 @@ class Shape(Phrase):
     SINGLE_OR_PEDERSEN = "Single | Pedersen", "Single hoặc Pedersen", "Single or Pedersen"
     ANOTHER_KIND = "another kind", "loại khác"
     ONE_AT_LEAST = "one at least", "ít nhất một"
-    MEMBERS_IN_ANOTHER_ORDER = "members in another order", "các trường theo thứ tự khác"
+    MEMBERS_IN_ANOTHER_ORDER = "members in another order", "các trường theo thứ tự khác", "fields in another order"
     BASE58_CHARACTERS = "14 to 64 characters of Base58", "14 đến 64 ký tự Base58"
     KEY_THAT_HIDES_SOMETHING = "a key that hides something", "khóa che giấu được nội dung phiếu"
     NUMBER_1 = "the number 1", "số 1"
@@ -207,7 +208,7 @@ class Shape(Phrase):
     BALLOT_THAT_IS_NEW = "a ballot that is new", "phiếu mới"
     BOX_CLOSED_FOR_THIS_TRUSTEE = "a box closed for this trustee", "gói niêm phong cho người giữ khóa này"
     CUT_ONE = "a cut one", "bản ghi bị cắt"
-    WHOLE_RECORD = "a whole record", "bản ghi trọn vẹn"
+    WHOLE_RECORD = "a whole record", "bản ghi trọn vẹn", "a complete record"
     RECORD_IN_CANONICAL_FORM = "a record in canonical form", "bản ghi ở dạng chuẩn"
     LENGTH_IN_OCTAL_DIGITS = "a length in octal digits", "độ dài viết bằng chữ số hệ tám"
     HEXADECIMAL_DIGITS = "hexadecimal digits", "chữ số hệ mười sáu"
@@ -226,8 +227,8 @@ class Shape(Phrase):
     DIFFERENT_VOTES = "different votes", "các phiếu khác nhau"
     NO_VOTE = "no vote", "không có phiếu"
     NO_VOTE_AFTER_THE_CLOSING = "no vote after the closing", "không có phiếu nào sau khi kết thúc"
-    SAID_ONCE = "said once", "chỉ một lần"
-    SAID_AGAIN = "said again", "lặp lại"
+    SAID_ONCE = "said once", "chỉ một lần", "submitted once"
+    SAID_AGAIN = "said again", "lặp lại", "submitted again"
     BALLOT_OF = "the ballot of {unit}", "phiếu của {unit}"
     CHOICES_THAT_WERE_SHOWN = "the choices that were shown", "đúng các lựa chọn đã hiện ra"
     EVENT_BEFORE = "the event before", "sự kiện liền trước"
@@ -283,7 +284,7 @@ MEMBERS: Final[tuple[Row, ...]] = (
      "a moment with its zone, such as 2021-01-15T08:00:00+07:00"),
     ("Invalid JSON: {reason}", "JSON hợp lệ", "valid JSON"),
 )  # fmt: skip
-"""What pydantic says of a member, and what it found there."""
+"""Translations of pydantic's validation messages and of the kinds of value it reports."""
 
 JSON_FAULTS: Final[tuple[Row, ...]] = (
     ("{word} at character {n}", "{word}, ở ký tự thứ {n}"),
@@ -305,7 +306,7 @@ JSON_FAULTS: Final[tuple[Row, ...]] = (
     ("Unexpected UTF-8 BOM (decode using utf-8-sig)", "dấu thứ tự byte (BOM) ở đầu",
      "a byte order mark"),
 )  # fmt: skip
-"""What Python's parser of JSON says."""
+"""Translations of the error messages of Python's JSON parser."""
 
 PHRASES: Final = (*(shape.row for shape in Shape), *MEMBERS, *JSON_FAULTS)
-"""Every phrase; of two that fit, the first is taken."""
+"""All phrases of this module; if two match a text, the first is used."""

@@ -1,8 +1,9 @@
 """
-Steps, roles, things and rules of a year as the facts of refusals name them.
+Phrases for the steps, roles, objects and rules of a cycle, as used in refusal facts.
 
-As in :mod:`thidua.refusals.fact_phrases`, a phrase is written once and read in both directions. A row is never taken away,
-nor its text changed: it stands in logs. The names of event types come from :mod:`thidua.words.events`.
+As in :mod:`thidua.refusals.fact_phrases`, each phrase is defined once and used both to write a fact and to
+translate it. Never remove a row or change its first text, because that text is stored in logs. The names of
+event types come from :mod:`thidua.words.events`.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from thidua.words.codes import WORDS
 # fmt: off
 @unique
 class Fact(Phrase):
-    """What a judge states; of two phrases that fit a text the first is taken, so the widest gaps stand last."""
+    """The phrases that judges use in refusal facts; the first match wins, so the most general templates come last."""
 
     # Roles.
     AUTHORITY = "authority", "cơ quan chủ trì"
@@ -44,7 +45,7 @@ class Fact(Phrase):
     SERVICE_SOURCE = "/services/{name}", "dịch vụ {name}", "service {name}"
     OWNER_AND_OFFICE = "{owner} {office}", "{owner}, {office}", "{owner}, {office}"
 
-    # Days.
+    # Dates.
     DAY_OR_EARLIER = "<= {day}", "không muộn hơn ngày {day}", "{day} or earlier"
     DAY_OR_LATER = ">= {day}", "từ ngày {day} trở đi", "{day} or later"
     MOMENT_OR_LATER = ">= {moment}", "từ {moment} trở đi", "{moment} or later"
@@ -97,8 +98,8 @@ class Fact(Phrase):
     BASE_SALARY = "base salary", "mức lương cơ sở"
     BASE_SALARY_FROM = "base salary from {day}", "mức lương cơ sở từ ngày {day}"
     REGULATION = "regulation", "quy định thi đua của năm", "regulation of the year"
-    DOSSIER_PAPERS_OF_YEAR = "dossier papers {n}", "thành phần hồ sơ năm {n}", "papers of a dossier of {n}"
-    ANOTHER_PAPER = "another paper", "một văn bản khác"
+    DOSSIER_PAPERS_OF_YEAR = "dossier papers {n}", "thành phần hồ sơ năm {n}", "dossier documents of {n}"
+    ANOTHER_PAPER = "another paper", "một văn bản khác", "another document"
     REGULATION_OF_YEAR = "regulation {n}", "quy định thi đua năm {n}"
     RANKING_OF = "ranking of {cycle}", "đã có bảng xếp hạng của {cycle}", "there is a ranking of {cycle}"
     RANKED_RULES_KEPT = (
@@ -132,7 +133,7 @@ class Fact(Phrase):
     REPORT_OF_KIND = "{word} report", "báo cáo {word}"
     EVIDENCE = "evidence {sha256}", "tệp kiểm chứng {sha256}"
     EVENT_SIGNED_ON_PAPER = "event signed on paper", "sự kiện có văn bản để ký"
-    SIGNED_PAPER = "signed paper {sha256}", "bản đã ký {sha256}"
+    SIGNED_PAPER = "signed paper {sha256}", "bản đã ký {sha256}", "signed document {sha256}"
     OTHER_EVIDENCE = "other evidence", "tài liệu kiểm chứng khác"
     RULEBOOK = "rulebook", "quy chế và bảng điểm"
     NO_RULEBOOK = "no rulebook", "chưa có quy chế và bảng điểm"
@@ -296,13 +297,13 @@ class Fact(Phrase):
     MEMBERS_WITHOUT_NOTICE = "members without notice", "có đơn vị chưa được thông báo"
     UNIT_HAS_NOT_SIGNED = "{unit} has not signed", "{unit} chưa ký giao ước"
 
-    # What is wrong with a rulebook or a regulation.
+    # Errors in a rulebook or a regulation.
     STEP_OUT_OF_RANGE = "step: not above zero", "bước điểm phải lớn hơn 0"
     TOTAL_OUT_OF_RANGE = "total: not above zero and at most {n}", "tổng điểm phải lớn hơn 0 và không quá {n}"
     BONUS_CAP_BELOW_ZERO = "bonus cap: below zero", "mức trần điểm thưởng nhỏ hơn 0"
     MINIMUM_TOTAL_BELOW_ZERO = "minimum total: below zero", "điểm tối thiểu nhỏ hơn 0"
     TOO_MANY_GROUPS = "more than {n} groups", "nhiều hơn {n} nhóm"
-    CRITERION_STANDS_TWICE = "criterion {criterion} stands twice", "tiêu chí {criterion} có hai lần"
+    CRITERION_STANDS_TWICE = "criterion {criterion} stands twice", "tiêu chí {criterion} có hai lần", "criterion {criterion} is listed twice"
     CRITERION_IN_OTHER_GROUP = "criterion {criterion}: {group} is not its group", "tiêu chí {criterion}: {group} không phải là nhóm của tiêu chí này"
     CRITERION_FAULT = "criterion {criterion}: {fault}", "tiêu chí {criterion}: {fault}"
     NO_DEADLINE_FOR_REPORT = "the year has no deadline for the {word} report", "năm này chưa có hạn nộp báo cáo {word}"
@@ -319,29 +320,29 @@ class Fact(Phrase):
     TIE_STEP_CONFERENCE_NOT_LAST = "tie step conference: it must be the last", "bước phân định “conference” phải đứng cuối"
     TIE_STEP_LOTS_NOT_LAST = "tie step lots: it must be the last", "bước phân định “lots” (bốc thăm) phải đứng cuối"
     TIE_STEP_LINE_UNKNOWN = "tie step criterion: {criterion} is no line of the table", "bước phân định “criterion”: {criterion} không phải là tiêu chí chấm điểm của bảng điểm"
-    TIE_STEP_STANDS_TWICE = "tie step {step} stands twice", "bước phân định “{step}” có hai lần"
+    TIE_STEP_STANDS_TWICE = "tie step {step} stands twice", "bước phân định “{step}” có hai lần", "tie step {step} is listed twice"
     TIE_STEP_WITH_STRAY_GROUP = "tie step {step}: a group belongs to the step group alone", "bước phân định “{step}”: chỉ bước “group” mới ghi nhóm"
     QUORUM_OUT_OF_RANGE = "quorum: none, or more than all members", "số đơn vị tham gia tối thiểu: bằng không hoặc quá tổng số thành viên"
     THRESHOLD_OUT_OF_RANGE = "threshold: none, or more than all", "tỷ lệ thông qua: bằng không hoặc quá toàn bộ"
     CHOICES_MISSING = "how many may be chosen is missing", "chưa ghi được chọn bao nhiêu đơn vị"
     OFFICE_WITH_FURTHER_PLACES = "one unit holds the office", "chức danh này chỉ do một đơn vị đảm nhiệm"
-    QUESTION_STANDS_TWICE = "question {about} stands twice", "nội dung biểu quyết {about} có hai lần"
+    QUESTION_STANDS_TWICE = "question {about} stands twice", "nội dung biểu quyết {about} có hai lần", "question {about} is listed twice"
     QUESTION_FAULT = "question {about}: {fault}", "nội dung biểu quyết {about}: {fault}"
     TITLE_NOT_IN_REGULATION = "no title of the year's regulation", "không phải hình thức trong quy định thi đua của năm"
     TITLE_NOT_BY_CONSENT = "title {title} needs a ballot", "phải bỏ phiếu về {title}"
     STATE_TITLE_NOT_BALLOTED = "a state-level title is not balloted", "danh hiệu cấp Nhà nước không bỏ phiếu ở cụm"
-    TITLE_STANDS_TWICE = "title {title} stands twice", "hình thức {title} có hai lần"
+    TITLE_STANDS_TWICE = "title {title} stands twice", "hình thức {title} có hai lần", "title {title} is listed twice"
     TITLE_EXCLUDES_UNKNOWN = "title {title} excludes {strange}, which is no title", "hình thức {title} loại trừ {strange}, nhưng không có hình thức {strange}"
     TITLE_MULTIPLE_BELOW_ZERO = "title {title}: multiple below zero", "hình thức {title}: hệ số nhỏ hơn 0"
     COUNCIL_QUORUM_TOO_HIGH = "council quorum: more than all members", "hội đồng: số người họp tối thiểu quá tổng số thành viên"
     COUNCIL_THRESHOLD_TOO_HIGH = "council threshold: more than all members", "hội đồng: số phiếu cần đạt quá tổng số thành viên"
-    CLASS_STANDS_TWICE = "class {name} stands twice", "mức xếp loại {name} có hai lần"
+    CLASS_STANDS_TWICE = "class {name} stands twice", "mức xếp loại {name} có hai lần", "class {name} is listed twice"
     CLASS_TAKES_NO_LESS = "class {name} takes no fewer points than the one above it", "mức xếp loại {name}: điểm tối thiểu phải thấp hơn mức đứng trên"
     CLASS_IN_USE = "class {name} is missing, and a unit is in it", "thiếu mức xếp loại {name}, trong khi đã có đơn vị ở mức này"
     DEADLINE_OUTSIDE_YEAR = "deadline {name}: {day} lies outside the year {n}", "hạn “{name}”: {day} không thuộc năm {n}"
     DEADLINE_WITHOUT_ATTESTATION = "deadline {name}: nobody attests the day of sending", "hạn “{name}”: không có ai xác nhận ngày gửi"
 
-    # Findings on a unit, which stand in the log in Vietnamese.
+    # Eligibility findings about a unit, which are stored in the log in Vietnamese.
     NOT_REGISTERED = "chưa đăng ký thi đua", "chưa đăng ký thi đua", "it is not registered"
     DECLINED_PLEDGE = "không ký giao ước", "không ký giao ước", "it declined to sign the pledge"
     PLEDGE_NOT_SIGNED = "chưa ký giao ước", "chưa ký giao ước", "it has not signed the pledge"
@@ -376,7 +377,7 @@ class Fact(Phrase):
 
 
 STEPS: Final = tuple(fact.row for fact in Fact)
-"""Every phrase as a row."""
+"""Every ``Fact`` phrase as a (text, Vietnamese, English) row."""
 
 BY_FACT: Final[tuple[tuple[str, str, str] | tuple[str, str, str, str], ...]] = (
     *(("rule", code, word.inside("vi"), word.inside("en")) for code, word in WORDS["rule"].items()),
@@ -400,4 +401,4 @@ BY_FACT: Final[tuple[tuple[str, str, str] | tuple[str, str, str, str], ...]] = (
     ("closed", "", "không còn mở", "no longer open"),
     ("fault", "counting-board-elected", "chưa bầu ban kiểm phiếu", "no counting board was elected"),
 )  # fmt: skip
-"""Words that mean another thing in one fact than elsewhere: the fact, then text, Vietnamese and English."""
+"""Translations that apply to one fact only, as rows of fact name, text, Vietnamese and English."""

@@ -1,14 +1,14 @@
 """
-Facts of a refusal in the reader's own language: the phrases and wire words in which judges and the border state them.
+Translation of refusal facts into Vietnamese and readable English.
 
-A fact stands in logs and problem documents as it was said, in English or as a word of the wire, and stays so.
-Only where a refusal is shown is it put into words, by the tables of :mod:`thidua.refusals.fact_phrases` (what is asked
-of a message) and :mod:`thidua.refusals.fact_steps` (steps, roles and things of a year).
+Judges (deciders) and the door (ingestion gateway) state a fact as an English phrase or a wire value, and logs
+and problem documents keep it unchanged. It is translated only for display, using the tables in
+:mod:`thidua.refusals.fact_phrases` (requirements on a message) and :mod:`thidua.refusals.fact_steps` (steps,
+roles and objects of a cycle).
 
-What a stranger sent is never taken apart: a text is put into words only when it reads, from its first letter
-to its last, as one of our phrases; any other stands as it came. So of a given value it may be relied on that
-it is shown unchanged or as the translation of that very value, and never as something else. A name, which
-refusals put in quotation marks, is not looked up at all.
+Untrusted input is never partly translated: a text is translated only if all of it matches a known phrase. A
+submitted value is therefore shown either unchanged or as the translation of that exact value. Names, which
+refusals put in quotation marks, are never looked up.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 class Said(NamedTuple):
-    """The same fact in both languages."""
+    """A refusal fact rendered in Vietnamese and in English."""
 
     vi: str
     en: str
@@ -41,33 +41,36 @@ def said(
     fact: str, text: str, called: Callable[[str], str] = str, terms: Terms = CLUSTER
 ) -> Said | None:
     """
-    *text*, the value of the fact of that name, in words; ``None`` when it is no phrase of ours.
+    Translate *text*, the value of the refusal fact named *fact*; return ``None`` if it is not a known phrase.
 
-    *called* gives what a name or a day inside the phrase is called where it is read, *terms* are those of the cluster.
+    *called* maps a name or date inside the phrase to its display form. *terms* is the cluster's terminology.
     """
-    known = _known(fact, text, terms)
-    if known is not None:
-        return known
-    first = text.partition(" ")[0]
-    for phrase in (*_by_first().get(first, ()), *_by_first().get("", ())):
-        if (found := phrase.said(fact, text, called, terms)) is not None:
-            return found
+    exact = _translate_exact(fact, text, terms)
+    if exact is not None:
+        return exact
+    first_word = text.partition(" ")[0]
+    for phrase in (
+        *_templates_by_first_word().get(first_word, ()),
+        *_templates_by_first_word().get("", ()),
+    ):
+        if (translation := phrase.translate(fact, text, called, terms)) is not None:
+            return translation
     return None
 
 
 def expectation(expected: str, given: str) -> str:
-    """What was expected and given instead, in both languages, for a person at a terminal."""
+    """Return a bilingual "expected …, given …" message for terminal output."""
     want = said("expected", expected) or Said(expected, expected)
     have = said("given", given) or Said(given, given)
     return f"cần {want.vi}, nhận được {have.vi} / expected {want.en}, given {have.en}"
 
 
-def _known(fact: str, text: str, terms: Terms) -> Said | None:
-    found = _whole().get((fact, text)) or _whole().get(("", text))
-    return found and Said(terms.say(found.vi), found.en)
+def _translate_exact(fact: str, text: str, terms: Terms) -> Said | None:
+    translation = _exact_phrases().get((fact, text)) or _exact_phrases().get(("", text))
+    return translation and Said(terms.say(translation.vi), translation.en)
 
 
-_SHAPES: Final = {
+_PLACEHOLDER_PATTERNS: Final = {
     "year": r"[12]\d{3}",
     "next": r"[12]\d{3}",
     "n": r"-?\d+(?:\.\d+)?",
@@ -82,76 +85,86 @@ _SHAPES: Final = {
     "event": r"[a-z]+(?:-[a-z]+)+",
     "values": r"'.*'",
 }
-"""What may stand in a gap, by its name; anything may in one of another name."""
-_WORDS: Final = frozenset({"word", "rule", "event"})
-"""Gaps that hold a word of ours; a text that has another there is none of ours."""
-_PHRASES: Final = frozenset({"fault", "owner"})
-"""Gaps that hold a whole phrase again, gaps and all."""
-_EITHER: Final = frozenset({"about"})
-"""Gaps that hold a word of ours, such as an office, or somebody's name for a title."""
-_AS_THEY_ARE: Final = frozenset({"n", "m", "year", "next"})
+"""The regular expression for each placeholder name; a placeholder that is not listed matches any text."""
+_WORD_PLACEHOLDERS: Final = frozenset({"word", "rule", "event"})
+"""Placeholders that must contain a known word; otherwise the phrase does not match."""
+_PHRASE_PLACEHOLDERS: Final = frozenset({"fault", "owner"})
+"""Placeholders that contain a nested phrase, which may have placeholders of its own."""
+_WORD_OR_NAME_PLACEHOLDERS: Final = frozenset({"about"})
+"""Placeholders that contain either a known word, such as an office, or a user-defined title name."""
+_VERBATIM_PLACEHOLDERS: Final = frozenset({"n", "m", "year", "next"})
 
 
 @dataclass(frozen=True, slots=True)
-class _Phrase:
+class _PhraseTemplate:
     shape: re.Pattern[str]
     vi: str
     en: str
 
-    def said(self, fact: str, text: str, called: Callable[[str], str], terms: Terms) -> Said | None:
+    def translate(
+        self, fact: str, text: str, called: Callable[[str], str], terms: Terms
+    ) -> Said | None:
         match = self.shape.fullmatch(text)
         if match is None:
             return None
         vi: dict[str, str] = {}
         en: dict[str, str] = {}
-        for gap, given in match.groupdict().items():
-            if gap in _WORDS or gap in _PHRASES:
+        for gap, value in match.groupdict().items():
+            if gap in _WORD_PLACEHOLDERS or gap in _PHRASE_PLACEHOLDERS:
                 inner = (
-                    _known(gap, given, terms) if gap in _WORDS else said(fact, given, called, terms)
+                    _translate_exact(gap, value, terms)
+                    if gap in _WORD_PLACEHOLDERS
+                    else said(fact, value, called, terms)
                 )
                 if inner is None:
                     return None
                 vi[gap], en[gap] = inner
-            elif gap in _EITHER:
-                vi[gap], en[gap] = _known(gap, given, terms) or Said(called(given), called(given))
+            elif gap in _WORD_OR_NAME_PLACEHOLDERS:
+                vi[gap], en[gap] = _translate_exact(gap, value, terms) or Said(
+                    called(value), called(value)
+                )
             else:
-                vi[gap] = en[gap] = given if gap in _AS_THEY_ARE else called(given)
+                vi[gap] = en[gap] = value if gap in _VERBATIM_PLACEHOLDERS else called(value)
         return Said(terms.say(self.vi).format_map(vi), self.en.format_map(en))
 
 
-def _shape(text: str) -> re.Pattern[str]:
+def _compile_template(text: str) -> re.Pattern[str]:
     pieces = GAP.split(text)
     return re.compile(
         "".join(
-            f"(?P<{piece}>{_SHAPES.get(piece, '.+?')})" if at % 2 else re.escape(piece)
-            for at, piece in enumerate(pieces)
+            f"(?P<{piece}>{_PLACEHOLDER_PATTERNS.get(piece, '.+?')})"
+            if index % 2
+            else re.escape(piece)
+            for index, piece in enumerate(pieces)
         )
     )
 
 
 @cache
-def _by_first() -> dict[str, tuple[_Phrase, ...]]:
-    """Phrases with gaps, by their first word; those that begin with a gap under none."""
-    found: defaultdict[str, list[_Phrase]] = defaultdict(list)
+def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
+    """Index the phrases that have placeholders by their first word, or by ``""`` if it is a placeholder."""
+    index: defaultdict[str, list[_PhraseTemplate]] = defaultdict(list)
     for text, vi, *en in (*PHRASES, *STEPS):
         if GAP.search(text):
             first = text.partition(" ")[0]
             key = "" if GAP.search(first) else first
-            found[key].append(_Phrase(_shape(text), vi, en[0] if en else text))
-    return {first: tuple(phrases) for first, phrases in found.items()}
+            index[key].append(_PhraseTemplate(_compile_template(text), vi, en[0] if en else text))
+    return {first: tuple(phrases) for first, phrases in index.items()}
 
 
 @cache
-def _whole() -> dict[tuple[str, str], Said]:
-    """Texts without gaps: by fact and text where they mean something of their own there, else under no fact."""
+def _exact_phrases() -> dict[tuple[str, str], Said]:
+    """Index the phrases without placeholders by (fact name, text); the fact name is ``""`` if any fact may use the text."""
     events = {
-        ("", name.split(".")[2]): Said(called, event_name(name, "en"))
-        for name, called in EVENT_NAMES.items()
+        ("", name.split(".")[2]): Said(name_vi, event_name(name, "en"))
+        for name, name_vi in EVENT_NAMES.items()
     }
     phrases = {
         ("", text): Said(vi, en[0] if en else text)
         for text, vi, *en in (*PHRASES, *STEPS)
         if not GAP.search(text)
     }
-    special = {(fact, text): Said(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT}
-    return events | phrases | special
+    fact_specific = {
+        (fact, text): Said(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
+    }
+    return events | phrases | fact_specific

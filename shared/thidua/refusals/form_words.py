@@ -1,4 +1,4 @@
-"""What is wrong with the form of an event, in words: from paths and the names of faults, which is all that a log keeps."""
+"""Messages for schema validation errors, built from field paths and error types because the log stores nothing else."""
 
 from __future__ import annotations
 
@@ -9,14 +9,18 @@ if TYPE_CHECKING:
 
 
 class Faults(NamedTuple):
-    """The same faults in both languages."""
+    """A description of schema validation errors in Vietnamese and in English."""
 
     vi: str
     en: str
 
 
 def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Faults:
-    """The faults that *facts* name by ``paths`` and ``expected``, or by one ``path``; each piece made safe by *shown*."""
+    """
+    Describe the validation errors that *facts* lists in ``paths`` and ``expected``, or in a single ``path``.
+
+    *shown* sanitises each value for display.
+    """
     paths, kinds = facts.get("paths"), facts.get("expected")
     if (
         not isinstance(paths, (list, tuple))
@@ -25,30 +29,33 @@ def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Fa
     ):
         path, kind = shown(facts.get("path")), shown(kinds)
         return Faults(f"“{path}” cần {kind}", f"“{path}” should be {kind}")
-    words = [(shown(path), *_words(shown(kind))) for path, kind in zip(paths, kinds, strict=True)]
+    words = [
+        (shown(path), *_describe_error(shown(kind)))
+        for path, kind in zip(paths, kinds, strict=True)
+    ]
     return Faults(
         "; ".join(f"“{path}” {vi}" for path, vi, _ in words),
         "; ".join(f"“{path}” {en}" for path, _, en in words),
     )
 
 
-def _words(kind: str) -> Faults:
-    for ending, vi, en in _KINDS:
+def _describe_error(kind: str) -> Faults:
+    for ending, vi, en in _ERROR_MESSAGES:
         if kind.endswith(ending):
             return Faults(vi, en)
     return Faults(f"không hợp lệ ({kind})", f"is not valid ({kind})")
 
 
-_KINDS: Final = (
+_ERROR_MESSAGES: Final = (
     ("missing", "còn thiếu", "is missing"),
-    ("extra_forbidden", "không có trong mẫu", "is no member of the schema"),
-    ("string_type", "cần chữ trong ngoặc kép", "should be a text"),
+    ("extra_forbidden", "không có trong mẫu", "is not a field of the schema"),
+    ("string_type", "cần chữ trong ngoặc kép", "should be a string"),
     ("string_too_short", "quá ngắn", "is too short"),
     ("string_too_long", "quá dài", "is too long"),
-    ("string_pattern_mismatch", "viết không đúng mẫu", "is not written as its pattern has it"),
-    ("literal_error", "không thuộc các giá trị cho phép", "is none of the allowed values"),
-    ("enum", "không thuộc các giá trị cho phép", "is none of the allowed values"),
-    ("int_type", "cần số nguyên, không có ngoặc kép", "should be a whole number, not a text"),
+    ("string_pattern_mismatch", "viết không đúng mẫu", "does not match the required pattern"),
+    ("literal_error", "không thuộc các giá trị cho phép", "is not one of the allowed values"),
+    ("enum", "không thuộc các giá trị cho phép", "is not one of the allowed values"),
+    ("int_type", "cần số nguyên, không có ngoặc kép", "should be a whole number without quotes"),
     ("bool_type", "cần true hoặc false", "should be true or false"),
     ("greater_than_equal", "nhỏ hơn mức cho phép", "is less than allowed"),
     ("greater_than", "nhỏ hơn mức cho phép", "is less than allowed"),
@@ -73,12 +80,12 @@ _KINDS: Final = (
     (
         "datetime_parsing",
         "cần thời điểm như 2021-01-15T08:00:00+07:00",
-        "should be a moment such as 2021-01-15T08:00:00+07:00",
+        "should be a timestamp such as 2021-01-15T08:00:00+07:00",
     ),
     (
         "datetime_from_date_parsing",
         "cần thời điểm như 2021-01-15T08:00:00+07:00",
-        "should be a moment such as 2021-01-15T08:00:00+07:00",
+        "should be a timestamp such as 2021-01-15T08:00:00+07:00",
     ),
     ("date_type", "cần ngày dạng 2021-01-15", "should be a date such as 2021-01-15"),
     ("date_parsing", "cần ngày dạng 2021-01-15", "should be a date such as 2021-01-15"),
@@ -93,9 +100,9 @@ _KINDS: Final = (
         'should be a number in quotes with a decimal point and no other signs, such as "1234567.5"',
     ),
     ("moment_years", "nằm ngoài các năm 1990 đến 2200", "lies outside the years 1990 to 2200"),
-    # Entries of the first release name so what is no number, or a moment of another age.
-    ("value_error", "viết không đúng dạng", "is not written as it should be"),
-    ("cycle", "cần dạng như BVHTTDL/BGPB/2021", "should be such as BVHTTDL/BGPB/2021"),
-    ("registry", "cần dạng như BVHTTDL", "should be such as BVHTTDL"),
+    # Entries written by the first release use this type for an invalid number or an out-of-range timestamp.
+    ("value_error", "viết không đúng dạng", "has an invalid format"),
+    ("cycle", "cần dạng như BVHTTDL/BGPB/2021", "should look like BVHTTDL/BGPB/2021"),
+    ("registry", "cần dạng như BVHTTDL", "should look like BVHTTDL"),
 )
-"""By the ending of pydantic's name of the fault, or by the scope that a subject should have."""
+"""Error messages keyed by the suffix of pydantic's error type, or by the scope that the event's subject should have."""

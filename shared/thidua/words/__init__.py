@@ -1,1 +1,1 @@
-"""Every word that tells a contract to people: tables alone, read only where words are shown."""
+"""Vietnamese and English label tables for event types, fields and codes; used only for display."""

@@ -1,4 +1,4 @@
-"""What every code is called, of the contracts and of the read models, in Vietnamese and in English."""
+"""Vietnamese and English labels for the codes used in event contracts and read models."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from typing import Final, NamedTuple
 
 class Word(NamedTuple):
     """
-    A code in words, as it stands alone: in a table, under a heading.
+    The Vietnamese and English label of a code, as shown in a table cell or under a heading.
 
-    Inside a sentence it begins with a small letter; a row says only what reads otherwise there.
+    Inside a sentence the label starts with a lowercase letter. ``inside_vi`` and ``inside_en`` are set only
+    where the in-sentence form differs in another way.
     """
 
     vi: str
@@ -18,9 +19,11 @@ class Word(NamedTuple):
     inside_en: str = ""
 
     def inside(self, language: str) -> str:
-        """The word as a sentence in ``vi`` or ``en`` takes it."""
-        alone, told = (self.en, self.inside_en) if language == "en" else (self.vi, self.inside_vi)
-        return told or alone[:1].lower() + alone[1:]
+        """Return the label in the form used inside a sentence; *language* is ``vi`` or ``en``."""
+        standalone, in_sentence = (
+            (self.en, self.inside_en) if language == "en" else (self.vi, self.inside_vi)
+        )
+        return in_sentence or standalone[:1].lower() + standalone[1:]
 
 
 _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
@@ -37,7 +40,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "who": {
         "unit": ("Tập thể đơn vị", "The unit"),
-        "division": ("Phòng, ban thuộc đơn vị", "A division of it"),
+        "division": ("Phòng, ban thuộc đơn vị", "A division of the unit"),
         "individual": ("Cá nhân", "A person"),
     },
     "limit kind": {
@@ -119,7 +122,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     "column": {
         "text": ("chữ", "text"),
         "code": ("mã", "a code"),
-        "moment": ("thời điểm", "a moment"),
+        "moment": ("thời điểm", "a date and time"),
         "day": ("ngày", "a day"),
         "points": ("số thập phân", "a decimal number"),
         "hash": ("mã băm", "a hash"),
@@ -134,7 +137,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "officer status": {
         "carried-over": ("được bầu tại hội nghị năm trước", "carried over"),
-        "rotation": ("đến lượt luân phiên", "in its turn"),
+        "rotation": ("đến lượt luân phiên", "by rotation"),
         "appointment": ("được cơ quan chủ trì giao", "named by the authority"),
         "elected": ("được bầu", "elected"),
         "recognised": ("được công nhận", "recognised"),
@@ -158,9 +161,9 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "secret": ("phiếu kín điện tử", "secret"),
     },
     "closed by": {
-        "deadline": ("hết giờ", "its time was over"),
+        "deadline": ("hết giờ", "the closing time passed"),
         "all-voted": ("tất cả các đơn vị đã biểu quyết", "all have voted"),
-        "counted": ("đã kiểm phiếu xong", "it was counted"),
+        "counted": ("đã kiểm phiếu xong", "the count was completed"),
     },
     "base": {
         "members": ("tổng số thành viên", "all members"),
@@ -303,7 +306,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         ),
         "partial": (
             "⚠ chữ ký số không gồm nội dung thêm vào sau khi ký",
-            "⚠ digital signature without what was added after it",
+            "⚠ digital signature does not cover later additions",
         ),
         "changed": ("✗ tệp đã bị sửa sau khi ký số", "✗ changed after it was signed digitally"),
         "unreadable": ("⚠ không đọc được chữ ký số", "⚠ digital signature unreadable"),
@@ -322,7 +325,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "group": ("điểm nhóm tiêu chí", "points of a group"),
         "criterion": ("điểm một tiêu chí", "points of one criterion"),
         "minus": ("ít điểm trừ hơn", "fewer minus points"),
-        "examples": ("điển hình được đơn vị khác học tập", "good examples that others took over"),
+        "examples": ("điển hình được đơn vị khác học tập", "good examples adopted by other units"),
         "women-share": ("tỷ lệ nữ", "share of women"),
         "report-date": ("ngày nộp báo cáo", "date of the report"),
         "led-longest-ago": ("lâu chưa làm Cụm trưởng", "longest since it was chair"),
@@ -364,22 +367,22 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     "outcome": {
         "recorded": ("✓ Đã ghi nhận", "✓ Recorded"),
         "refused": ("✗ Bị từ chối", "✗ Refused"),
-        "said": ("✗ Bị từ chối vì sai mẫu", "✗ Refused for its form"),
+        "said": ("✗ Bị từ chối vì sai mẫu", "✗ Refused: schema validation failed"),
     },
     "lamp": {
-        "chain": ("Chuỗi nhật ký liền mạch", "The log's chain is whole"),
+        "chain": ("Chuỗi nhật ký liền mạch", "The log's hash chain is intact"),
         "signatures": ("Chữ ký hợp lệ", "Signatures are valid"),
-        "figures": ("Phát lại khớp số liệu công bố", "Replay gives the published figures"),
+        "figures": ("Phát lại khớp số liệu công bố", "Replay reproduces the published figures"),
     },
     "lamp state": {
-        "holds": ("✓ ĐÚNG khi kiểm", "✓ HELD when checked"),
-        "fails": ("✗ SAI", "✗ FAILS"),
-        "not-checked": ("? CHƯA KIỂM HẾT", "? NOT WHOLLY CHECKED"),
+        "holds": ("✓ ĐÚNG khi kiểm", "✓ PASSED when checked"),
+        "fails": ("✗ SAI", "✗ FAILED"),
+        "not-checked": ("? CHƯA KIỂM HẾT", "? NOT FULLY CHECKED"),
         "stored": ("? CHƯA KIỂM, mới chỉ lưu", "? NOT CHECKED, only stored"),
     },
     "verdict": {
-        "holds": ("✓ đúng", "✓ holds"),
-        "fails": ("✗ SAI", "✗ FAILS"),
+        "holds": ("✓ đúng", "✓ passed"),
+        "fails": ("✗ SAI", "✗ FAILED"),
         "nothing": ("– không có gì để kiểm", "– nothing to check"),
         "not-checked": ("? chưa kiểm", "? not checked"),
     },
@@ -392,12 +395,12 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
 WORDS: Final = {
     kind: {code: Word(*row) for code, row in rows.items()} for kind, rows in _ROWS.items()
 }
-"""By kind of code, by code."""
+"""The labels, keyed by kind of code and then by code."""
 
 
 def in_both(kind: str, code: str | None) -> str:
-    """The Vietnamese word and the English one beside it; a dash when there is no code."""
+    """Return the label of *code* as "Vietnamese / English", or a dash if *code* is ``None``."""
     if code is None:
         return "–"
-    known = WORDS[kind].get(code)
-    return f"{known.vi} / {known.en}" if known else code
+    label = WORDS[kind].get(code)
+    return f"{label.vi} / {label.en}" if label else code

@@ -1,4 +1,4 @@
-"""How each event type reads: what it is called, and its sentence on the timeline in Vietnamese and English."""
+"""The display name of each event type and its timeline sentence in Vietnamese and English."""
 
 from __future__ import annotations
 
@@ -10,11 +10,12 @@ from thidua.contracts import CONTRACTS
 
 class EventWords(NamedTuple):
     """
-    The row of an event type: its Vietnamese name, as in “Sự kiện “ký giao ước” bị từ chối”, and its two sentences.
+    The Vietnamese name of an event type and its timeline sentence templates in Vietnamese and English.
 
-    In a sentence ``{who}`` is the publisher; every other name is a member of the event's data, and is kept
-    as a fact of the timeline. Sentences are put together when they are read, so a better wording that names
-    the same members changes no read model.
+    The name is used as in “Sự kiện “ký giao ước” bị từ chối”. In a template, ``{who}`` is the publisher;
+    every other placeholder is a field of the event's data and is stored with the timeline row. Sentences are
+    rendered when they are read, so rewording one without changing its placeholders does not change any read
+    model.
     """
 
     name: str
@@ -23,7 +24,7 @@ class EventWords(NamedTuple):
 
     @property
     def facts(self) -> tuple[str, ...]:
-        """The members of the event's data that the sentences name."""
+        """The names of the event's data fields that the sentence templates use."""
         pieces = string.Formatter().parse(self.vi + self.en)
         return tuple(sorted({name for _, name, _, _ in pieces if name} - {"who"}))
 
@@ -83,7 +84,7 @@ _ROWS: Final = {
     "units.dossier-requirements-set": (
         "quy định thành phần hồ sơ",
         "{who} quy định thành phần hồ sơ đề nghị khen thưởng năm {year}: {basis}",
-        "{who} set the papers of a dossier for {year}: {basis}",
+        "{who} set the required dossier documents for {year}: {basis}",
     ),
     "units.unit-registered": (
         "đăng ký đơn vị",
@@ -93,7 +94,7 @@ _ROWS: Final = {
     "units.unit-renamed": (
         "đổi tên đơn vị",
         "Đơn vị {unit} đổi tên thành {name_vi} từ ngày {valid_from}",
-        "The unit {unit} is called {name_vi} from {valid_from}",
+        "The unit {unit} was renamed {name_vi} from {valid_from}",
     ),
     "units.letterhead-set": (
         "tiêu đề văn bản",
@@ -158,7 +159,7 @@ _ROWS: Final = {
     "units.cluster-organised": (
         "tổ chức của cụm",
         "{who} quy định cách tổ chức của {cluster} từ năm {year}: {basis}",
-        "{who} said how {cluster} is organised from {year} on: {basis}",
+        "{who} defined how {cluster} is organised from {year} on: {basis}",
     ),
     "units.membership-started": (
         "tham gia cụm",
@@ -223,7 +224,7 @@ _ROWS: Final = {
     "units.evidence-stored": (
         "lưu tệp kiểm chứng",
         "Kho tài liệu đã lưu một tệp kiểm chứng của {unit}",
-        "A file of evidence of {unit} was stored",
+        "An evidence file of {unit} was stored",
     ),
     "units.score-sheet-submitted": (
         "tự chấm điểm",
@@ -278,12 +279,12 @@ _ROWS: Final = {
     "units.paper-attached": (
         "gửi bản đã ký",
         "{who} gửi bản đã ký của văn bản",
-        "{who} attached a signed paper",
+        "{who} attached a signed document",
     ),
     "units.classes-adopted": (
         "quy định các mức xếp loại",
         "{who} quy định các mức xếp loại đơn vị của năm: {basis}",
-        "{who} set the classes of the year: {basis}",
+        "{who} set the year's performance classes: {basis}",
     ),
     "units.unit-classed": (
         "xếp loại đơn vị",
@@ -549,7 +550,7 @@ _ROWS: Final = {
     "ballots.commendation-refused": (
         "không khen thưởng đột xuất, theo chuyên đề",
         "{who} không khen thưởng theo đề nghị của {unit}: {reason}",
-        "{who} did not follow {unit}'s proposal to commend: {reason}",
+        "{who} refused the commendation that {unit} proposed: {reason}",
     ),
     "ballots.commendation-revoked": (
         "thu hồi khen thưởng đột xuất, theo chuyên đề",
@@ -614,7 +615,7 @@ _ROWS: Final = {
     "ballots.trustee-drill-passed": (
         "thử khóa kiểm phiếu",
         "{who} đã thử khóa kiểm phiếu số {owner} của {ballot}",
-        "{who} tried key {owner} of the count of {ballot}",
+        "{who} tested key {owner} of the count of {ballot}",
     ),
     "ballots.credential-registered": (
         "đăng ký thẻ cử tri",
@@ -649,7 +650,7 @@ _ROWS: Final = {
     "ballots.result-published": (
         "mở kết quả phiếu kín",
         "Kết quả phiếu kín {ballot} được mở từ {counted} phiếu",
-        "The result of the secret ballot {ballot} was opened from {counted} votes",
+        "The result of the secret ballot {ballot} was decrypted from {counted} votes",
     ),
     "ballots.key-share-destroyed": (
         "hủy mảnh khóa",
@@ -680,7 +681,7 @@ _ROWS: Final = {
     "pledges.pledge-continued": (
         "giao ước tiếp tục có hiệu lực",
         "Giao ước thi đua ký năm {first} tiếp tục có hiệu lực, đến hết năm {until}",
-        "The pledge signed in {first} goes on, until the end of {until}",
+        "The pledge signed in {first} remains in force until the end of {until}",
     ),
     "pledges.pledge-signed": (
         "ký giao ước",
@@ -720,12 +721,12 @@ _ROWS: Final = {
     "pledges.example-followed": (
         "theo dõi điển hình tiên tiến",
         "{who} theo dõi một điển hình tiên tiến: {note}",
-        "{who} followed a good example: {note}",
+        "{who} followed up on a good example: {note}",
     ),
     "pledges.example-adopted": (
         "học tập điển hình tiên tiến",
         "{unit} học tập một điển hình tiên tiến: {done}",
-        "{unit} took over a good example: {done}",
+        "{unit} adopted a good example: {done}",
     ),
     "pledges.inspection-planned": (
         "lập kế hoạch kiểm tra phong trào",
@@ -740,26 +741,26 @@ _ROWS: Final = {
     "pledges.shortcoming-mended": (
         "báo cáo khắc phục sau kiểm tra",
         "{unit} báo cáo khắc phục sau kiểm tra: {done}",
-        "{unit} mended what an inspection had found: {done}",
+        "{unit} corrected a shortcoming found by an inspection: {done}",
     ),
 }
 
 
-def _row(wire_type: str) -> tuple[str, str, str] | None:
+def _find_row(wire_type: str) -> tuple[str, str, str] | None:
     _, service, name, version = wire_type.split(".")
     return _ROWS.get(f"{service}.{name}.{version}") or _ROWS.get(f"{service}.{name}")
 
 
 EVENTS: Final[dict[str, EventWords]] = {
-    wire_type: EventWords(*row) for wire_type in CONTRACTS if (row := _row(wire_type))
+    wire_type: EventWords(*row) for wire_type in CONTRACTS if (row := _find_row(wire_type))
 }
-"""The words of every event type by wire name; a later version that says more has a row of its own."""
+"""The name and sentences of every event type, keyed by wire name; a version with extra fields can have its own row."""
 
 EVENT_NAMES: Final[dict[str, str]] = {wire_type: words.name for wire_type, words in EVENTS.items()}
 """The Vietnamese name of every event type by wire name."""
 
 
 def event_name(wire_type: str, language: str) -> str:
-    """What an event type is called; one that nobody knows by the words of its wire name."""
-    plain = wire_type.split(".")[2].replace("-", " ")
-    return plain if language == "en" else EVENT_NAMES.get(wire_type, plain)
+    """Return the display name of an event type; for an unknown type, derive it from the wire name."""
+    derived_name = wire_type.split(".")[2].replace("-", " ")
+    return derived_name if language == "en" else EVENT_NAMES.get(wire_type, derived_name)

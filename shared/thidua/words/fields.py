@@ -1,4 +1,4 @@
-"""How a form asks for each member of an event: its label, what to write there, and whose names or codes to choose from."""
+"""Form labels, help texts and choice lists for the fields of each event type."""
 
 from __future__ import annotations
 
@@ -20,15 +20,17 @@ Known = Literal[
     "class",
     "holder",
 ]
-"""Things of a year whose names are chosen from, so that nobody types a code."""
+"""The kinds of object in a cycle that a form offers by name, so that users do not have to type codes."""
 
 
 class FieldWords(NamedTuple):
     """
-    A member in words. ``known`` says of which things the names are offered, ``codes`` which kind of code it holds.
+    The label, help text and input options of one form field.
 
-    ``given`` members of a line are there already and are read, not written: the criteria of a score sheet. ``made`` is
-    the stem of a name that the form makes for each new line; with ``known``, lines are chosen from in the same table.
+    ``known`` is the kind of object whose names are offered as choices, and ``codes`` is the kind of code that
+    the field contains. ``given`` marks a prefilled, read-only field of a row, such as the criterion in a
+    score sheet. ``made`` is the prefix of the identifier that the form generates for each new row; combined
+    with ``known``, the choices are the rows of the same table.
     """
 
     vi: str
@@ -45,7 +47,7 @@ _REASON: Final = FieldWords(
     "Lý do",
     "Reason",
     "Viết để mọi người đọc hiểu: lý do được công khai.",
-    "Write it for everybody to read: it is public.",
+    "The reason is public, so write it for any reader.",
 )
 _BASIS: Final = FieldWords(
     "Căn cứ",
@@ -63,14 +65,14 @@ _DECISION: Final = FieldWords(
 )
 _KIND: Final = FieldWords(
     "Tên loại",
-    "What the kind is called",
+    "Name of the kind",
     "Ví dụ Trường tiểu học, Kỷ niệm chương. Để trống nếu không cần nói rõ hơn.",
-    "In the words of your people; leave it empty where nothing more is to be said.",
+    "Use your own term; leave it empty if no more detail is needed.",
 )
 _SHARE: Final = ("Ví dụ từ 2/3, trên 1/2, từ 90 %.", "Such as 2/3, more than 1/2, 90 %.")
 
 FIELDS: Final[dict[str, FieldWords]] = {
-    # What many events have; a row with an event's name before it says more of that one.
+    # Fields shared by many events. A key prefixed with an event name overrides the row for that event.
     "unit": _UNIT,
     "units": FieldWords("Các đơn vị", "Units", known="unit"),
     "reason": _REASON,
@@ -88,7 +90,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "note": FieldWords("Ghi chú", "Note"),
     "place": FieldWords("Địa điểm", "Place"),
     "theme": FieldWords("Chủ đề", "Theme"),
-    "contents": FieldWords("Nội dung", "Contents", "Mỗi dòng một nội dung.", "One a line."),
+    "contents": FieldWords("Nội dung", "Contents", "Mỗi dòng một nội dung.", "One per line."),
     "name_vi": FieldWords("Tên tiếng Việt", "Name in Vietnamese"),
     "name_en": FieldWords("Tên tiếng Anh", "Name in English"),
     "short_vi": FieldWords("Tên gọi ngắn", "Short name", "Ví dụ Lào Cai.", "Such as Lào Cai."),
@@ -138,7 +140,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Chuyển đến",
         "Move it to",
         "Ví dụ 08:10 21/11/2020. Việc gì đến hạn trước giờ này thì xảy ra, như kết quả của cuộc bỏ phiếu đã đến giờ đóng.",
-        "Such as 08:10 2020-11-21. What is due before it happens, such as the outcome of a ballot whose time is over.",
+        "Such as 08:10 2020-11-21. Everything due before that time takes place, such as the outcome of a ballot that has reached its closing time.",
     ),
     "chair_absent": FieldWords("Lý do Cụm trưởng vắng", "Why the chair is absent"),
     "marks": FieldWords("Ý kiến", "Votes", codes="answer"),
@@ -147,9 +149,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     # Pledges.
     "pledge-signed/signer_role": FieldWords(
         "Chức vụ người ký",
-        "Office of who signs",
+        "Signer's position",
         "Ví dụ Giám đốc. Không ghi họ tên: sổ công khai vĩnh viễn.",
-        "Such as Director. No name: the log is public for ever.",
+        "Such as Director. Do not enter a name: the log is permanently public.",
     ),
     "signer": FieldWords("Mã cam kết họ tên người ký", "Commitment to the signer's name"),
     "pledge-drafted/text": FieldWords("Toàn văn giao ước", "Text of the pledge"),
@@ -165,7 +167,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "targets/measure": FieldWords(
         "Đơn vị tính", "Measure", "Ví dụ lượt khách, %, đồng.", "Such as visitors, %, đồng."
     ),
-    "targets/sense": FieldWords("Mức", "Sense", codes="sense"),
+    "targets/sense": FieldWords("Mức", "Comparison", codes="sense"),
     "targets/years": FieldWords(
         "Giao ước nhiều năm: tính theo",
         "Over several years",
@@ -173,13 +175,13 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "targets/of": FieldWords(
         "Đơn vị thực hiện",
-        "Units that answer for it",
+        "Responsible units",
         "Để trống: tất cả.",
-        "None: all.",
+        "Leave empty for all units.",
         known="unit",
     ),
-    "waves": FieldWords("Các đợt thi đua", "Waves", "Mỗi dòng một đợt.", "One a line."),
-    "noticed": FieldWords("Đơn vị đã được thông báo", "Units that were told", known="unit"),
+    "waves": FieldWords("Các đợt thi đua", "Campaign phases", "Mỗi dòng một đợt.", "One per line."),
+    "noticed": FieldWords("Đơn vị đã được thông báo", "Units notified", known="unit"),
     "as_of": FieldWords(
         "Số liệu tính đến ngày", "As of", "Ví dụ 30/6/2020.", "Such as 2020-06-30."
     ),
@@ -208,9 +210,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "person": FieldWords("Mã cam kết họ tên cá nhân", "Commitment to the person's name"),
     "example-reported/done": FieldWords("Đã làm gì", "What was done"),
-    "example-reported/result": FieldWords("Kết quả", "What came of it"),
-    "example-adopted/done": FieldWords("Đã học tập, áp dụng thế nào", "How it was taken over"),
-    "example-adopted/result": FieldWords("Kết quả", "What came of it"),
+    "example-reported/result": FieldWords("Kết quả", "Result"),
+    "example-adopted/done": FieldWords("Đã học tập, áp dụng thế nào", "How it was adopted"),
+    "example-adopted/result": FieldWords("Kết quả", "Result"),
     "figures/name_vi": FieldWords("Số liệu về", "Figure of"),
     "inspection": FieldWords("Cuộc kiểm tra", "Inspection"),
     "inspected": FieldWords("Đơn vị được kiểm tra", "Inspected units", known="unit"),
@@ -220,14 +222,14 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "shortcomings/of": FieldWords("Của đơn vị", "Of the unit", known="unit"),
     "shortcomings/found": FieldWords("Hạn chế", "Shortcoming"),
     "shortcomings/recommended": FieldWords("Kiến nghị", "Recommendation"),
-    "shortcomings/until": FieldWords("Khắc phục trước ngày", "Mended until"),
+    "shortcomings/until": FieldWords("Khắc phục trước ngày", "Correct by"),
     "shortcoming": FieldWords("Hạn chế", "Shortcoming"),
     "shortcoming-mended/done": FieldWords("Đã khắc phục thế nào", "What was done about it"),
     "stage": FieldWords("Việc của cụm", "What the cluster does", codes="example stage"),
-    # Commendations in time.
+    # Ad hoc and thematic commendations.
     "commendation": FieldWords("Đề nghị khen thưởng", "Proposal"),
     "commendation-proposed/kind": FieldWords("Loại khen thưởng", "Kind", codes="commendation kind"),
-    "commendation-proposed/who": FieldWords("Khen thưởng ai", "Whom", codes="who"),
+    "commendation-proposed/who": FieldWords("Khen thưởng ai", "Recipient", codes="who"),
     "commendation-proposed/name_vi": FieldWords(
         "Tên tập thể, hoặc chức vụ của cá nhân",
         "Collective, or the person's role",
@@ -238,14 +240,14 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Thành tích",
         "What was achieved",
         "Việc gì, ở đâu, khi nào, kết quả ra sao.",
-        "What, where, when, with which result.",
+        "What was done, where, when and with what result.",
     ),
     # Registration, reports, scores.
     "aims": FieldWords("Đăng ký phấn đấu", "What it competes for"),
     "aims/title": FieldWords("Danh hiệu, hình thức", "Title", known="title"),
     "aims/who": FieldWords("Cho ai", "For whom", codes="who"),
     "aims/number": FieldWords("Số lượng", "Number"),
-    "goals": FieldWords("Mục tiêu của đơn vị", "Goals", "Mỗi dòng một mục tiêu.", "One a line."),
+    "goals": FieldWords("Mục tiêu của đơn vị", "Goals", "Mỗi dòng một mục tiêu.", "One per line."),
     "classes": FieldWords(
         "Các mức xếp loại",
         "Classes",
@@ -262,7 +264,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Từ tổng điểm",
         "From a total of",
         "Để trống: chỉ xếp theo quyết định.",
-        "None: by decision alone.",
+        "Leave empty if the class is assigned only by decision.",
     ),
     "decided_by": FieldWords("Ai quyết định xếp loại", "Who decides", codes="class decided by"),
     "unit_class": FieldWords("Mức xếp loại", "Class", known="class"),
@@ -297,10 +299,10 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Kết quả chấm chéo",
         "Findings",
         "Chỉ ghi tiêu chí có điểm khác với điểm đơn vị tự chấm. Thống nhất hết thì để trống.",
-        "Only criteria whose points differ from the unit's own. None if you agree with all.",
+        "Only criteria whose points differ from the unit's own. Leave empty if you agree with all.",
     ),
     "findings/criterion": FieldWords("Tiêu chí", "Criterion", known="criterion", given=True),
-    "findings/reason": FieldWords("Lý do thay đổi", "Reason of a change"),
+    "findings/reason": FieldWords("Lý do thay đổi", "Reason for the change"),
     "team": FieldWords("Tổ chấm chéo", "Team"),
     "teams": FieldWords("Các tổ chấm chéo", "Teams"),
     "teams/team": FieldWords("Tên tổ", "Team", made="doan"),
@@ -320,9 +322,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "absent": FieldWords("Vắng mặt", "Absent", known="unit"),
     "reports": FieldWords("Số báo cáo đã nhận", "Reports received"),
     # Conference, ballots, counting.
-    "agenda": FieldWords("Chương trình", "Agenda", "Mỗi dòng một mục.", "One item a line."),
+    "agenda": FieldWords("Chương trình", "Agenda", "Mỗi dòng một mục.", "One item per line."),
     "resumes": FieldWords("Họp lại lúc", "Resumes at"),
-    "mode": FieldWords("Cách bỏ phiếu", "How it is voted", codes="mode"),
+    "mode": FieldWords("Cách bỏ phiếu", "Voting method", codes="mode"),
     "counting-board-elected/members": FieldWords("Ban kiểm phiếu", "Counting board"),
     "members/member": FieldWords("Ủy viên", "Member", made="uy-vien"),
     "members/unit": FieldWords("Đơn vị", "Unit", known="unit"),
@@ -350,7 +352,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Đơn vị tham gia biểu quyết giơ tay",
         "Units that take part by hand",
         "Đơn vị tham gia mà không giơ tay được ghi là không có ý kiến.",
-        "Who takes part and raises no hand has no opinion.",
+        "A unit that takes part but raises no hand is recorded as having no opinion.",
         known="unit",
     ),
     "hands-recorded/yes": FieldWords("Giơ tay tán thành", "Hands for", known="unit"),
@@ -360,40 +362,40 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Cơ quan chủ quản", "Parent body", "Ví dụ UBND tỉnh Lào Cai.", "Such as UBND tỉnh Lào Cai."
     ),
     "letterhead-set/place": FieldWords(
-        "Nơi ban hành văn bản", "Where papers are issued", "Ví dụ Lào Cai.", "Such as Lào Cai."
+        "Nơi ban hành văn bản", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
     ),
     "symbol": FieldWords(
         "Ký hiệu đơn vị trong số văn bản",
-        "Symbol in numbers of papers",
+        "Abbreviation in document numbers",
         "Ví dụ SVHTTDL.",
         "Such as SVHTTDL.",
     ),
-    "paper-attached/event": FieldWords("Văn bản của sự kiện", "Paper of the event"),
+    "paper-attached/event": FieldWords("Văn bản của sự kiện", "Event that the document belongs to"),
     "paper-attached/document": FieldWords("Bản scan hoặc PDF đã ký", "Scan or signed PDF"),
     "divergences": FieldWords("Chỗ khác với xếp hạng", "Where it differs from the ranking"),
-    "documents/kind": FieldWords("Văn bản", "Paper", known="document", given=True),
+    "documents/kind": FieldWords("Văn bản", "Document", known="document", given=True),
     "documents/name": FieldWords("Tên văn bản", "Name", given=True),
     "documents/sha256": FieldWords("Tệp", "File"),
-    # A secret ballot is prepared.
+    # Secret ballot setup.
     "uuid": FieldWords("Mã riêng của phiếu kín", "The secret ballot's own code", given=True),
-    "election-drafted/form": FieldWords("Cách hỏi", "How it is asked", codes="secret form"),
+    "election-drafted/form": FieldWords("Cách hỏi", "Question format", codes="secret form"),
     "trustees": FieldWords("Người giữ khóa kiểm phiếu", "Trustees"),
     "trustees/threshold": FieldWords("Cần ít nhất", "Needed"),
-    "holders": FieldWords("Người giữ khóa", "Who holds a key"),
+    "holders": FieldWords("Người giữ khóa", "Key holders"),
     "holders/source": FieldWords("Cơ quan", "Office", known="holder"),
     "holders/office": FieldWords("Khóa", "Key", made="khoa"),
-    "keys_of": FieldWords("Dùng lại khóa của", "With the keys of"),
+    "keys_of": FieldWords("Dùng lại khóa của", "Reuse the keys of"),
     "min_ballots": FieldWords(
         "Số phiếu ít nhất để mở kết quả",
-        "Least votes that are opened",
+        "Minimum votes to decrypt the result",
         "Ít phiếu hơn thì kết quả cho biết từng lá phiếu.",
-        "With fewer the result would tell each vote.",
+        "With fewer votes, the result would reveal individual votes.",
     ),
     "decrypt_hours": FieldWords(
         "Người giữ khóa mở kết quả trong (giờ)",
-        "Hours in which trustees open the result",
+        "Time for trustees to decrypt the result (hours)",
         "Quá thời gian này thì cuộc bỏ phiếu vô hiệu.",
-        "After them the ballot is void.",
+        "After this time the ballot is void.",
     ),
     "complaint_days": FieldWords(
         "Giữ khóa để giải quyết khiếu nại (ngày)",
@@ -407,14 +409,16 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Ngày nghỉ",
         "Holidays",
         "Mỗi dòng một ngày, ví dụ 2/9/2020.",
-        "One a line, such as 2020-09-02.",
+        "One per line, such as 2020-09-02.",
     ),
-    "worked": FieldWords("Ngày làm bù", "Worked weekend days", "Mỗi dòng một ngày.", "One a line."),
+    "worked": FieldWords(
+        "Ngày làm bù", "Worked weekend days", "Mỗi dòng một ngày.", "One per line."
+    ),
     "unit-registered/unit": FieldWords(
         "Mã đơn vị",
         "Code",
         "Chữ in hoa và số, ngắn, ví dụ LCA. Không đổi được về sau.",
-        "Short, in capital letters and figures, such as LCA. It stays for good.",
+        "Short, in capital letters and digits, such as LCA. It cannot be changed later.",
     ),
     "unit-registered/kind": FieldWords("Loại đơn vị", "Kind", codes="unit kind"),
     "unit-registered/kind_vi": _KIND,
@@ -458,7 +462,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Titles agreed on without a ballot",
         known="title",
     ),
-    "periods": FieldWords("Các kỳ báo cáo khác", "Further periods of reports"),
+    "periods": FieldWords("Các kỳ báo cáo khác", "Other reporting periods"),
     "periods/code": FieldWords("Mã", "Code", made="ky"),
     "last_month": FieldWords("Tháng cuối của kỳ", "Last month of the period"),
     "periods/days": FieldWords("Gửi trong (ngày)", "Sent within (days)"),
@@ -467,7 +471,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "rule": FieldWords("Điều kiện được miễn", "Rule", codes="rule"),
     "postmark": FieldWords("Ngày gửi (dấu bưu điện)", "Postmark"),
     "received_on": FieldWords("Ngày nhận", "Received on"),
-    "missing": FieldWords("Còn thiếu", "Missing", "Mỗi dòng một văn bản.", "One document a line."),
+    "missing": FieldWords(
+        "Còn thiếu", "Missing", "Mỗi dòng một văn bản.", "One document per line."
+    ),
     "result": FieldWords("Kết quả thẩm định", "Result", codes="appraisal"),
     "votes": FieldWords("Số phiếu đồng ý", "Votes", known="unit"),
     "council-voted/present": FieldWords("Số thành viên có mặt", "Members present"),
@@ -482,7 +488,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Ai điều hành trước khi được công nhận", "Who acts before recognition", codes="acting"
     ),
     "suspended": FieldWords("Đơn vị đang tạm dừng", "Suspended units", codes="suspended"),
-    "deadlines": FieldWords("Thời hạn trong năm", "Limits of the year"),
+    "deadlines": FieldWords("Thời hạn trong năm", "Deadlines of the year"),
     "registration": FieldWords("Đăng ký thi đua", "Registration"),
     "pledge_sent": FieldWords("Gửi giao ước", "Sending the pledge"),
     "half_year_report": FieldWords("Báo cáo sáu tháng", "Half-year report"),
@@ -499,9 +505,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "counts": FieldWords("Tính theo", "Counted by", codes="limit counts"),
     "papers": FieldWords(
         "Văn bản trong hồ sơ",
-        "Papers of a dossier",
+        "Dossier documents",
         "Không chọn danh hiệu nào: cần cho mọi danh hiệu.",
-        "Without a title: for every one.",
+        "A document with no title selected is required for every title.",
     ),
     "papers/kind": FieldWords("Mã", "Code", made="van-ban"),
     "papers/name_vi": FieldWords("Tên văn bản", "Name"),
@@ -518,7 +524,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "multiple": FieldWords("Mức thưởng (lần lương cơ sở)", "Reward (times the base salary)"),
     "factor": FieldWords("Hệ số tập thể", "Factor for collectives"),
     "excludes": FieldWords("Không cùng nhận với", "Excludes", known="title"),
-    "state_level": FieldWords("Cấp Nhà nước", "Of the State"),
+    "state_level": FieldWords("Cấp Nhà nước", "State level"),
     "working_days": FieldWords("Số ngày làm việc", "Working days"),
     "return_within": FieldWords("Trả hồ sơ chưa đủ", "Return an incomplete dossier"),
     "complete_within": FieldWords("Bổ sung hồ sơ", "Complete the dossier"),
@@ -535,8 +541,8 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "scoring": FieldWords("Bảng điểm", "Scoring table"),
     "total": FieldWords("Tổng điểm", "Total"),
-    "step": FieldWords("Chênh lệch nhỏ nhất", "Least difference"),
-    "bonus_cap": FieldWords("Điểm thưởng tối đa", "Most bonus"),
+    "step": FieldWords("Chênh lệch nhỏ nhất", "Smallest increment"),
+    "bonus_cap": FieldWords("Điểm thưởng tối đa", "Maximum bonus"),
     "criteria": FieldWords("Các tiêu chí", "Criteria"),
     "criteria/code": FieldWords("Mã", "Code", "Ví dụ I.3.", "Such as I.3."),
     "criteria/group": FieldWords("Nhóm", "Group"),
@@ -550,9 +556,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "beyond": FieldWords("Muộn hơn nữa", "Later than that"),
     "bands": FieldWords("Điểm theo số đo", "Points by a measured value"),
     "low": FieldWords("Từ", "From"),
-    "low_belongs": FieldWords("Tính cả mức dưới", "The lower end belongs"),
+    "low_belongs": FieldWords("Tính cả mức dưới", "Include the lower bound"),
     "high": FieldWords("Đến", "To"),
-    "high_belongs": FieldWords("Tính cả mức trên", "The upper end belongs"),
+    "high_belongs": FieldWords("Tính cả mức trên", "Include the upper bound"),
     "ties": FieldWords("Khi bằng điểm, xét lần lượt", "In a tie, in this order"),
     "ties/by": FieldWords("Theo", "By", codes="tie"),
     "group": FieldWords("Nhóm tiêu chí", "Group of criteria"),
@@ -562,7 +568,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "suspended_vote": FieldWords("Đơn vị tạm dừng vẫn được bỏ phiếu", "Suspended units vote"),
     "board_size": FieldWords("Số người kiểm phiếu", "Size of the counting board"),
     "extensions": FieldWords("Số lần được gia hạn", "Extensions"),
-    "questions": FieldWords("Từng việc bỏ phiếu", "What is voted"),
+    "questions": FieldWords("Từng việc bỏ phiếu", "Ballot questions"),
     "questions/form": FieldWords("Cách hỏi", "Form", codes="question form"),
     "questions/base": FieldWords("Tính trên", "Share of", codes="base"),
     "questions/tie": FieldWords("Khi bằng phiếu", "In a tie", codes="question tie"),
@@ -585,7 +591,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "minimum_months": FieldWords("Thời gian tối thiểu (tháng)", "Minimum months"),
     "adopted_on": FieldWords("Ngày thông qua", "Adopted on"),
 }
-"""By the member's place in an event, its name before it where another event means something else by it."""
+"""Field labels keyed by the field's path, prefixed with the event name where the meaning depends on the event."""
 
 
 PAPERS: Final = {
@@ -595,16 +601,16 @@ PAPERS: Final = {
         "Minutes of the unit's council, with its votes",
     ),
     "bao-cao-thanh-tich": Word("Báo cáo thành tích", "Report on achievements"),
-    "van-ban-khac": Word("Văn bản khác", "Another paper"),
+    "van-ban-khac": Word("Văn bản khác", "Other document"),
 }
-"""The papers of a dossier where the authority has set no list (Luật 06/2022/QH15 Điều 84), by the kind that the log gives them."""
+"""The default dossier documents, keyed by kind; used if the authority has set no list (Luật 06/2022/QH15 Điều 84)."""
 
 
 def field_words(event: str, path: tuple[str, ...]) -> FieldWords:
     """
-    The words of the member at *path* of *event*, such as ``score-sheet-submitted``; list places are left out of *path*.
+    Return the label and help text of the field at *path* in *event*, such as ``score-sheet-submitted``.
 
-    What has no row is called as the contract calls it.
+    *path* contains no list indexes. A field that has no row is labelled with its name in the contract.
     """
     names = [
         *(f"{event}/{'/'.join(path)}",),
@@ -613,5 +619,5 @@ def field_words(event: str, path: tuple[str, ...]) -> FieldWords:
     for name in names:
         if name in FIELDS:
             return FIELDS[name]
-    plain = path[-1].replace("_", " ")
-    return FieldWords(plain, plain)
+    default_label = path[-1].replace("_", " ")
+    return FieldWords(default_label, default_label)

@@ -1,4 +1,4 @@
-"""Our own words as a cluster's people say them: a *khối* is led by its *Trưởng khối*, and nobody there reads *Cụm*."""
+"""Cluster-specific Vietnamese terminology: a *khối* (block), for example, is led by a *Trưởng khối*, not a *Cụm trưởng*."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ import re
 from datetime import date, timedelta
 from typing import Final, NamedTuple
 
-_OURS: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc")
+_DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc")
 
 
 class Terms(NamedTuple):
     """
-    What the people of a cluster call it, its officers, its year and the head of each member.
+    The Vietnamese terms a cluster uses for itself, its officers, its year and the head of each member unit.
 
-    Texts are written once, with the words of a *cụm*; :meth:`say` puts the cluster's own in their place. It is given
-    our texts alone, before a name or anything that somebody wrote is filled in. A year that does not begin in January is
-    named after two; ``year_word`` says what kind it is: *học* for a school year.
+    Messages are written once, in the terms of a *cụm*, and :meth:`say` substitutes the cluster's own. Apply
+    it to message templates only, before names or user input are filled in. A year that does not begin in
+    January is named after two calendar years; ``year_word`` gives its kind, such as *học* for a school year.
     """
 
     cluster: str = "Cụm"
@@ -27,10 +27,10 @@ class Terms(NamedTuple):
     periods: tuple[tuple[str, str], ...] = ()
 
     def say(self, ours: str) -> str:
-        """*ours*, a Vietnamese text of this system, in the cluster's own terms."""
-        return _OURS.sub(lambda found: self._own(found[0]), ours)
+        """Return the Vietnamese message template *ours* with the cluster's own terms substituted."""
+        return _DEFAULT_TERM_PATTERN.sub(lambda match: self._translate_term(match[0]), ours)
 
-    def _own(self, word: str) -> str:
+    def _translate_term(self, word: str) -> str:
         match word:
             case "Cụm trưởng":
                 return self.chair
@@ -46,27 +46,27 @@ class Terms(NamedTuple):
                 return self.cluster
 
     def period(self, code: str) -> str:
-        """What a period of its reports is called."""
+        """Return the name of the reporting period *code*."""
         return dict(self.periods).get(code, code)
 
     def year(self, year: int) -> str:
-        """What stands after the word *năm*: ``2020``, or ``học 2024–2025``."""
+        """Return the text that follows the word *năm* (year): ``2020``, or ``học 2024–2025`` for a school year."""
         return f"{self.year_word} {self.span(year)}".lstrip()
 
     def last_day(self, year: int) -> date:
-        """The last day of a cycle."""
+        """Return the last day of the cycle that begins in *year*."""
         return date(year + 1, self.first_month, 1) - timedelta(days=1)
 
     def span(self, year: int) -> str:
-        """The calendar years of a cycle: ``2020``, or ``2024–2025``."""
+        """Return the calendar years that a cycle covers: ``2020`` or ``2024–2025``."""
         return f"{year}" if self.first_month == 1 else f"{year}–{year + 1}"
 
 
 CLUSTER: Final = Terms()
-"""The terms in which our texts are written."""
+"""The default terms, in which all message templates are written."""
 BLOCK: Final = Terms("Khối", "Trưởng khối", "Phó Trưởng khối")
 
 
 def by_name(name_vi: str) -> Terms:
-    """The terms of a cluster by its registered name alone, while no authority has said them."""
+    """Infer a cluster's terms from its registered name; used until the authority sets them."""
     return BLOCK if name_vi.startswith(BLOCK.cluster) else CLUSTER

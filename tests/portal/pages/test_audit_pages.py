@@ -114,7 +114,7 @@ async def test_the_three_lamps_say_what_the_last_check_found_and_when(
     assert "không chứng minh ai khác cũng thấy gốc này" in page.text
     assert "DBN, LCA" in page.text
     assert "<svg" in text
-    assert english.text.count("✓ HELD when checked") == 3
+    assert english.text.count("✓ PASSED when checked") == 3
 
 
 @pytest.mark.parametrize(
