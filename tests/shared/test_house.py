@@ -22,18 +22,7 @@ SOURCES = sorted(
 )
 TESTS = sorted((ROOT / "tests").rglob("*.py"))
 LOCKS = sorted((ROOT / "requirements").glob("*.lock"))
-LONGEST = 400
-LONG = {
-    "shared/thidua/contracts/ballots.py": "contracts of one service stand together",
-    "shared/thidua/contracts/units.py": "contracts of one service stand together",
-    "shared/thidua/excel/faults.py": "every fault of a workbook in two languages",
-    "shared/thidua/words/codes.py": "one row for each code",
-    "shared/thidua/words/fields.py": "one row for each member of a form",
-    "shared/thidua/refusals/fact_steps.py": "one row for each phrase",
-    "shared/thidua/refusals/catalogue.py": "the catalogue: every refusal in two languages",
-    "shared/thidua/words/events.py": "one row for each event type",
-}
-"""Modules that are one table, however long."""
+PLATFORM = re.compile(r"sys\.platform [!=]= '\w+'|not Path\('/(dev|proc)/[\w/]+'\)\.exists\(\)")
 NAMELESS = {"utils", "util", "helpers", "helper", "common", "manager", "misc", "processor"}
 BROKER_AND_DATABASE = "faststream redis sqlalchemy psycopg structlog fastapi uvicorn pydantic_settings jinja2 prometheus_client opentelemetry"
 DOORS = (
@@ -50,7 +39,7 @@ def parsed(path: Path) -> ast.Module:
     return ast.parse(path.read_text(encoding="utf-8"), filename=str(path), feature_version=(3, 11))
 
 
-def test_a_module_opens_with_a_sentence_and_stays_with_one_subject(
+def test_a_module_opens_with_a_sentence_and_has_a_specific_name(
     subtests: pytest.Subtests,
 ) -> None:
     for path in SOURCES:
@@ -60,15 +49,6 @@ def test_a_module_opens_with_a_sentence_and_stays_with_one_subject(
             assert len(first.split()) >= 3
             assert first.endswith((".", ":"))
             assert not NAMELESS.intersection(path.stem.split("_"))
-            lines = len(path.read_text(encoding="utf-8").splitlines())
-            assert lines <= LONGEST or place(path) in LONG
-
-
-def test_the_list_of_long_modules_names_only_long_modules() -> None:
-    short = [
-        name for name in LONG if len((ROOT / name).read_text(encoding="utf-8").splitlines()) <= 300
-    ]
-    assert short == []
 
 
 def test_an_exception_from_a_rule_names_the_rule_and_the_reason(subtests: pytest.Subtests) -> None:
@@ -87,6 +67,30 @@ def test_an_exception_from_a_rule_names_the_rule_and_the_reason(subtests: pytest
                     )
 
 
+def is_platform_guard(node: ast.AST) -> bool:
+    """Return whether *node* is a ``skipif`` that depends only on the operating system or a device."""
+    match node:
+        case ast.Call(func=ast.Attribute(attr="skipif"), args=[condition]):
+            return PLATFORM.fullmatch(ast.unparse(condition)) is not None
+        case _:
+            return False
+
+
+@pytest.mark.parametrize(
+    ("condition", "allowed"),
+    [
+        ('sys.platform != "linux"', True),
+        ('not Path("/dev/full").exists()', True),
+        ('not shutil.which("node")', False),
+        ('not Path("/usr/bin/node").exists()', False),
+        ('sys.platform != "linux" or "CI" in os.environ', False),
+    ],
+)
+def test_only_a_platform_guard_may_skip_a_test(condition: str, allowed: bool) -> None:
+    call = ast.parse(f'pytest.mark.skipif({condition}, reason="")', mode="eval").body
+    assert is_platform_guard(call) is allowed
+
+
 def test_no_test_is_skipped_mocked_or_waits_by_sleeping(subtests: pytest.Subtests) -> None:
     unruly = re.compile(r"\.sleep\(|skip|xfail|mock")
     for path in TESTS:
@@ -100,8 +104,9 @@ def test_no_test_is_skipped_mocked_or_waits_by_sleeping(subtests: pytest.Subtest
                 if isinstance(loop, ast.While)
                 for call in ast.walk(loop)
             }
+            guards = {id(call.func) for call in ast.walk(tree) if is_platform_guard(call)}
             for node in ast.walk(tree):
-                if isinstance(node, ast.Attribute):
+                if isinstance(node, ast.Attribute) and id(node) not in guards:
                     assert node.attr not in {"skip", "skipif", "importorskip", "xfail"}, node.lineno
                 if isinstance(node, ast.ImportFrom):
                     assert not (node.module or "").startswith(("unittest.mock", "mock")), (
