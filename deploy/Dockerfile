@@ -2,7 +2,7 @@
 # build wherever that one is.
 ARG BASE=python:3.13-slim
 # What both say of themselves; the version is that of pyproject.toml.
-ARG VERSION=0.2.0 SOURCE="" LICENCE=NOASSERTION
+ARG VERSION=0.3.0 SOURCE="" LICENCE=NOASSERTION
 
 # The proxy, of Debian's packages; its configuration is mounted. Built for the profile `tls` alone.
 FROM ${BASE} AS proxy

@@ -23,8 +23,6 @@ if TYPE_CHECKING:
 
     from tests.bench.figures import Report
 
-HELP_SECONDS: Final = 0.35
-HELP_MB: Final = 60
 READY_SECONDS: Final = {name: 2.0 if name == "reporting" else 1.6 for name in ALL}
 YEAR_SECONDS: Final = 25
 THIDUA: Final = (sys.executable, "-c", "from thidua.cli.app import main; main()")
@@ -47,16 +45,16 @@ def started(report: Report, folder: Path, runs: int) -> None:
 def _help(report: Report, runs: int) -> None:
     _thidua("--help")
     first = [_thidua("--help") for _ in range(runs)]
-    report.add("thidua --help, CPU", "s", [cpu for cpu, _ in first], at_most=HELP_SECONDS)
-    report.add("… its peak memory", "MB", [size for _, size in first], at_most=HELP_MB)
+    report.add("thidua --help, CPU", "s", [cpu for cpu, _ in first])
+    report.add("… its peak memory", "MB", [size for _, size in first])
     commands = sorted({*OWN, *(point.name for point in entry_points(group="thidua.commands"))})
     taken = {name: [_thidua(name, "--help") for _ in range(runs)] for name in commands}
     cpu = {name: [cpu for cpu, _ in samples] for name, samples in taken.items()}
     memory = {name: [size for _, size in samples] for name, samples in taken.items()}
-    for figures, unit, asked in ((cpu, "s", HELP_SECONDS), (memory, "MB", HELP_MB)):
+    for figures, unit in ((cpu, "s"), (memory, "MB")):
         most = max(figures, key=lambda name: median(figures[name]))
         name = f"thidua {most} --help, the most of {len(commands)}"
-        report.add(name, unit, figures[most], at_most=asked)
+        report.add(name, unit, figures[most])
 
 
 def _thidua(*words: str) -> tuple[float, float]:

@@ -1,26 +1,24 @@
-"""The list of commands and the help of each cost no import of them, and say what each says of itself."""
+"""The ``thidua`` command lists subcommands without importing them, and prints its versions."""
 
 from __future__ import annotations
 
 import subprocess
 import sys
+import tomllib
 from importlib import import_module
-from importlib.metadata import entry_points
+from importlib.metadata import entry_points, version
 from inspect import getdoc
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import typer
-from typer.main import get_command
+from typer.testing import CliRunner
 
-from thidua.cli.app import OWN, app, main
-from thidua.cli.outline import outline
+from thidua.cli.app import OWN, app
 from thidua.cli.summaries import summary
+from thidua.deciding.judge_versions import NEWEST
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
+ROOT = Path(__file__).parents[2]
 PLACES = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
 
 
@@ -46,60 +44,56 @@ def test_to_list_the_commands_none_of_them_is_imported() -> None:
     assert told.stdout.split() == ["False", "False"]
 
 
-@pytest.mark.parametrize("name", PLACES)
-def test_the_help_read_from_the_source_is_that_of_the_command(name: str) -> None:
-    module, _, attribute = PLACES[name].partition(":")
-
-    assert list(said(outline(PLACES[name]))) == list(
-        said(getattr(import_module(module), attribute))
-    )
-
-
-def test_for_its_help_a_command_is_not_imported() -> None:
-    program = """
-import atexit, sys, thidua.cli.app
-atexit.register(lambda: print("sqlalchemy" in sys.modules, "thidua.contracts" in sys.modules, file=sys.stderr))
-sys.argv = ["thidua", "backup", "--help"]
-thidua.cli.app.main()
+WITHOUT_EXTRAS = """
+import sys
+class Absent:
+    def find_spec(self, name, path=None, target=None):
+        if name.split(".")[0] in {
+            "services", "faststream", "redis", "sqlalchemy", "psycopg", "structlog", "fastapi",
+            "gmpy2", "keyring", "openpyxl", "xlsxwriter", "xlrd", "python_calamine",
+        }:
+            raise ModuleNotFoundError(name=name)
+sys.meta_path.insert(0, Absent())
+from thidua.cli.app import main
+main()
 """
-    told = subprocess.run(
-        [sys.executable, "-c", program], capture_output=True, text=True, check=True
-    )
-    assert "--configuration" in told.stdout
-    assert told.stderr.split() == ["False", "False"]
 
 
-def test_a_command_works_that_is_given_the_word_help_as_a_value(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+@pytest.mark.parametrize("name", OWN)
+def test_the_help_of_a_library_command_needs_no_optional_package(name: str) -> None:
+    command = [sys.executable, "-c", WITHOUT_EXTRAS, name, "--help"]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stderr
+    assert f" {name} [OPTIONS]" in result.stdout
+
+
+def test_version_prints_both_packages_and_the_judge_versions() -> None:
+    command = [sys.executable, "-c", "from thidua.cli.app import main; main()", "--version"]
+    result = subprocess.run(command, capture_output=True, text=True, check=True)
+    library, services, judges = result.stdout.splitlines()
+    assert library == f"thidua {version('thidua')}"
+    assert services == f"thidua-services {version('thidua-services')}"
+    assert judges.endswith(f"judge versions: {', '.join(map(str, range(1, NEWEST + 1)))}")
+
+
+def test_version_omits_the_services_when_only_the_library_is_installed(
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    key = tmp_path / "key.pem"
-    monkeypatch.setattr(
-        sys, "argv", ["thidua", "keygen", str(key), "--kid", "LCA/1", "--origin", "--help"]
+    def library_only(name: str) -> str:
+        return version(name if name == "thidua" else f"{name}-not-installed")
+
+    monkeypatch.setattr("thidua.cli.app.version", library_only)
+    result = CliRunner().invoke(app, ["--version"])
+    assert result.exit_code == 0, result.output
+    assert result.stdout.startswith("thidua ")
+    assert "thidua-services" not in result.stdout
+
+
+def test_the_services_require_exactly_the_library_of_the_same_release() -> None:
+    services, library = (
+        tomllib.loads((folder / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+        for folder in (ROOT, ROOT / "shared")
     )
-
-    with pytest.raises(SystemExit):
-        main()
-
-    assert key.exists()
-
-
-def said(command: object) -> Iterator[object]:
-    """What the help of a command, or of each in a group, is made of."""
-    tree = command if isinstance(command, typer.Typer) else typer.Typer()
-    if tree is not command:
-        tree.command()(command)
-    open_ones = [get_command(tree)]
-    for one in open_ones:
-        open_ones += getattr(one, "commands", {}).values()
-        yield one.name, one.help, one.epilog, one.hidden, one.context_settings
-        for taken in one.params:
-            shown = (
-                "help",
-                "metavar",
-                "show_default",
-                "show_envvar",
-                "hidden",
-                "confirmation_prompt",
-            )
-            yield taken.opts, taken.secondary_opts, taken.required, taken.nargs, taken.envvar
-            yield taken.default, *(getattr(taken, name, None) for name in shown)
+    [required] = [line for line in services["dependencies"] if line.startswith("thidua[")]
+    assert required.endswith(f"]=={library['version']}")
+    assert services["version"] == library["version"]

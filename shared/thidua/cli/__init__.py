@@ -1,6 +1,6 @@
-"""The ``thidua`` command: what a publisher or an auditor runs; the application adds its own commands."""
+"""The ``thidua`` command line for publishers and auditors; the services package adds more commands."""
 
 import os
 
-# Boxes and colours around a help text took a third of its time, and a screen reader reads the boxes out.
+# Print plain help text: Rich is slow to import, and screen readers read its box characters aloud.
 os.environ.setdefault("TYPER_USE_RICH", "0")  # noqa: TID251 - typer reads no other setting

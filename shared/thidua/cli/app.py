@@ -1,7 +1,7 @@
 """
-The command tree: the library's commands, and those an installed application registers.
+The ``thidua`` command: the library's subcommands and those that installed packages register.
 
-Only the command that is asked for is imported, and for its help not even that one: it is read from the source.
+Only the requested subcommand is imported, so ``thidua verify`` needs no broker or database package.
 """
 
 from __future__ import annotations
@@ -9,21 +9,20 @@ from __future__ import annotations
 import sys
 from contextlib import suppress
 from importlib import import_module
-from importlib.metadata import entry_points
-from typing import TYPE_CHECKING, Any, Final
+from importlib.metadata import PackageNotFoundError, entry_points, version
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua.cli.outline import outline
 from thidua.cli.summaries import summary
 from thidua.errors import ThiduaError
 from thidua.operating_system import write_every_letter
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Mapping
 
     app: typer.Typer
-    """Every command of the library, made when somebody asks for it."""
+    """All of the library's commands; built on first access."""
 
 OWN: Final = {
     "keygen": "thidua.cli.keygen:keygen",
@@ -40,22 +39,19 @@ OWN: Final = {
     "ballot": "thidua.cli.ballot:app",
     "trustee": "thidua.cli.trustee:app",
 }
-"""Where each of the library's commands is; a group is an app of its own."""
+"""The library's commands and command groups, each as ``module:name``."""
 
 
 def main() -> None:
-    """Run the command; what a person can mend is said in one or two lines, never as a trace."""
+    """Run the command line, reporting errors that the user can fix without a traceback."""
     write_every_letter(sys.stdout, sys.stderr)
     known = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
-    asked, *more = sys.argv[1:] or [""]
-    chosen = {asked: known[asked]} if asked in known else {}
-    if chosen and (not more or "--help" in more):
-        _help(_tree(chosen, outline))
-    tree = _tree(chosen) if chosen else _list(known)
+    name = sys.argv[1] if len(sys.argv) > 1 else ""
+    tree = _tree({name: known[name]}) if name in known else _listing(known)
     try:
         tree()
     except (ThiduaError, OSError) as error:
-        from thidua.cli.answers import MachineFaultError, fail  # noqa: PLC0415 - a fault is rare
+        from thidua.cli.answers import MachineFaultError, fail  # noqa: PLC0415 - slow to import
 
         sys.exit(fail(MachineFaultError(error) if isinstance(error, OSError) else error))
 
@@ -63,33 +59,53 @@ def main() -> None:
 def __getattr__(name: str) -> Any:
     if name != "app":
         raise AttributeError(name)
-    globals()["app"] = whole = _tree(OWN)
-    return whole
+    globals()["app"] = tree = _tree(OWN)
+    return tree
+
+
+def _print_versions(requested: bool) -> None:
+    if not requested:
+        return
+    from thidua.deciding.judge_versions import CHANGES  # noqa: PLC0415 - slow to import
+
+    typer.echo(f"thidua {version('thidua')}")
+    with suppress(PackageNotFoundError):
+        typer.echo(f"thidua-services {version('thidua-services')}")
+    typer.echo(f"phiên bản xét / judge versions: {', '.join(map(str, CHANGES))}")
+    raise typer.Exit
+
+
+def _root_options(
+    _version: Annotated[
+        bool,
+        typer.Option(
+            "--version",
+            help="Xem phiên bản. / Print the package versions and the supported judge versions.",
+            callback=_print_versions,
+            is_eager=True,
+        ),
+    ] = False,
+) -> None:
+    pass
 
 
 def _root() -> typer.Typer:
     return typer.Typer(
         name="thidua",
-        help="Thi đua – khen thưởng: gửi sự kiện đã ký và xem kết quả. / Publish signed events and see what became of them.",
+        help="Thi đua – khen thưởng: gửi sự kiện đã ký và xem kết quả. / Publish signed events and view their results.",
+        callback=_root_options,
         no_args_is_help=True,
         add_completion=False,
         pretty_exceptions_enable=False,
     )
 
 
-def _whole(place: str) -> Any:
-    """The command or group at ``module:name``."""
-    module, _, name = place.partition(":")
-    return getattr(import_module(module), name)
-
-
-def _tree(commands: Mapping[str, str], made: Callable[[str], Any] = _whole) -> typer.Typer:
-    """An app that runs *commands*."""
+def _tree(commands: Mapping[str, str]) -> typer.Typer:
+    """Import *commands* and return an application that runs them."""
     tree = _root()
-    # With one command alone, typer would make it the program itself.
-    tree.callback()(lambda: None)
-    for name, place in commands.items():
-        command = made(place)
+    for name, target in commands.items():
+        module, _, attribute = target.partition(":")
+        command = getattr(import_module(module), attribute)
         if isinstance(command, typer.Typer):
             tree.add_typer(command, name=name)
         else:
@@ -97,32 +113,9 @@ def _tree(commands: Mapping[str, str], made: Callable[[str], Any] = _whole) -> t
     return tree
 
 
-class _WorkReachedError(Exception):
-    """No help was asked for: the command is to work."""
-
-
-def _help(outlines: typer.Typer) -> None:
-    """End with the help that was asked for; return when it is no help that was asked for."""
-    tree = typer.main.get_command(outlines)
-    _leave_work(tree)
-    with suppress(_WorkReachedError):
-        tree()
-
-
-def _leave_work(command: Any) -> None:
-    for part in (parts := getattr(command, "commands", {}).values()):
-        _leave_work(part)
-    if not parts:
-        command.callback = _reach_work
-
-
-def _reach_work(**_: object) -> None:
-    raise _WorkReachedError
-
-
-def _list(commands: Mapping[str, str]) -> typer.Typer:
-    """An app that lists *commands* and runs none: nothing of them is imported."""
+def _listing(commands: Mapping[str, str]) -> typer.Typer:
+    """Return an application that only lists *commands*, without importing them."""
     tree = _root()
-    for name, place in commands.items():
-        tree.command(name, help=summary(place))(lambda: None)
+    for name, target in commands.items():
+        tree.command(name, help=summary(target))(lambda: None)
     return tree

@@ -1,4 +1,4 @@
-"""What a command does, in its own words, read from its source: importing all of them takes seconds."""
+"""One-line command summaries, parsed from source because importing every command takes seconds."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 
 
 def summary(place: str) -> str:
-    """The help of the command or group at ``module:name``; empty where its source cannot be read."""
+    """Return the summary of the command or group at ``module:name``, or "" if it has no source file."""
     module, _, name = place.partition(":")
     spec = find_spec(module)
     if spec is None or spec.origin is None or not spec.origin.endswith(".py"):
