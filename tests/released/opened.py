@@ -1,4 +1,4 @@
-"""Data that an earlier release wrote, unpacked for a test to open."""
+"""Unpacks the data that an earlier release wrote."""
 
 from __future__ import annotations
 
@@ -7,11 +7,20 @@ from pathlib import Path
 
 RELEASES = Path(__file__).parent
 FIRST = "0.1.0"
-RELEASED = (FIRST, "0.2.0")
+JUDGE_VERSIONS = {FIRST: 1, "0.2.0": 2}
+"""The judge version with which each release initialised its logs."""
+RELEASED = tuple(JUDGE_VERSIONS)
+
+
+def releases_with(name: str) -> list[str]:
+    """Return the releases that recorded ``NAME.tar.xz``."""
+    found = [release for release in RELEASED if (RELEASES / release / f"{name}.tar.xz").exists()]
+    assert found, name
+    return found
 
 
 def unpacked(name: str, folder: Path, release: str = FIRST) -> Path:
-    """*folder* with what ``NAME.tar.xz`` of a release holds."""
+    """Extract a release's ``NAME.tar.xz`` into *folder* and return the folder."""
     with tarfile.open(RELEASES / release / f"{name}.tar.xz") as packed:
         # Python 3.11.2 of Debian bookworm has no filters yet.
         packed.extraction_filter = getattr(tarfile, "data_filter", lambda member, _: member)

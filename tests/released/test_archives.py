@@ -10,7 +10,7 @@ from typer.testing import CliRunner
 from services.archive.shrinking import AGE_SECONDS, Shrinking
 from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY
-from tests.released.opened import unpacked
+from tests.released.opened import releases_with, unpacked
 from thidua.audit.authentic import Authenticity
 from thidua.cli.app import app
 from thidua.signing import SigningKey
@@ -26,16 +26,23 @@ if TYPE_CHECKING:
 @pytest.mark.parametrize(
     ("name", "archive"), [("seed-year", "archive"), ("data", "archive/archive")]
 )
-def test_an_archive_of_the_first_release_verifies_whole(
-    name: str, archive: str, tmp_path: Path
+def test_an_archive_of_a_release_verifies(
+    release: str, name: str, archive: str, tmp_path: Path
 ) -> None:
-    folder = unpacked(name, tmp_path)
+    folder = unpacked(name, tmp_path, release)
 
     assert_verifies(folder / archive, folder / "policy.txt")
 
 
-def test_an_archive_of_the_first_release_shrinks_without_loss(tmp_path: Path) -> None:
-    folder = unpacked("data", tmp_path)
+@pytest.mark.parametrize("release", releases_with("secret-year"))
+def test_an_archive_with_secret_ballots_verifies(release: str, tmp_path: Path) -> None:
+    folder = unpacked("secret-year", tmp_path, release)
+
+    assert_verifies(folder / "archive", folder / "policy.txt")
+
+
+def test_an_archive_of_a_release_shrinks_without_loss(release: str, tmp_path: Path) -> None:
+    folder = unpacked("data", tmp_path, release)
     [key] = folder.rglob(CHECKPOINT_KEY)
     policy = read_policy((folder / "policy.txt").read_text("utf-8"))
     signer = NoteSigner(policy.log.name, SigningKey.from_pem(key.read_bytes()))

@@ -1,4 +1,4 @@
-"""What the first release stored opens with today's code and says the same."""
+"""Data that a release stored opens with the current code and gives the same results."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ from typer.testing import CliRunner
 
 from services.tools.operations.log_commands import app
 from services.tools.scenarios.processes import System
-from tests.released.opened import unpacked
+from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
+from tests.released.drafts import request_draft
 from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
@@ -42,9 +43,9 @@ CYCLE = "BVHTTDL/BGPB/2020"
 
 
 @pytest.fixture(scope="module")
-def system(tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
-    """Today's services over the data folder of the first release."""
-    folder = unpacked("data", tmp_path_factory.mktemp("data"))
+def system(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
+    """Run the current services on the data folder of a release."""
+    folder = unpacked("data", tmp_path_factory.mktemp("data"), release)
     policy = read_policy((folder / "policy.txt").read_text(encoding="utf-8"))
     valkey = RedisServer(folder / "valkey", redis_binary("valkey-9"))
     valkey.start()
@@ -79,8 +80,8 @@ def test_services_start_on_its_data_folder_and_tell_the_same_outcome(system: Sys
 
 
 @pytest.mark.redis
-def test_its_outbox_goes_on_where_it_was(system: System, tmp_path: Path) -> None:
-    outbox = Outbox(unpacked("outbox", tmp_path))
+def test_its_outbox_goes_on_where_it_was(release: str, system: System, tmp_path: Path) -> None:
+    outbox = Outbox(unpacked("outbox", tmp_path, release))
     names = ["recorded", "refused", "dropped", "signed", "stuck", "queued"]
     assert [(item.id, str(item.state)) for item in outbox.items] == [
         *zip(names, names, strict=True)
@@ -103,12 +104,12 @@ def test_its_outbox_goes_on_where_it_was(system: System, tmp_path: Path) -> None
 
 
 @pytest.mark.redis
-def test_its_evidence_is_given_out(system: System, tmp_path: Path) -> None:
+def test_its_evidence_is_given_out(release: str, system: System, tmp_path: Path) -> None:
     [stored] = [
         path for path in (system.folder / "evidence" / "files").rglob("*") if path.is_file()
     ]
     key = read_key(system.folder / "keys" / "root.pem")
-    kid = Outbox(unpacked("outbox", tmp_path)).items[0].signed.kid
+    kid = Outbox(unpacked("outbox", tmp_path, release)).items[0].signed.kid
     client = EvidenceClient(system.url("door"), system.environment["THIDUA_ORIGIN"], kid, key)
 
     client.fetch(stored.name, tmp_path / "report.pdf")
@@ -117,8 +118,18 @@ def test_its_evidence_is_given_out(system: System, tmp_path: Path) -> None:
 
 
 @pytest.mark.redis
-def test_its_log_moves_to_todays_judge_version(system: System, tmp_path: Path) -> None:
-    kid = Outbox(unpacked("outbox", tmp_path)).items[0].signed.kid
+@pytest.mark.parametrize("release", RELEASED[1:], indirect=True)  # 0.1.0 had no drafts
+def test_its_draft_is_still_served(system: System) -> None:
+    before = json.loads((system.folder / "served.json").read_text(encoding="utf-8"))["draft"]
+    key = read_key(system.folder / "keys" / "root.pem")
+    publisher = Publisher(system.environment["THIDUA_ORIGIN"], AUTHORITY, before["by"], key)
+
+    assert covers(request_draft(system.url("door"), publisher, "GET"), before)
+
+
+@pytest.mark.redis
+def test_its_log_moves_to_todays_judge_version(release: str, system: System, tmp_path: Path) -> None:
+    kid = Outbox(unpacked("outbox", tmp_path, release)).items[0].signed.kid
     founded = {
         "origin": system.environment["THIDUA_ORIGIN"],
         "root_kid": kid,
@@ -132,17 +143,18 @@ def test_its_log_moves_to_todays_judge_version(system: System, tmp_path: Path) -
     told = CliRunner().invoke(app, [*words, "--yes"])
     again = CliRunner().invoke(app, [*words, "--yes"])
 
-    assert (asked.exit_code, asked.stdout) == (0, ""), asked.output
-    assert CHANGES[NEWEST][0].vi in asked.stderr
+    assert asked.exit_code == 0, asked.output
+    newer = range(JUDGE_VERSIONS[release] + 1, NEWEST + 1)
+    assert all(CHANGES[version][0].vi in asked.stderr for version in newer)
     assert told.exit_code == 0, told.output
     assert [one["judge"] for one in json.loads(told.stdout)["activated"]] == [
-        f"{service}/{version}" for service in SERVICES for version in range(2, NEWEST + 1)
+        f"{service}/{version}" for service in SERVICES for version in newer
     ]
     assert json.loads(again.stdout) == {"activated": []}
 
 
-def test_its_backup_is_brought_back_into_an_empty_system(tmp_path: Path) -> None:
-    folder = unpacked("backup", tmp_path / "kept")
+def test_its_backup_is_brought_back_into_an_empty_system(release: str, tmp_path: Path) -> None:
+    folder = unpacked("backup", tmp_path / "kept", release)
     place = tmp_path / "place"
     place.mkdir()
 
@@ -154,8 +166,8 @@ def test_its_backup_is_brought_back_into_an_empty_system(tmp_path: Path) -> None
     assert json.loads(done.stdout)["evidence"] == 1
 
 
-def test_its_trustees_and_voters_open_what_they_kept(tmp_path: Path) -> None:
-    folder = unpacked("custody", tmp_path)
+def test_its_trustees_and_voters_open_what_they_kept(release: str, tmp_path: Path) -> None:
+    folder = unpacked("custody", tmp_path, release)
     ballot = json.loads((folder / "ballot.json").read_text(encoding="utf-8"))
     election = read_election(ballot["election"])
     tally = tally_in(ballot["tally"], ballot["counted"])

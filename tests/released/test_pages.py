@@ -1,4 +1,4 @@
-"""Between an upgrade and the end of the rebuild, people read what the first release projected."""
+"""Until the rebuild after an upgrade has finished, pages are served from the old read models."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from tests.portal.pages.conftest import site_on
 from tests.portal.pages.test_pages import EVERY, crawled
 from tests.released.opened import unpacked
 from tests.released.test_data import covers
+from services.reporting.fingerprint import versions
+from thidua.tlog.prints import releases
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -20,8 +22,8 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.system
 
 
-async def test_every_page_is_there_while_its_read_models_are_replaced(tmp_path: Path) -> None:
-    folder = unpacked("data", tmp_path)
+async def test_every_page_is_there_while_its_read_models_are_replaced(release: str, tmp_path: Path) -> None:
+    folder = unpacked("data", tmp_path, release)
     engine = open_engine(f"sqlite:///{folder}/reporting.sqlite3")
     site = httpx.ASGITransport(app=site_on(engine, folder / "archive"))
     async with httpx.AsyncClient(transport=site, base_url="http://site") as reader:
@@ -31,6 +33,7 @@ async def test_every_page_is_there_while_its_read_models_are_replaced(tmp_path: 
     engine.dispose()
 
     assert len(pages) > 100
-    assert "Số liệu đang được tính lại sau khi nâng cấp" in pages["/kiem-tra"].text
+    outdated = releases()[release] != versions()
+    assert ("Số liệu đang được tính lại sau khi nâng cấp" in pages["/kiem-tra"].text) is outdated
     assert covers(outcome.json(), json.loads((folder / "served.json").read_bytes())["outcome"])
-    assert (prints.status_code, prints.json()["code"]) == (503, "BUSY")
+    assert (prints.status_code, prints.json().get("code")) == ((503, "BUSY") if outdated else (200, None))

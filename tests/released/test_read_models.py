@@ -12,20 +12,20 @@ import pytest
 
 from services.reporting.fingerprint import versions
 from services.reporting.releases import KEPT, releases_text
-from tests.released.opened import FIRST, unpacked
+from tests.released.opened import unpacked
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
 
 pytestmark = pytest.mark.system
 
 HOUSE = Path(__file__).parents[2]
-CHANGED = "columns or meaning changed since release 0.1.0"
+CHANGED = "columns or meaning changed since release {}"
 
 
 @pytest.fixture(scope="module")
-def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The first release's archive of the seed year, and the policy for it."""
-    return unpacked("seed-year", tmp_path_factory.mktemp("released"))
+def folder(release: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Unpack a release's archive of the seed year and its policy."""
+    return unpacked("seed-year", tmp_path_factory.mktemp("released"), release)
 
 
 def verified_by(change: str, folder: Path) -> tuple[int, dict[str, Any]]:
@@ -43,11 +43,11 @@ def verified_by(change: str, folder: Path) -> tuple[int, dict[str, Any]]:
     return done.returncode, found
 
 
-def test_what_a_release_published_names_it(folder: Path) -> None:
+def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
     log = read_policy((folder / "policy.txt").read_text()).log
     notes = [*(folder / "archive" / FOLDER).iterdir()]
     assert notes
-    assert {read_prints(note.read_bytes(), log).release for note in notes} == {FIRST}
+    assert {read_prints(note.read_bytes(), log).release for note in notes} == {release}
 
 
 @pytest.mark.parametrize(
@@ -56,22 +56,22 @@ def test_what_a_release_published_names_it(folder: Path) -> None:
         ("column-added", CHANGED),
         ("column-removed", CHANGED),
         ("meaning-changed", CHANGED),
-        ("model-gone", "gone since release 0.1.0"),
+        ("model-gone", "gone since release {}"),
         ("model-added", None),
     ],
 )
-def test_an_archive_of_the_first_release_holds_after_a_read_model_changed(
-    change: str, officers: str | None, folder: Path
+def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
+    release: str, change: str, officers: str | None, folder: Path
 ) -> None:
-    first = releases()[FIRST]
-    unlike = {name: CHANGED for name, version in first.items() if versions()[name] != version}
+    published = releases()[release]
+    unlike = {name: CHANGED for name, version in published.items() if versions()[name] != version}
     if officers is not None:
         unlike["officers"] = officers
-    told = "; ".join(f"{name}: {unlike[name]}" for name in sorted(unlike)) or "–"
-    agree = len(first) - len(unlike)
+    told = "; ".join(f"{name}: {unlike[name].format(release)}" for name in sorted(unlike)) or "–"
+    agree = len(published) - len(unlike)
     code, found = verified_by(change, folder)
     assert (code, found["verdict"], found["count"]) == (0, "holds", agree)
-    said = f"published by release 0.1.0; {agree} read models agree; not compared: {told}"
+    said = f"published by release {release}; {agree} read models agree; not compared: {told}"
     assert found["en"] == said
 
 
@@ -87,8 +87,8 @@ def test_the_list_of_releases_has_todays_read_models() -> None:
     assert KEPT.read_text(encoding="utf-8") == releases_text(newest)
 
 
-def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not() -> None:
+def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not(release: str) -> None:
     today = versions()
-    for name, published in releases()[FIRST].items():
+    for name, published in releases()[release].items():
         number, was = (int(one.partition("-")[0]) for one in (today[name], published))
         assert today[name] == published or number > was, name

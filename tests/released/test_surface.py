@@ -8,13 +8,12 @@ import pytest
 
 from tests.released.breaks import breaks
 from tests.released.library import library
-from tests.released.opened import RELEASED, RELEASES
+from tests.released.opened import RELEASES
 from tests.released.surface import surface
 
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
 
 
-@pytest.mark.parametrize("release", RELEASED)
 def test_the_api_of_a_release_is_still_supported(release: str) -> None:
     released = {
         part: json.loads((RELEASES / release / f"{part}.json").read_text(encoding="utf-8"))
