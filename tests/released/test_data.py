@@ -19,8 +19,8 @@ from typer.testing import CliRunner
 
 from services.tools.operations.log_commands import app
 from services.tools.scenarios.processes import System
-from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.released.drafts import request_draft
+from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
@@ -128,7 +128,9 @@ def test_its_draft_is_still_served(system: System) -> None:
 
 
 @pytest.mark.redis
-def test_its_log_moves_to_todays_judge_version(release: str, system: System, tmp_path: Path) -> None:
+def test_its_log_moves_to_todays_judge_version(
+    release: str, system: System, tmp_path: Path
+) -> None:
     kid = Outbox(unpacked("outbox", tmp_path, release)).items[0].signed.kid
     founded = {
         "origin": system.environment["THIDUA_ORIGIN"],

@@ -9,11 +9,11 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
+from services.reporting.fingerprint import versions
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.test_pages import EVERY, crawled
 from tests.released.opened import unpacked
 from tests.released.test_data import covers
-from services.reporting.fingerprint import versions
 from thidua.tlog.prints import releases
 
 if TYPE_CHECKING:
@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.system
 
 
-async def test_every_page_is_there_while_its_read_models_are_replaced(release: str, tmp_path: Path) -> None:
+async def test_every_page_is_there_while_its_read_models_are_replaced(
+    release: str, tmp_path: Path
+) -> None:
     folder = unpacked("data", tmp_path, release)
     engine = open_engine(f"sqlite:///{folder}/reporting.sqlite3")
     site = httpx.ASGITransport(app=site_on(engine, folder / "archive"))
@@ -36,4 +38,6 @@ async def test_every_page_is_there_while_its_read_models_are_replaced(release: s
     outdated = releases()[release] != versions()
     assert ("Số liệu đang được tính lại sau khi nâng cấp" in pages["/kiem-tra"].text) is outdated
     assert covers(outcome.json(), json.loads((folder / "served.json").read_bytes())["outcome"])
-    assert (prints.status_code, prints.json().get("code")) == ((503, "BUSY") if outdated else (200, None))
+    assert (prints.status_code, prints.json().get("code")) == (
+        (503, "BUSY") if outdated else (200, None)
+    )

@@ -87,7 +87,9 @@ def test_the_list_of_releases_has_todays_read_models() -> None:
     assert KEPT.read_text(encoding="utf-8") == releases_text(newest)
 
 
-def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not(release: str) -> None:
+def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not(
+    release: str,
+) -> None:
     today = versions()
     for name, published in releases()[release].items():
         number, was = (int(one.partition("-")[0]) for one in (today[name], published))

@@ -1,5 +1,5 @@
 """
-Writes the data of a release with that release's own code: how README.md beside this file says.
+Writes the stored data of a release; run it with that release's code (see docs/former-releases.md).
 
 Everything is played in a sandbox with made-up keys; no file holds a person's data or a path of the machine.
 """
@@ -13,27 +13,41 @@ import tarfile
 import tempfile
 import time
 from contextlib import closing
-from datetime import timedelta
+from datetime import date, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import httpx
+import redis
 from thidua.outbox import Outbox
 from thidua.publishing import DoorClient, Publisher
 from thidua.sending import PublisherClient
 from thidua.uploading import EvidenceClient
+from typer.testing import CliRunner
 
-from services.tools.scenarios.demo import paper_policy
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.results import paper_policy
+from services.tools.scenarios.sandbox import Sandbox, founded, sandbox
+from services.tools.scenarios.secret_ballots import in_secret
+from services.tools.vault.commands import app as vault_commands
+from services.tools.vault.store import Vault
+from tests.audit.persons import REFS, row
+from tests.audit.played import sealed
 from tests.conftest import SEED
 from tests.door.evidence.files import pdf
+from tests.released.drafts import request_draft
+from tests.released.mistakes import played_with_mistakes
+from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
 from tests.tools.backup.houses import at_rest, house_of
+from thidua import browser
+from thidua.cli.app import app as commands
 from thidua.custody.recount import recount
+from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -77,12 +91,14 @@ def system(folder: Path, target: Path) -> None:
         shutil.copytree(there / ARCHIVE, folder / "seed-year" / "archive")
         unit_speaks(box, moment, folder)
         outbox(box, folder / "outbox", moment + timedelta(hours=1))
+        draft = stored_draft(box)
         published(box)
         home = house_of(box, folder / "home")
         done = home.backup(folder / "backup" / "backup", "--keys", str(folder / "backup" / "keys"))
         if done.exit_code:
             raise SystemExit(done.output)
         served = {
+            "draft": draft,
             "outcome": told(box, f"/v1/outcome?cycle={CYCLE}"),
             "fingerprints": told(box, "/v1/fingerprints")["fingerprints"],
         }
@@ -142,6 +158,22 @@ def unit_speaks(box: Sandbox, moment: datetime, folder: Path) -> None:
     if stored["state"] != "recorded":
         raise SystemExit(f"not stored: {stored}")
     door.close()
+
+
+def stored_draft(box: Sandbox) -> Any:
+    """Store a draft of the authority that never expires, and return it as the door serves it."""
+    url, authority = box.system.url("door"), publisher(box, box.founding.origin)
+    form = {
+        "task": "report-submitted.1f0c22ab",
+        "title": "Nộp báo cáo",
+        "fields": [["summary", "Hoàn thành 12/12 chỉ tiêu"]],
+    }
+    request_draft(url, authority, "PUT", form)
+    # Redis would otherwise drop the draft 90 days after this recording.
+    with redis.Redis.from_url(box.system.redis_url) as client:
+        [key] = client.keys(Names().draft("*", "*"))
+        client.persist(key)
+    return request_draft(url, authority, "GET")
 
 
 def publisher(box: Sandbox, origin: str) -> Publisher:
@@ -217,7 +249,72 @@ def custody(folder: Path, target: Path) -> None:
     pack(packed, target / "custody.tar.xz")
 
 
-WRITERS = {"system": system, "custody": custody}
+def scenarios(folder: Path, target: Path) -> None:
+    """Write each shipped scenario with the archive of playing it with mistakes, and its policy."""
+    packed = folder / "scenarios"
+    seen: set[tuple[str, str]] = set()
+    for path in sorted(SEED.parent.glob("*.jsonl")):
+        scenario, work, kept = read_scenario(path), folder / path.stem, packed / path.stem
+        founding = founded(scenario, work)
+        log = played_with_mistakes(scenario, founding, seen)
+        archive, policy, _ = sealed(founding, log, work, work / "archive")
+        shutil.copytree(archive, kept / "archive")
+        shutil.copy(path, kept / "scenario.jsonl")
+        (kept / "policy.txt").write_text(write_policy(policy), encoding="utf-8")
+    pack(packed, target / "scenarios.tar.xz")
+
+
+def secret_year(folder: Path, target: Path) -> None:
+    """Write the archive of a shipped year in which every ballot is secret, and its policy."""
+    there, packed = folder / "system", folder / "secret-year"
+    there.mkdir()
+    with sandbox(in_secret(read_scenario(SEED)), there) as box:
+        box.play()
+        published(box)
+        shutil.copytree(there / ARCHIVE, packed / "archive")
+        shutil.copy(paper_policy(box, there), packed)
+    pack(packed, target / "secret-year.tar.xz")
+
+
+def vault(folder: Path, target: Path) -> None:
+    """Write a vault with one kept and one erased row, and its backup."""
+    url = f"sqlite:///{folder / 'vault.sqlite3'}"
+    with closing(Vault(url)) as store:
+        store.put(row("LCA"))
+        store.put(row("HGI"))
+        basis = "Điều 14 Luật 91/2025/QH15"
+        store.erase(REFS["LCA"], ground="request", basis=basis, today=date(2026, 2, 10))
+    run(vault_commands, "backup", str(folder / "backup"), "--vault", url)
+    pack(folder, target / "vault.tar.xz")
+
+
+def keys(folder: Path, target: Path) -> None:
+    """Write a key file of ``thidua keygen`` for each algorithm, and one that the desk encrypted."""
+    listed = {}
+    for alg in Algorithm:
+        path = folder / f"{alg.value}.pem"
+        options = ("--kid", "LCA/1", "--origin", "sandbox/keys", "--alg", alg.value)
+        listed[path.name] = json.loads(run(commands, "keygen", str(path), *options))
+    modules = {name: browser.script(name) for name in browser.FILES}
+    with Script(Path(__file__).parents[1] / "shared/browser/answering.mjs", modules) as script:
+        made = script.ask("make", passphrase=PASSPHRASE)
+    (folder / "desk.pem").write_text(made["pem"], encoding="utf-8")
+    listed["desk.pem"] = {"alg": "ES256", "spki": made["spki"], "passphrase": PASSPHRASE}
+    (folder / "keys.json").write_text(json.dumps(listed, indent=1), encoding="utf-8")
+    pack(folder, target / "keys.tar.xz")
+
+
+def run(app: Any, *arguments: str) -> str:
+    """Run a command that must succeed, and return its standard output."""
+    result = CliRunner().invoke(app, arguments)
+    if result.exit_code:
+        raise SystemExit(result.output)
+    return result.stdout
+
+
+WRITERS = {
+    writer.__name__: writer for writer in (system, custody, scenarios, secret_year, vault, keys)
+}
 
 
 def main(target: Path, names: list[str]) -> None:
