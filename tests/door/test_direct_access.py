@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
-import threading
+import json
 from typing import TYPE_CHECKING
 
 import pytest
 import pytest_asyncio
-import redis
 from redis.exceptions import ResponseError
 
 from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM_BYTES
@@ -81,33 +79,29 @@ async def test_an_authoritys_event_is_not_taken_from_a_units_stream(direct: Door
 
 
 async def test_a_flood_is_cut_and_told_and_delays_nobody_else(direct: DoorStack) -> None:
-    over = threading.Event()
+    """Delay is counted in entries, not in seconds: the door reads one page of a flood at most."""
+    junk = b"x" * 60_000
+    for _ in range(3):
+        beside = sign_appointment(direct, TWO)
+        async with direct.redis.pipeline(transaction=True) as burst:
+            burst.delete(NAMES.receipts(ONE))
+            for _ in range(MAX_STREAM_BYTES // len(junk) + 4 * MAX_BATCH):
+                burst.xadd(NAMES.incoming(ONE), {"e": junk})
+            burst.xadd(NAMES.incoming(TWO), {"e": beside})
+            await burst.execute()
 
-    def flood() -> None:
-        with redis.Redis.from_url(direct.server.url) as client:
-            while not over.is_set():
-                many = client.pipeline(transaction=True)
-                for _ in range(400):
-                    many.xadd(NAMES.incoming(ONE), {"e": b"x" * 60_000})
-                many.execute()
-
-    flooding = asyncio.create_task(asyncio.to_thread(flood))
-    try:
+        await wait_until_recorded(direct, TWO, beside)
         await wait_for_problem(direct, ONE, Code.BUSY)
-        for _ in range(5):
-            await direct.goes_on()
-    finally:
-        over.set()
-        await flooding
-
-    async def within() -> bool:
-        held = await direct.redis.memory_usage(NAMES.incoming(ONE))
-        return (held or 0) < MAX_STREAM_BYTES
-
-    await until(within, "the flood stays")
-    jws = sign_appointment(direct, ONE)
-    await add(direct, ONE, jws)
-    await wait_until_recorded(direct, ONE, jws)
+        assert await direct.redis.xlen(NAMES.incoming(ONE)) == 0
+        jws = sign_appointment(direct, ONE)
+        await add(direct, ONE, jws)
+        await wait_until_recorded(direct, ONE, jws)
+        answers = [
+            receipt[b"answer"]
+            for receipt in await read_receipts(direct, ONE)
+            if b"answer" in receipt
+        ]
+        assert sum(json.loads(answer)["code"] != Code.BUSY for answer in answers) <= MAX_BATCH
 
 
 async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_service_is_behind(

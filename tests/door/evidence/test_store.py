@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -20,7 +21,6 @@ from services.door.evidence.store import (
     StoreDamagedError,
     StoreFullError,
     StoreUnavailableError,
-    translate_disk_full,
 )
 from tests.door.evidence.files import pdf
 from thidua.service.embedded_redis import free_port
@@ -133,18 +133,27 @@ def test_a_folder_keeps_nothing_half_written(tmp_path: Path, source: Path) -> No
     assert [path.name for path in kept] == [SHA]
 
 
+@pytest.mark.skipif(not Path("/dev/full").exists(), reason="only Linux has /dev/full")
 def test_a_full_disk_is_one_named_error_and_leaves_what_is_kept(
     tmp_path: Path, source: Path
 ) -> None:
     store = FolderStore(tmp_path / "store")
     store.put(SHA, source)
-    with (
-        pytest.raises(StoreFullError),
-        translate_disk_full("disk"),
-        Path("/dev/full").open("wb") as full,
-    ):
-        full.write(b"x" * 100_000)
+    other = tmp_path / "other"
+    other.write_bytes(pdf(1000))
+    other_sha = hashlib.sha256(other.read_bytes()).hexdigest()
+    # The store writes to this temporary name first; every write to /dev/full fails with ENOSPC.
+    temporary = store.folder / "writing" / f"{other_sha}.{os.getpid()}"
+    temporary.symlink_to("/dev/full")
+
+    with pytest.raises(StoreFullError):
+        store.put(other_sha, other)
+
+    assert store.size(other_sha) is None
     assert b"".join(store.read(SHA)) == FILE
+    temporary.unlink(missing_ok=True)
+    store.put(other_sha, other)
+    assert b"".join(store.read(other_sha)) == other.read_bytes()
 
 
 def test_a_second_writer_whom_the_bucket_refuses_without_a_reason_finds_the_first_ones_object(
