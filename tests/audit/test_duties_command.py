@@ -37,11 +37,11 @@ def test_a_unit_reads_what_is_overdue_what_comes_next_and_what_it_may_say(
     assert result.exit_code == 0, result.output
     head, _, owed, first, second, _, free, *rest = result.stdout.splitlines()
     assert head == "/units/SLA · 12 giờ 00 ngày 01/11/2020"
-    assert owed == "PHẢI LÀM / owed: 2"
+    assert owed == "PHẢI LÀM / required: 2"
     for line in (first, second):
         assert line.endswith("QUÁ HẠN 2 ngày, hạn 30/10/2020 / 2 days overdue")
     assert "nộp báo cáo" in first
-    assert free.startswith("CÓ THỂ LÀM / may be said: ")
+    assert free.startswith("CÓ THỂ LÀM / available: ")
     assert rest
 
 

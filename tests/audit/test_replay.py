@@ -166,7 +166,7 @@ def test_nothing_is_said_of_a_folder_that_another_key_signed(
     }.get(name, ())
     result = run(copy, tmp_path, name, *arguments)
     assert (result.exit_code, result.stdout) == (4, "")
-    assert "A proof says no" in result.stderr
+    assert "Verification failed" in result.stderr
 
 
 def test_an_entry_that_differs_from_its_leaf_ends_the_replay(copy: Copy, tmp_path: Path) -> None:

@@ -1,1 +1,1 @@
-"""The auditor's commands that need the application's read models and rules: replay, diff, explain, export."""
+"""Auditor commands that need the application's read models and rules: replay, diff, explain and export."""

@@ -1,4 +1,4 @@
-"""Why a unit has a title: eligibility, ballot, proposal, dossier, council, decision, and the sum worked out again."""
+"""Explanation of an award: eligibility, ballot, proposal, dossier, council vote, decision and recomputed reward."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain, Words, cause_of
+from services.tools.auditing.chain import Chain, Words, add_cause
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.auditing.ties import decision
+from services.tools.auditing.ties import tie_decision
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
@@ -20,15 +20,19 @@ if TYPE_CHECKING:
 
 
 def explain_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
-    """Add the chain of an award, of its refusal, or of why there is none; a proposal without a decision is said to be one."""
+    """
+    Add to *chain* the entries that explain why a unit was awarded, refused or not proposed for a title.
+
+    A proposal that has no decision yet is reported as a proposal.
+    """
     proposal = facts.last(b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title))
-    decision = _decision(facts, unit, title)
+    decision = _latest_decision(facts, unit, title)
     if proposal is None and decision is None:
         explain_no_award(facts, chain, unit, title)
         return
     if proposal is not None:
-        _proposed(facts, chain, proposal)
-    _dossier(facts, chain, unit, needed=decision is not None)
+        _explain_proposal(facts, chain, proposal)
+    _explain_dossier(facts, chain, unit, needed=decision is not None)
     if decision is None:
         words = Words("mới là đề nghị, cấp có thẩm quyền chưa quyết định", "proposed, not decided")
         chain.conclusion = Words(f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}")
@@ -38,72 +42,84 @@ def explain_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
     )
     if council is not None:
         chain.add(council, "Hội đồng biểu quyết", "the council voted")
-        _council(facts, chain, council, unit)
+        _explain_council_vote(facts, chain, council, unit)
     chain.add(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
     if isinstance(decision.data, b.AwardDecided):
         if council is None:
-            chain.finding(decision, "thiếu: biểu quyết của Hội đồng", "missing: the council's vote")
-        _reward(facts, chain, decision, title)
+            chain.add_finding(
+                decision, "thiếu: biểu quyết của Hội đồng", "missing: the council's vote"
+            )
+        _check_reward(facts, chain, decision, title)
     chain.concluded_by = decision.position
 
 
 def explain_eligibility(facts: Facts, chain: Chain, unit: str, title: str) -> None:
-    """Add the newest determination about a unit and a title, each rule with the event it rests on."""
-    told = facts.last(b.EligibilityDeterminedV2, lambda data: data.title in (None, title))
-    if not chain.need(told, "xác định điều kiện xét", "the determination of eligibility"):
+    """Add the latest eligibility determination for a unit and title, with the event behind each rule."""
+    determination = facts.last(b.EligibilityDeterminedV2, lambda data: data.title in (None, title))
+    if not chain.require(
+        determination, "xác định điều kiện xét", "the determination of eligibility"
+    ):
         return
-    cause_of(chain, told, facts.by_hash(told.event.cause))
-    row = next((one for one in told.data.rows if (one.unit, one.title) == (unit, title)), None)
+    add_cause(chain, determination, facts.by_hash(determination.event.cause))
+    row = next(
+        (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)), None
+    )
     if row is None:
-        chain.finding(
-            told, f"không xét {unit} cho {title}", f"{unit} was not looked at for {title}"
+        chain.add_finding(
+            determination, f"không xét {unit} cho {title}", f"{unit} was not assessed for {title}"
         )
         return
     for finding in row.findings:
         rule = WORDS["rule"].get(finding.rule, (finding.rule, finding.rule))
-        holds = ("✓", "holds") if finding.holds else ("✗", "does not hold")
-        chain.figure(told, f"{holds[0]} {rule[0]}: {finding.fact}", f"{rule[1]}: {holds[1]}")
+        verdict = ("✓", "met") if finding.holds else ("✗", "not met")
+        chain.add_figure(
+            determination, f"{verdict[0]} {rule[0]}: {finding.fact}", f"{rule[1]}: {verdict[1]}"
+        )
         if finding.event is not None:
-            ground = facts.before(told.position).by_hash(finding.event)
-            chain.need(
-                ground,
+            basis = facts.before(determination.position).by_hash(finding.event)
+            chain.require(
+                basis,
                 f"căn cứ của điều kiện “{rule[0]}”",
-                f"ground of the rule “{rule[1]}”",
+                f"basis of the rule “{rule[1]}”",
             )
-    every = all(one.holds for one in row.findings)
-    chain.equal(told, Words("đủ điều kiện", "eligible"), every, row.eligible)
+    all_met = all(item.holds for item in row.findings)
+    chain.check_equal(determination, Words("đủ điều kiện", "eligible"), all_met, row.eligible)
 
 
-def _proposed(facts: Facts, chain: Chain, proposal: RecordedEvent[b.ProposalRecorded]) -> None:
+def _explain_proposal(
+    facts: Facts, chain: Chain, proposal: RecordedEvent[b.ProposalRecorded]
+) -> None:
     data, earlier = proposal.data, facts.before(proposal.position)
     chain.add(proposal, "hội nghị đề nghị", "the cluster proposes")
-    cause_of(chain, proposal, facts.by_hash(proposal.event.cause))
+    add_cause(chain, proposal, facts.by_hash(proposal.event.cause))
     explain_eligibility(earlier, chain, data.unit, data.title)
     explain_ranking(earlier, chain, unit=data.unit)
-    agreed = earlier.last(b.TitleAgreed, lambda one: one.ballot == data.ballot)
+    agreed = earlier.last(b.TitleAgreed, lambda event: event.ballot == data.ballot)
     if agreed is not None:
         chain.add(agreed, "hội nghị thống nhất, không bỏ phiếu", "agreed without a ballot")
         return
     outcome = explain_ballot(earlier, chain, data.ballot)
     if outcome is not None:
         votes = outcome.data.votes.get(data.unit)
-        chain.equal(proposal, Words("số phiếu", "votes"), votes, data.votes)
-        tie = decision(earlier, data.ballot)
+        chain.check_equal(proposal, Words("số phiếu", "votes"), votes, data.votes)
+        tie = tie_decision(earlier, data.ballot)
         if data.unit not in {*outcome.data.passed, *(tie.data.chosen if tie else ())}:
-            chain.finding(proposal, "đề nghị đơn vị không được chọn", "proposed though not passed")
+            chain.add_finding(
+                proposal, "đề nghị đơn vị không được chọn", "proposed though not passed"
+            )
 
 
-def _decision(facts: Facts, unit: str, title: str) -> RecordedEvent[Any] | None:
+def _latest_decision(facts: Facts, unit: str, title: str) -> RecordedEvent[Any] | None:
     decided: list[RecordedEvent[Any]] = [
         *facts.all(b.AwardDecided, lambda data: (data.unit, data.award) == (unit, title)),
         *facts.all(b.AwardRefused, lambda data: (data.unit, data.title) == (unit, title)),
         *facts.all(b.AwardRevoked, lambda data: (data.unit, data.award) == (unit, title)),
         *facts.all(b.AwardDowngraded, lambda data: (data.unit, data.award) == (unit, title)),
     ]
-    return max(decided, key=lambda told: told.position, default=None)
+    return max(decided, key=lambda event: event.position, default=None)
 
 
-def _dossier(facts: Facts, chain: Chain, unit: str, *, needed: bool) -> None:
+def _explain_dossier(facts: Facts, chain: Chain, unit: str, *, needed: bool) -> None:
     steps: tuple[tuple[type[Any], str, str], ...] = (
         (b.DossierSubmitted, "gửi hồ sơ", "dossier sent"),
         (b.DossierReceived, "nhận hồ sơ, dấu bưu điện", "dossier received, postmark"),
@@ -112,56 +128,58 @@ def _dossier(facts: Facts, chain: Chain, unit: str, *, needed: bool) -> None:
         (b.DossierAppraised, "thẩm định hồ sơ", "dossier appraised"),
     )
     for kind, vi, en in steps:
-        for told in facts.all(kind, lambda data: data.unit == unit):
-            chain.add(told, f"{vi}: {unit}", f"{en}: {unit}")
+        for event in facts.all(kind, lambda data: data.unit == unit):
+            chain.add(event, f"{vi}: {unit}", f"{en}: {unit}")
     if needed and facts.last(b.DossierSubmitted, lambda data: data.unit == unit) is None:
-        chain.finding(None, f"thiếu: hồ sơ của {unit}", f"missing: the dossier of {unit}")
+        chain.add_finding(None, f"thiếu: hồ sơ của {unit}", f"missing: the dossier of {unit}")
 
 
-def _council(facts: Facts, chain: Chain, told: RecordedEvent[b.CouncilVoted], unit: str) -> None:
-    rules = _regulation(facts)
-    if not chain.need(rules, "quy định của năm", "the year's regulation"):
+def _explain_council_vote(
+    facts: Facts, chain: Chain, council_vote: RecordedEvent[b.CouncilVoted], unit: str
+) -> None:
+    rules = _find_regulation(facts)
+    if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return
-    council, votes = rules.data.council, told.data.votes[unit]
+    council, votes = rules.data.council, council_vote.data.votes[unit]
     needed = council.threshold.needed(council.members)
-    quorate = council.quorum.reached(told.data.present, council.members)
-    chain.figure(
-        told,
-        f"{votes} phiếu, cần {needed} của {council.members}; có mặt {told.data.present}",
-        f"{votes} votes, needed {needed} of {council.members}; present {told.data.present}",
+    quorate = council.quorum.reached(council_vote.data.present, council.members)
+    chain.add_figure(
+        council_vote,
+        f"{votes} phiếu, cần {needed} của {council.members}; có mặt {council_vote.data.present}",
+        f"{votes} votes, needed {needed} of {council.members}; present {council_vote.data.present}",
     )
     if not quorate:
-        chain.finding(told, "Hội đồng không đủ túc số", "the council had no quorum")
+        chain.add_finding(council_vote, "Hội đồng không đủ túc số", "the council had no quorum")
 
 
-def _reward(facts: Facts, chain: Chain, decision: RecordedEvent[Any], title: str) -> None:
-    rules = _regulation(facts)
+def _check_reward(facts: Facts, chain: Chain, decision: RecordedEvent[Any], title: str) -> None:
+    rules = _find_regulation(facts)
     day = decision.data.decided_on
     salary = facts.before(decision.position).all(
         u.BaseSalarySet, lambda data: data.valid_from <= day
     )
-    if not chain.need(rules, "quy định của năm", "the year's regulation"):
+    if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return
-    newest = max(salary, key=lambda told: told.data.valid_from, default=None)
-    if not chain.need(newest, "mức lương cơ sở", "the base salary"):
+    newest = max(salary, key=lambda event: event.data.valid_from, default=None)
+    if not chain.require(newest, "mức lương cơ sở", "the base salary"):
         return
-    known = next((one for one in rules.data.titles if one.code == title), None)
-    if known is None:
-        chain.finding(rules, f"quy định không có {title}", f"the regulation has no {title}")
+    award = next((candidate for candidate in rules.data.titles if candidate.code == title), None)
+    if award is None:
+        chain.add_finding(rules, f"quy định không có {title}", f"the regulation has no {title}")
         return
-    exact = Fraction(known.multiple) * newest.data.amount * known.factor
+    exact = Fraction(award.multiple) * newest.data.amount * award.factor
     step = rules.data.reward_step
-    chain.equal(
+    chain.check_equal(
         decision,
         Words(
-            f"tiền thưởng: {known.multiple} × {newest.data.amount} × {known.factor}, tròn lên {step}",
-            f"reward: {known.multiple} × {newest.data.amount} × {known.factor}, up to {step}",
+            f"tiền thưởng: {award.multiple} × {newest.data.amount} × {award.factor}, tròn lên {step}",
+            f"reward: {award.multiple} × {newest.data.amount} × {award.factor}, rounded up to {step}",
         ),
         ceil(exact / step) * step,
         decision.data.reward,
     )
 
 
-def _regulation(facts: Facts) -> RecordedEvent[u.RegulationIssuedV2] | None:
+def _find_regulation(facts: Facts) -> RecordedEvent[u.RegulationIssuedV2] | None:
     year = int(facts.cycle.rpartition("/")[2])
     return facts.last(u.RegulationIssuedV2, lambda data: data.year == year)

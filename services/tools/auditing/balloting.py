@@ -1,12 +1,12 @@
-"""Why a ballot came out as it did: opening, roll, votes or counts, tally and threshold, added up again."""
+"""Explanation of a ballot's outcome: opening, voter roll, votes or paper counts, and the recomputed tally and threshold."""
 
 from __future__ import annotations
 
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import Chain, Words, cause_of
-from services.tools.auditing.secret import explain_sealed, voters_of
+from services.tools.auditing.chain import Chain, Words, add_cause
+from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import Facts, RecordedEvent
 
 _OFFICES: Final = ("chair", "deputy")
-_WORDS: Final = {
+_BASE_LABELS: Final = {
     "members": ("tổng số thành viên", "all members"),
     "present": ("số thành viên tham gia", "members taking part"),
     "valid": ("số phiếu hợp lệ", "valid ballots"),
@@ -25,72 +25,76 @@ _WORDS: Final = {
 def explain_ballot(
     facts: Facts, chain: Chain, ballot: str
 ) -> RecordedEvent[b.OutcomeDecided] | None:
-    """Add the chain of a ballot; its outcome, ``None`` when there is none."""
+    """Add the entries that explain a ballot to *chain* and return its outcome, or ``None`` if it has none."""
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
-    if not chain.need(opened, f"mở phiếu {ballot}", f"opening of ballot {ballot}"):
+    if not chain.require(opened, f"mở phiếu {ballot}", f"opening of ballot {ballot}"):
         return None
     roll = facts.last(b.RollFrozen, lambda data: data.ballot == ballot)
-    chain.need(roll, "danh sách được biểu quyết, chốt khi mở", "the roll, frozen at opening")
+    chain.require(roll, "danh sách được biểu quyết, chốt khi mở", "the roll, frozen at opening")
     if opened.data.conference is not None:
-        _conference(facts.before(opened.position), chain, opened.data.conference)
+        _explain_conference(facts.before(opened.position), chain, opened.data.conference)
     void = facts.last(b.BallotVoided, lambda data: data.ballot == ballot)
     closed = facts.last(b.BallotClosed, lambda data: data.ballot == ballot)
     if closed is None:
         if void is not None:
             chain.add(void, "phiếu bị hủy trước khi đóng", "the ballot was voided before closing")
         else:
-            chain.finding(opened, "phiếu chưa đóng, chưa có kết quả", "still open, no outcome yet")
+            chain.add_finding(
+                opened, "phiếu chưa đóng, chưa có kết quả", "still open, no outcome yet"
+            )
         return None
     chain.add(
-        closed, "đóng phiếu: sau đây không phiếu nào được tính", "closed: nothing counts after"
+        closed, "đóng phiếu: sau đây không phiếu nào được tính", "closed: later votes do not count"
     )
-    cause_of(chain, closed, facts.by_hash(closed.event.cause))
+    add_cause(chain, closed, facts.by_hash(closed.event.cause))
     tally = facts.last(b.TallyPublished, lambda data: data.ballot == ballot)
     if tally is None and opened.data.mode == "secret" and void is not None:
-        chain.add(void, "phiếu kín bị hủy, không mở phiếu nào", "void: not one vote was opened")
+        chain.add(void, "phiếu kín bị hủy, không mở phiếu nào", "void: no vote was decrypted")
         return None
-    if not chain.need(tally, "số liệu kiểm phiếu", "the tally"):
+    if not chain.require(tally, "số liệu kiểm phiếu", "the tally"):
         return None
     if opened.data.mode == "secret":
-        explain_sealed(facts, chain, ballot, tally)
+        explain_secret_ballot(facts, chain, ballot, tally)
     else:
-        _tally(facts.before(closed.position), chain, opened.data, tally)
+        _check_tally(facts.before(closed.position), chain, opened.data, tally)
     if void is not None:
         chain.add(void, "phiếu bị hủy: không có kết quả", "the ballot is void: no outcome")
         return None
     outcome = facts.last(b.OutcomeDecided, lambda data: data.ballot == ballot)
-    if not chain.need(outcome, "kết quả", "the outcome"):
+    if not chain.require(outcome, "kết quả", "the outcome"):
         return None
-    _outcome(facts, chain, outcome, tally, roll)
+    _check_outcome(facts, chain, outcome, tally, roll)
     explain_tie(facts, chain, outcome)
     return outcome
 
 
-def _conference(earlier: Facts, chain: Chain, conference: str) -> None:
+def _explain_conference(earlier: Facts, chain: Chain, conference: str) -> None:
     opened = earlier.last(b.ConferenceOpened, lambda data: data.conference == conference)
-    chain.need(opened, "khai mạc hội nghị", "the conference was opened")
-    there = earlier.last(b.AttendanceRecorded, lambda data: data.conference == conference)
-    if there is not None:
-        chain.add(there, "ai có mặt", "who was there")
+    chain.require(opened, "khai mạc hội nghị", "the conference was opened")
+    attendance = earlier.last(b.AttendanceRecorded, lambda data: data.conference == conference)
+    if attendance is not None:
+        chain.add(attendance, "ai có mặt", "attendance")
 
 
-def _tally(
+def _check_tally(
     earlier: Facts, chain: Chain, opened: b.BallotOpened, tally: RecordedEvent[b.TallyPublished]
 ) -> None:
-    written = _written(earlier, chain, opened)
+    written = _written_opinions(earlier, chain, opened)
     if opened.mode == "paper":
-        slips: dict[str, b.Answers] | None = _counted(earlier, chain, opened.ballot)
+        slips: dict[str, b.Answers] | None = _signed_count(earlier, chain, opened.ballot)
     else:
-        slips, written = {}, {**_cast(earlier, chain, opened.ballot), **written}
+        slips, written = {}, {**_effective_votes(earlier, chain, opened.ballot), **written}
     if slips is None:
         return
     marks = {}
     for unit in opened.nominees:
-        given = Counter(one.get(unit, "none") for one in written.values())
+        answers = Counter(opinion.get(unit, "none") for opinion in written.values())
         box = slips.get(unit, b.Answers(yes=0))
-        marks[unit] = (box.yes + given["yes"], box.no + given["no"], box.none + given["none"])
-    recorded = {unit: (of.yes, of.no, of.none) for unit, of in tally.data.marks.items()}
-    chain.equal(
+        marks[unit] = (box.yes + answers["yes"], box.no + answers["no"], box.none + answers["none"])
+    recorded = {
+        unit: (counts.yes, counts.no, counts.none) for unit, counts in tally.data.marks.items()
+    }
+    chain.check_equal(
         tally,
         Words("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"),
         marks,
@@ -98,69 +102,78 @@ def _tally(
     )
 
 
-def _written(earlier: Facts, chain: Chain, opened: b.BallotOpened) -> dict[str, b.Marks]:
-    """The written opinions that were in before the box was opened."""
+def _written_opinions(earlier: Facts, chain: Chain, opened: b.BallotOpened) -> dict[str, b.Marks]:
+    """Return, by unit, the written opinions that were received before the ballot box was opened."""
     box = earlier.last(b.BoxOpened, lambda data: data.ballot == opened.ballot)
     in_time = earlier if box is None else earlier.before(box.position)
     rules = earlier.last(u.RulebookAdoptedV2)
     if rules is None or not rules.data.voting.written_opinions:
         return {}
     opinions: dict[str, b.Marks] = {}
-    for told in in_time.all(b.WrittenOpinionReceived, lambda data: data.ballot == opened.ballot):
-        chain.add(told, f"ý kiến bằng văn bản của {told.data.member}", "a written opinion")
-        opinions[told.data.member] = told.data.marks
+    for event in in_time.all(b.WrittenOpinionReceived, lambda data: data.ballot == opened.ballot):
+        chain.add(event, f"ý kiến bằng văn bản của {event.data.member}", "a written opinion")
+        opinions[event.data.member] = event.data.marks
     return opinions
 
 
-def _cast(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Marks]:
-    """The votes that count, by unit; which of several does is the question's ``repeat``, and a unit's own goes before its hand."""
+def _effective_votes(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Marks]:
+    """
+    Return the votes that count, keyed by unit.
+
+    The question's ``repeat`` setting selects among a unit's repeated votes. A vote that a unit signed itself
+    overrides its recorded show of hands.
+    """
     rules = earlier.last(u.RulebookAdoptedV2)
     opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
     questions = rules.data.voting.questions if rules is not None else ()
     about = opened.data.about if opened is not None else ""
-    first = any(one.repeat == "first" for one in questions if one.about == about)
+    first = any(question.repeat == "first" for question in questions if question.about == about)
     votes: dict[str, b.Marks] = {}
     hands: dict[str, b.Marks] = {}
-    for told in earlier.told:
-        data, unit = told.data, told.event.unit
+    for event in earlier.events:
+        data, unit = event.data, event.event.unit
         if unit is None or getattr(data, "ballot", None) != ballot:
             continue
         if isinstance(data, b.VoteCast | b.VoteCorrected):
-            chain.add(told, f"phiếu của {unit}", f"vote of {unit}")
+            chain.add(event, f"phiếu của {unit}", f"vote of {unit}")
             if isinstance(data, b.VoteCorrected) or unit not in votes or not first:
                 votes[unit] = data.marks
         elif isinstance(data, b.HandsRecorded):
-            chain.add(told, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
+            chain.add(event, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
             hands = data.votes()
     return hands | votes
 
 
-def _counted(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
-    """The figures of the count that the board signed."""
+def _signed_count(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
+    """Return the figures of the paper count that the counting board signed, or ``None`` if there is none."""
     for kind, vi, en in (
         (b.SlipsIssued, "phát phiếu", "slips handed out"),
         (b.BoxSealed, "niêm hòm phiếu", "the box was sealed"),
         (b.BoxOpened, "mở hòm phiếu", "the box was opened"),
     ):
-        if (step := _of_box(earlier, kind, ballot)) is not None:
+        if (step := _last_box_event(earlier, kind, ballot)) is not None:
             chain.add(step, vi, en)
     signed = earlier.all(b.CountSigned, lambda data: data.ballot == ballot)
     if not signed:
-        chain.finding(None, "thiếu: chữ ký của ban kiểm phiếu", "missing: signatures of the board")
+        chain.add_finding(
+            None, "thiếu: chữ ký của ban kiểm phiếu", "missing: signatures of the board"
+        )
         return None
     number = signed[-1].data.count
     for signature in signed:
         chain.add(signature, "chữ ký ban kiểm phiếu", "signature of the board")
     counts = earlier.all(b.CountRecorded, lambda data: data.ballot == ballot)
-    for one in counts:
-        chain.add(one, f"lần kiểm {one.data.count}", f"count {one.data.count}")
-    found = [one for one in counts if one.data.count == number]
-    if not found:
-        chain.finding(signed[-1], "thiếu: lần kiểm được ký", "missing: the count that was signed")
+    for count in counts:
+        chain.add(count, f"lần kiểm {count.data.count}", f"count {count.data.count}")
+    signed_counts = [count for count in counts if count.data.count == number]
+    if not signed_counts:
+        chain.add_finding(
+            signed[-1], "thiếu: lần kiểm được ký", "missing: the count that was signed"
+        )
         return None
-    data = found[-1].data
-    chain.equal(
-        found[-1],
+    data = signed_counts[-1].data
+    chain.check_equal(
+        signed_counts[-1],
         Words("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
         data.valid + sum(data.invalid.values()),
         data.returned,
@@ -168,26 +181,33 @@ def _counted(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answers] 
     return dict(data.marks)
 
 
-def _of_box(
+def _last_box_event(
     earlier: Facts, kind: type[b.SlipsIssued | b.BoxSealed | b.BoxOpened], ballot: str
 ) -> RecordedEvent[Any] | None:
     return earlier.last(kind, lambda data: data.ballot == ballot)
 
 
-def _present(facts: Facts, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain) -> int:
-    """Who could vote: those there, and those who voted, got a slip or wrote."""
+def _count_participants(
+    facts: Facts, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain
+) -> int:
+    """Count the units that took part in a ballot: those present, and those that voted, received a slip or wrote in."""
     members = set(roll.roll)
     if opened.conference is None:
         return len(members)
-    there = facts.last(b.AttendanceRecorded, lambda data: data.conference == opened.conference)
-    listed = {*there.data.present, *there.data.remote} if there is not None else set()
+    attendance = facts.last(b.AttendanceRecorded, lambda data: data.conference == opened.conference)
+    listed = (
+        {*attendance.data.present, *attendance.data.remote} if attendance is not None else set()
+    )
     slips = facts.last(b.SlipsIssued, lambda data: data.ballot == opened.ballot)
-    voted = {*_cast(facts, chain, opened.ballot), *_written(facts, chain, opened)}
-    voted |= voters_of(facts, chain, opened.ballot)
+    voted = {
+        *_effective_votes(facts, chain, opened.ballot),
+        *_written_opinions(facts, chain, opened),
+    }
+    voted |= secret_ballot_voters(facts, chain, opened.ballot)
     return len((members & listed) | voted | set(slips.data.issued_to if slips else ()))
 
 
-def _outcome(
+def _check_outcome(
     facts: Facts,
     chain: Chain,
     outcome: RecordedEvent[b.OutcomeDecided],
@@ -196,28 +216,30 @@ def _outcome(
 ) -> None:
     data = outcome.data
     chain.add(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
-    cause_of(chain, outcome, facts.by_hash(outcome.event.cause))
-    rules = facts.last(u.RulebookAdoptedV2, lambda one: one.version == data.rulebook)
-    if chain.need(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
-        asked = [one for one in rules.data.voting.questions if one.about == data.about]
-        if asked:
+    add_cause(chain, outcome, facts.by_hash(outcome.event.cause))
+    rules = facts.last(u.RulebookAdoptedV2, lambda item: item.version == data.rulebook)
+    if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
+        questions = [item for item in rules.data.voting.questions if item.about == data.about]
+        if questions:
             rule = Words("ngưỡng theo quy chế", "the rulebook's threshold")
-            chain.equal(outcome, rule, asked[0].threshold, data.share)
-    votes = {unit: of.yes for unit, of in tally.data.marks.items()}
-    chain.equal(outcome, Words("phiếu tán thành", "yes votes"), votes, dict(data.votes))
+            chain.check_equal(outcome, rule, questions[0].threshold, data.share)
+    votes = {unit: counts.yes for unit, counts in tally.data.marks.items()}
+    chain.check_equal(outcome, Words("phiếu tán thành", "yes votes"), votes, dict(data.votes))
     if roll is not None:
         members = Words("số được biểu quyết", "on the roll")
-        chain.equal(outcome, members, len(roll.data.roll), data.members)
-        chain.equal(outcome, Words("túc số", "quorum"), roll.data.quorum, data.quorum)
+        chain.check_equal(outcome, members, len(roll.data.roll), data.members)
+        chain.check_equal(outcome, Words("túc số", "quorum"), roll.data.quorum, data.quorum)
         closed = facts.before(tally.position)
-        opened = closed.last(b.BallotOpened, lambda one: one.ballot == data.ballot)
-        present = _present(closed, opened.data, roll.data, chain) if opened is not None else 0
+        opened = closed.last(b.BallotOpened, lambda item: item.ballot == data.ballot)
+        present = (
+            _count_participants(closed, opened.data, roll.data, chain) if opened is not None else 0
+        )
         bases = {"members": len(roll.data.roll), "valid": tally.data.valid, "present": present}
-        chain.equal(outcome, Words("cơ số", "base"), bases[data.base_of], data.base)
-    vi, en = _WORDS[data.base_of]
+        chain.check_equal(outcome, Words("cơ số", "base"), bases[data.base_of], data.base)
+    vi, en = _BASE_LABELS[data.base_of]
     compared = ">" if data.share.op == "more-than" else "≥"
     fraction = f"{data.share.num}/{data.share.den}"
-    chain.equal(
+    chain.check_equal(
         outcome,
         Words(
             f"cần số phiếu {compared} {fraction} × {data.base} ({vi})",
@@ -227,40 +249,44 @@ def _outcome(
         data.needed,
     )
     if data.participants < data.quorum:
-        chain.finding(outcome, "không đủ túc số mà vẫn có kết quả", "an outcome without a quorum")
-    _passed(facts, chain, outcome, votes)
+        chain.add_finding(
+            outcome, "không đủ túc số mà vẫn có kết quả", "an outcome without a quorum"
+        )
+    _check_winners(facts, chain, outcome, votes)
     listed = ", ".join(data.passed) or "–"
-    chain.figure(
+    chain.add_figure(
         outcome,
         f"được chọn: {listed}; số chỗ {data.places}; tham gia {data.participants}, túc số {data.quorum}",
         f"passed: {listed}; places {data.places}; taking part {data.participants}, quorum {data.quorum}",
     )
 
 
-def _passed(
+def _check_winners(
     facts: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], votes: dict[str, int]
 ) -> None:
-    """Who reached the threshold, and that the highest of them were chosen, as many as there are places."""
+    """Check which nominees reached the threshold, and that the available places went to those with the most votes."""
     data = outcome.data
     reached = {unit for unit, number in votes.items() if number >= data.needed}
     if _is_tie_round(facts, data.ballot):
         reached = set(votes)
     recorded = set(data.reached)
-    # Whoever came into the other office meanwhile drops out of an election.
+    # A unit that was elected to the other office in the meantime drops out of the election.
     if data.about in _OFFICES:
         reached &= recorded
-    chain.equal(outcome, Words("đạt ngưỡng", "reached the threshold"), reached, recorded)
+    chain.check_equal(outcome, Words("đạt ngưỡng", "reached the threshold"), reached, recorded)
     left = [votes[unit] for unit in reached - set(data.passed)]
     chosen = [votes.get(unit, 0) for unit in data.passed]
     if not set(data.passed) <= reached or (left and chosen and max(left) > min(chosen)):
-        chain.finding(outcome, "được chọn không theo số phiếu", "not the highest were chosen")
+        chain.add_finding(
+            outcome, "được chọn không theo số phiếu", "the winners do not have the most votes"
+        )
     if data.next == "done":
         count = Words("số được chọn", "how many passed")
-        chain.equal(outcome, count, min(len(reached), data.places), len(data.passed))
+        chain.check_equal(outcome, count, min(len(reached), data.places), len(data.passed))
 
 
 def _is_tie_round(facts: Facts, ballot: str) -> bool:
-    """Whether the ballot decides among those who were equal before: then the highest need no threshold."""
+    """Return whether the ballot is a tie-break round, in which the nominees with the most votes need no threshold."""
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
     previous = opened.data.previous if opened is not None else None
     ordered = facts.last(b.RevoteOrdered, lambda data: data.ballot == previous)

@@ -1,4 +1,4 @@
-"""The chain of entries from which a result follows, each with its reason, its figures and its proof."""
+"""The evidence chain of a result: the log entries it depends on, each with its relevance, figures and inclusion proof."""
 
 from __future__ import annotations
 
@@ -25,22 +25,23 @@ class Words(NamedTuple):
     en: str
 
 
-NOTHING: Final = Words("", "")
+NO_TEXT: Final = Words("", "")
 
 
 @dataclass(slots=True)
 class Link:
     """
-    One entry of a chain: why it matters and what was computed from it.
+    One log entry in an evidence chain, with the reasons it matters and the figures computed from it.
 
-    ``sentence``, ``signer`` and ``rx`` say what the log has there; ``proof`` are the hashes from its leaf to the root.
+    ``sentence``, ``signer`` and ``rx`` are the entry's timeline sentence, signing key and arrival time.
+    ``proof`` is its Merkle inclusion proof.
     """
 
     position: int
     hash: str
     why: list[Words] = field(default_factory=list)
     figures: list[Words] = field(default_factory=list)
-    sentence: Words = NOTHING
+    sentence: Words = NO_TEXT
     rx: str = ""
     signer: str = ""
     proof: tuple[str, ...] = ()
@@ -48,7 +49,7 @@ class Link:
 
 @dataclass(slots=True)
 class Finding:
-    """What is wrong or missing in a chain, and where, if it is anywhere."""
+    """An inconsistency or a missing entry in an evidence chain, with its log position if it has one."""
 
     position: int | None
     words: Words
@@ -57,56 +58,63 @@ class Finding:
 @dataclass(slots=True)
 class Chain:
     """
-    What a result is, the entries it follows from, and what does not fit; without findings it is complete.
+    The explanation of a result: its conclusion, the log entries it depends on, and any inconsistencies.
 
-    ``concluded_by`` is the entry whose own sentence is the conclusion, where one is.
+    A chain without findings is complete. ``concluded_by`` is the position of the entry whose timeline
+    sentence is the conclusion, if there is one.
     """
 
     result: str
-    conclusion: Words = NOTHING
+    conclusion: Words = NO_TEXT
     concluded_by: int | None = None
     links: dict[int, Link] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
 
-    def add(self, told: RecordedEvent[Any], vi: str, en: str) -> Link:
-        """Name an entry and why it matters."""
-        link = self.links.setdefault(told.position, Link(told.position, told.event.hash))
+    def add(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> Link:
+        """Add an event to the chain, with the reason it matters in Vietnamese and English."""
+        link = self.links.setdefault(
+            recorded_event.position, Link(recorded_event.position, recorded_event.event.hash)
+        )
         if (why := Words(vi, en)) not in link.why:
             link.why.append(why)
         return link
 
-    def figure(self, told: RecordedEvent[Any], vi: str, en: str) -> None:
-        """Say what was computed from an entry that was added."""
-        self.links[told.position].figures.append(Words(vi, en))
+    def add_figure(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> None:
+        """Attach a computed figure to an event that is already in the chain."""
+        self.links[recorded_event.position].figures.append(Words(vi, en))
 
-    def finding(self, told: RecordedEvent[Any] | None, vi: str, en: str) -> None:
-        """Say what is wrong or missing."""
-        self.findings.append(Finding(told.position if told else None, Words(vi, en)))
+    def add_finding(self, recorded_event: RecordedEvent[Any] | None, vi: str, en: str) -> None:
+        """Record an inconsistency or a missing entry."""
+        self.findings.append(
+            Finding(recorded_event.position if recorded_event else None, Words(vi, en))
+        )
 
-    def need(self, told: RecordedEvent[D] | None, vi: str, en: str) -> TypeGuard[RecordedEvent[D]]:
-        """Add an entry that must be there; a finding when it is not."""
-        if told is None:
-            self.finding(None, f"thiếu: {vi}", f"missing: {en}")
+    def require(
+        self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
+    ) -> TypeGuard[RecordedEvent[D]]:
+        """Add a required event and return true; if it is missing, record a finding and return false."""
+        if recorded_event is None:
+            self.add_finding(None, f"thiếu: {vi}", f"missing: {en}")
             return False
-        self.add(told, vi, en)
+        self.add(recorded_event, vi, en)
         return True
 
-    def equal(
-        self, told: RecordedEvent[Any], what: Words, computed: object, recorded: object
+    def check_equal(
+        self, recorded_event: RecordedEvent[Any], what: Words, computed: object, recorded: object
     ) -> None:
-        """Compare a figure computed here with the recorded one."""
-        shown, written = _shown(computed), _shown(recorded)
+        """Compare a recomputed figure with the recorded one, and record a finding if they differ."""
+        shown, written = _format_value(computed), _format_value(recorded)
         if computed == recorded:
-            self.figure(told, f"{what.vi} = {shown}", f"{what.en} = {shown}")
+            self.add_figure(recorded_event, f"{what.vi} = {shown}", f"{what.en} = {shown}")
         else:
-            self.finding(
-                told,
+            self.add_finding(
+                recorded_event,
                 f"{what.vi}: tính lại được {shown}, sổ ghi {written}",
                 f"{what.en}: computed {shown}, recorded {written}",
             )
 
     def document(self) -> dict[str, Any]:
-        """The explanation for machines."""
+        """Return the explanation as a JSON-serialisable dictionary."""
         return {
             "schema_version": 1,
             "result": self.result,
@@ -115,46 +123,53 @@ class Chain:
             "links": [
                 {
                     **asdict(link),
-                    "why": [one._asdict() for one in link.why],
-                    "figures": [one._asdict() for one in link.figures],
+                    "why": [item._asdict() for item in link.why],
+                    "figures": [item._asdict() for item in link.figures],
                     "sentence": link.sentence._asdict(),
                 }
                 for _, link in sorted(self.links.items())
             ],
             "findings": [
-                {"position": one.position, **one.words._asdict()} for one in self.findings
+                {"position": item.position, **item.words._asdict()} for item in self.findings
             ],
         }
 
 
-def cause_of(
-    chain: Chain, told: RecordedEvent[Any], cause: RecordedEvent[EventData] | None
+def add_cause(
+    chain: Chain, recorded_event: RecordedEvent[Any], cause: RecordedEvent[EventData] | None
 ) -> None:
-    """Add what a service's own event says it follows from."""
-    if told.event.cause:
-        chain.need(
+    """Add the event that a derived event names as its cause, or note that a deadline triggered it."""
+    if recorded_event.event.cause:
+        chain.require(
             cause,
-            f"dẫn đến mục {told.position}, theo lời sự kiện đó",
-            f"entry {told.position} says it follows from this",
+            f"dẫn đến mục {recorded_event.position}, theo lời sự kiện đó",
+            f"entry {recorded_event.position} names this as its cause",
         )
-    elif told.event.source.startswith("/services/"):
-        chain.figure(told, "đến hạn theo thời gian, không do sự kiện nào", "fell due by time alone")
+    elif recorded_event.event.source.startswith("/services/"):
+        chain.add_figure(
+            recorded_event,
+            "đến hạn theo thời gian, không do sự kiện nào",
+            "triggered by a deadline, not by an event",
+        )
 
 
 def points(value: Decimal, *, english: bool = False) -> str:
-    """Points as people write them."""
+    """Format points with a decimal comma, or with a decimal point if *english* is true."""
     plain = format_points(value)
     return plain if english else plain.replace(".", ",")
 
 
-def _shown(value: object) -> str:
+def _format_value(value: object) -> str:
     if isinstance(value, bool):
         return "✓" if value else "✗"
     if isinstance(value, Share):
         return f"{'>' if value.op == 'more-than' else '≥'} {value.num}/{value.den}"
     if isinstance(value, dict):
-        return ", ".join(f"{name} {_shown(one)}" for name, one in sorted(value.items())) or "–"
+        return (
+            ", ".join(f"{name} {_format_value(item)}" for name, item in sorted(value.items()))
+            or "–"
+        )
     if isinstance(value, list | tuple | set | frozenset):
         listed = sorted(value) if isinstance(value, set | frozenset) else value
-        return ", ".join(map(_shown, listed)) or "–"
+        return ", ".join(map(_format_value, listed)) or "–"
     return f"{value}"

@@ -1,4 +1,4 @@
-"""Why units are in their classes: the classes of the year, and points or a decision."""
+"""Explanation of each unit's performance class, which follows from its points or from a decision."""
 
 from __future__ import annotations
 
@@ -16,24 +16,28 @@ if TYPE_CHECKING:
 
 
 def explain_classes(facts: Facts, chain: Chain, rows: Iterable[u.Standing]) -> dict[str, str]:
-    """Add what put each unit of *rows* into its class; the classes by unit, none where the year has none."""
+    """
+    Add the entries that determine the class of each unit in *rows*, and return the classes by unit.
+
+    The result is empty if the cycle defines no classes.
+    """
     adopted = facts.last(c.ClassesAdopted)
     if adopted is None:
         return {}
     chain.add(adopted, "các mức xếp loại của năm", "the classes of the year")
-    found: dict[str, str] = {}
-    decisions = {one.data.unit: one for one in facts.all(c.UnitClassed)}
+    classes: dict[str, str] = {}
+    decisions = {event.data.unit: event for event in facts.all(c.UnitClassed)}
     for row in rows:
         decided = decisions.get(row.unit)
         reached = adopted.data.reached(row.total)
         if decided is not None:
             chain.add(decided, f"quyết định xếp loại {row.unit}", f"decision on {row.unit}'s class")
-            found[row.unit] = decided.data.unit_class
+            classes[row.unit] = decided.data.unit_class
         elif reached is not None:
-            chain.figure(
+            chain.add_figure(
                 adopted,
                 f"{row.unit}: {points(row.total)} điểm → {reached}",
                 f"{row.unit}: {points(row.total, english=True)} points → {reached}",
             )
-            found[row.unit] = reached
-    return found
+            classes[row.unit] = reached
+    return classes

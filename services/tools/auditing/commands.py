@@ -1,4 +1,8 @@
-"""``thidua replay``, ``diff``, ``explain``, ``duties``, ``export`` and ``minutes``: a folder is held to its policy first."""
+"""
+The ``thidua replay``, ``diff``, ``explain``, ``duties``, ``export``, ``minutes`` and ``paper`` commands.
+
+Each command verifies an archive folder against its trust policy before reading it.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +23,13 @@ from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
 from services.tools.auditing.duties import duties_of, say_duties
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
-from services.tools.auditing.exporting import USUAL, export
+from services.tools.auditing.exporting import DEFAULT_FORMATS, export
 from services.tools.auditing.minutes import minutes_document, minutes_of, say_minutes, write_paper
 from services.tools.auditing.papers import write_papers
 from services.tools.auditing.replaying import (
     changes,
-    model_named,
-    published_prints,
+    find_read_model,
+    published_fingerprints,
     replayed,
     rows_of,
 )
@@ -48,40 +52,43 @@ EXIT_USAGE = 2
 EXIT_FAILS = 4
 EXIT_UNAVAILABLE = 7
 EXIT_NOT_CHECKED = 9
-PAGE = 1000
+PAGE_SIZE = 1000
 
 Folder = Annotated[
-    Path, typer.Argument(help="The archive's folder, as copied.", show_default=False)
+    Path, typer.Argument(help="Folder with a copy of the archive.", show_default=False)
 ]
 PolicyFile = Annotated[
-    Path, typer.Option(help="Policy file got on another way: log key, witnesses, root key.")
+    Path,
+    typer.Option(
+        help="Trust policy file, obtained through a separate channel: log key, witnesses, root key."
+    ),
 ]
 At = Annotated[
     str,
-    typer.Option(help="Position, day, time, 'checkpoint', or the file of a kept checkpoint."),
+    typer.Option(help="Position, day, time, 'checkpoint', or a saved checkpoint file."),
 ]
-Json = Annotated[bool, typer.Option("--json", help="One JSON object.")]
+Json = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]
 FolderOrNone = Annotated[Path | None, typer.Argument(help="The archive's folder.")]
 PolicyOrNone = Annotated[Path | None, typer.Option(help="Policy file; needed with a folder.")]
 Redis = Annotated[
-    str | None, typer.Option(help="Read the log from Redis instead: nothing is proven then.")
+    str | None, typer.Option(help="Read the log from Redis instead; nothing is verified.")
 ]
 
 
 class _UsageError(RejectError):
-    """The options given do not go together."""
+    """An invalid combination of command-line options."""
 
 
 @contextmanager
-def _answered() -> Iterator[None]:
-    """Turn what is wrong into one line and its exit code: 2 usage, 4 a proof says no, 7 Redis away, 9 not checked."""
+def _exit_on_error() -> Iterator[None]:
+    """Print an error and exit with its code: 2 usage, 4 verification failed, 7 Redis unavailable, 9 could not check."""
     try:
         yield
     except (MomentError, NoSuchResultError, _UsageError) as error:
         typer.echo(f"{error}", err=True)
         raise typer.Exit(EXIT_USAGE) from None
     except ArchiveFaultError as error:
-        typer.echo(f"KHÔNG ĐÚNG / A proof says no: {error}\n{error.diagnostics()}", err=True)
+        typer.echo(f"KHÔNG ĐÚNG / Verification failed: {error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except RedisError as error:
         typer.echo(f"Redis không trả lời / does not answer: {error}", err=True)
@@ -90,19 +97,19 @@ def _answered() -> Iterator[None]:
         typer.echo(f"{error}", err=True)
         raise typer.Exit(EXIT_USAGE) from None
     except (ThiduaError, OSError) as error:
-        fault = MachineFaultError(error) if isinstance(error, OSError) else error
+        failure = MachineFaultError(error) if isinstance(error, OSError) else error
         typer.echo(
-            f"CHƯA KIỂM ĐƯỢC / Could not be checked: {fault}\n{fault.diagnostics()}", err=True
+            f"CHƯA KIỂM ĐƯỢC / Could not be checked: {failure}\n{failure.diagnostics()}", err=True
         )
         raise typer.Exit(EXIT_NOT_CHECKED) from None
 
 
-def _held(folder: Path, policy: Path) -> HeldFolder:
+def _open_archive(folder: Path, policy: Path) -> HeldFolder:
     return hold(folder, policy_in(policy, folder))
 
 
-def _print(document: dict[str, Any], words: str, *, as_json: bool) -> None:
-    typer.echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else words)
+def _print(document: dict[str, Any], text: str, *, as_json: bool) -> None:
+    typer.echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else text)
 
 
 def replay(
@@ -111,46 +118,48 @@ def replay(
     redis: Redis = None,
     at: At = NEWEST,
     model: Annotated[
-        str | None, typer.Option(help="Give the rows of one read model instead.")
+        str | None, typer.Option(help="Print the rows of one read model instead.")
     ] = None,
     as_json: Json = False,
 ) -> None:
     """
-    Phát lại nhật ký đến một thời điểm. / Replay the log up to a moment: the read models and their fingerprints.
+    Phát lại nhật ký đến một thời điểm. / Replay the log up to a given point and print the read models' fingerprints.
 
-    Exit 4 when a proof says no, or when the figures published for that position are others; 9 when some of them
-    cannot be compared and no known release published them so.
+    Exits with 4 if verification fails or the fingerprints published for that position differ, and with 9 if
+    some cannot be compared and were not published by a known release.
     """
-    with _answered():
+    with _exit_on_error():
         document: dict[str, Any]
-        held, entries, position = _log(folder, policy, redis, at)
-        sealed = held.checkpoint.short if held else None
+        archive, entries, position = _open_log(folder, policy, redis, at)
+        checkpoint_id = archive.checkpoint.short if archive else None
 
-        def pages(after: int, most: int) -> list[tuple[int, bytes]]:
-            return held.pages(after, most) if held else entries[after : after + most]
+        def pages(after: int, limit: int) -> list[tuple[int, bytes]]:
+            return archive.pages(after, limit) if archive else entries[after : after + limit]
 
         with replayed(pages, position) as read:
-            found = fingerprints_of(read)
-            published = published_prints(held, position) if held else None
-            compared = compare_prints(published, found, versions()) if published else None
+            fingerprints = fingerprints_of(read)
+            published = published_fingerprints(archive, position) if archive else None
+            compared = compare_prints(published, fingerprints, versions()) if published else None
             document = {
                 "schema_version": 1,
                 "position": position,
-                "checkpoint": held.checkpoint.note if held else None,
-                "fingerprints": found,
+                "checkpoint": archive.checkpoint.note if archive else None,
+                "fingerprints": fingerprints,
                 "versions": versions(),
                 "published": dict(published.prints) if published else None,
                 "published_versions": dict(published.versions) if published else None,
             }
             if model is not None:
-                tables = model_named(model).tables
+                tables = find_read_model(model).tables
                 rows = {table.name: list(rows_of(read, table).values()) for table in tables}
                 document = {**document, "model": model, "tables": rows}
-                words = output.say_rows(position, sealed, rows)
+                text = output.format_rows(position, checkpoint_id, rows)
             else:
                 release = published.release if published else None
-                words = output.say_prints(position, sealed, found, compared, release)
-    _print(document, words, as_json=as_json)
+                text = output.format_fingerprints(
+                    position, checkpoint_id, fingerprints, compared, release
+                )
+    _print(document, text, as_json=as_json)
     if compared is not None and published is not None:
         if compared.differing:
             raise typer.Exit(EXIT_FAILS)
@@ -163,43 +172,43 @@ def diff(
     policy: PolicyFile,
     other: Annotated[Path | None, typer.Argument(help="The other copy's folder.")] = None,
     between: Annotated[
-        tuple[str, str] | None, typer.Option(help="Two positions or times of the one folder.")
+        tuple[str, str] | None, typer.Option(help="Two positions or times in the same folder.")
     ] = None,
     as_json: Json = False,
 ) -> None:
     """
-    So hai bản sao, hoặc hai thời điểm của một sổ. / Compare two copies, or two moments of one.
+    So hai bản sao, hoặc hai thời điểm của một sổ. / Compare two copies of a log, or one log at two points.
 
-    Exit 4 when two copies part: then both signed checkpoints are printed, which together prove it.
+    Exits with 4 if two copies diverge, and prints both signed checkpoints, which together prove it.
     """
-    with _answered():
-        held = _held(folder, policy)
+    with _exit_on_error():
+        archive = _open_archive(folder, policy)
         if (other is None) == (between is None):
             raise _UsageError(
-                "cần thư mục thứ hai hoặc --between P1 P2 / a second folder or --between"
+                "cần thư mục thứ hai hoặc --between P1 P2 / give a second folder or --between"
             )
         if other is not None:
-            document, words, parts = _compared(held, _held(other, policy))
+            document, text, diverged = _compare_copies(archive, _open_archive(other, policy))
         else:
-            first, second = sorted(held.position(one) for one in between or ())
-            found = changes(held.pages, first, second)
-            parts = False
+            first, second = sorted(archive.position(item) for item in between or ())
+            row_changes = changes(archive.pages, first, second)
+            diverged = False
             document = {
                 "schema_version": 1,
                 "between": [first, second],
                 "changes": [
                     {
-                        "model": one.model,
-                        "table": one.table,
-                        "key": list(one.key),
-                        "columns": {name: list(pair) for name, pair in one.columns.items()},
+                        "model": item.model,
+                        "table": item.table,
+                        "key": list(item.key),
+                        "columns": {name: list(pair) for name, pair in item.columns.items()},
                     }
-                    for one in found
+                    for item in row_changes
                 ],
             }
-            words = output.say_changes(first, second, found)
-    _print(document, words, as_json=as_json)
-    if parts:
+            text = output.format_changes(first, second, row_changes)
+    _print(document, text, as_json=as_json)
+    if diverged:
         raise typer.Exit(EXIT_FAILS)
 
 
@@ -211,15 +220,16 @@ def explain_result(
     as_json: Json = False,
 ) -> None:
     """
-    Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by the signed events it follows from.
+    Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by listing the signed events it depends on.
 
-    Exit 0 only when the chain is complete and every figure worked out again is the recorded one; 4 otherwise.
+    Exits with 0 only if the chain is complete and every recomputed figure equals the recorded one; otherwise
+    with 4.
     """
-    with _answered():
-        held = _held(folder, policy)
-        chain = explain(held, result, held.position(at))
-    document = {**chain.document(), "checkpoint": held.checkpoint.note}
-    _print(document, output.say_chain(chain, held.checkpoint), as_json=as_json)
+    with _exit_on_error():
+        archive = _open_archive(folder, policy)
+        chain = explain(archive, result, archive.position(at))
+    document = {**chain.document(), "checkpoint": archive.checkpoint.note}
+    _print(document, output.format_chain(chain, archive.checkpoint), as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
 
@@ -233,19 +243,23 @@ def duties(
     as_json: Json = False,
 ) -> None:
     """
-    Việc phải làm, đến khi nào, và việc có thể làm của một đơn vị. / What a unit owes, until when, and may say.
+    Việc phải làm, đến khi nào, và việc có thể làm của một đơn vị. / List a unit's tasks, deadlines and available actions.
 
-    The judges themselves are asked: what is listed would be recorded now. In a sandbox it is the log's own time.
+    The list comes from the judges (deciders), so every listed event would be accepted now. A sandbox uses the
+    log's own clock.
     """
-    with _answered():
-        held, entries, position = _log(folder, policy, redis, at)
+    with _exit_on_error():
+        archive, entries, position = _open_log(folder, policy, redis, at)
         moment = None if at == NEWEST or Path(at).is_file() else read_moment(at)
-        asked = moment if isinstance(moment, datetime) else None
+        requested_time = moment if isinstance(moment, datetime) else None
         now = WallClock().now() if at == NEWEST else None
-        told = duties_of(
-            held.entries(0, position) if held else entries[:position], source, asked, now
+        task_list = duties_of(
+            archive.entries(0, position) if archive else entries[:position],
+            source,
+            requested_time,
+            now,
         )
-    _print({**told.document(), "position": position}, say_duties(told), as_json=as_json)
+    _print({**task_list.document(), "position": position}, say_duties(task_list), as_json=as_json)
 
 
 def export_folder(
@@ -253,22 +267,24 @@ def export_folder(
     policy: PolicyFile,
     to: Annotated[Path, typer.Option(help="An empty folder to write to.")],
     formats: Annotated[
-        str, typer.Option("--format", help="Of jsonl, csv, xlsx, parquet, by commas.")
-    ] = ",".join(USUAL),
+        str, typer.Option("--format", help="Comma-separated list of jsonl, csv, xlsx, parquet.")
+    ] = ",".join(DEFAULT_FORMATS),
     at: At = NEWEST,
     as_json: Json = False,
 ) -> None:
-    """Xuất sự kiện và số liệu ra tệp, kèm từ điển. / Write events and figures to files, with a dictionary."""
-    with _answered():
-        held = _held(folder, policy)
-        done = export(held, held.position(at), to, [one.strip() for one in formats.split(",")])
+    """Xuất sự kiện và số liệu ra tệp, kèm từ điển. / Export events and read models to files, with a data dictionary."""
+    with _exit_on_error():
+        archive = _open_archive(folder, policy)
+        exported = export(
+            archive, archive.position(at), to, [name.strip() for name in formats.split(",")]
+        )
     document = {
         "schema_version": 1,
-        "position": done.position,
-        "files": done.files,
-        "empty": done.empty,
+        "position": exported.position,
+        "files": exported.files,
+        "empty": exported.empty,
     }
-    _print(document, output.say_export(done, to), as_json=as_json)
+    _print(document, output.format_export(exported, to), as_json=as_json)
 
 
 def minutes(
@@ -283,19 +299,19 @@ def minutes(
     ] = None,
     as_json: Json = False,
 ) -> None:
-    """Lập lại biên bản kiểm phiếu từ bản sao kho lưu. / Make the counting minutes anew, to hold a printed paper to."""
-    with _answered():
-        held = _held(folder, policy)
-        made = minutes_of(held, cycle, ballot, held.position(at))
+    """Lập lại biên bản kiểm phiếu từ bản sao kho lưu. / Regenerate a ballot's counting minutes to check a printed copy."""
+    with _exit_on_error():
+        archive = _open_archive(folder, policy)
+        generated = minutes_of(archive, cycle, ballot, archive.position(at))
         if docx is not None:
-            write_paper(docx, made.paper)
-    document = {**minutes_document(made.minutes), "checkpoint": held.checkpoint.note}
-    words = say_minutes(made.minutes)
+            write_paper(docx, generated.paper)
+    document = {**minutes_document(generated.minutes), "checkpoint": archive.checkpoint.note}
+    text = say_minutes(generated.minutes)
     if docx is not None:
-        print_of = sha256(made.paper).hexdigest()
-        document["docx"] = {"file": str(docx), "sha256": print_of}
-        words += f"\nĐã ghi / written\t{docx}\tSHA-256 {print_of}"
-    _print(document, words, as_json=as_json)
+        digest = sha256(generated.paper).hexdigest()
+        document["docx"] = {"file": str(docx), "sha256": digest}
+        text += f"\nĐã ghi / written\t{docx}\tSHA-256 {digest}"
+    _print(document, text, as_json=as_json)
 
 
 def paper(
@@ -313,59 +329,64 @@ def paper(
     at: At = NEWEST,
     as_json: Json = False,
 ) -> None:
-    """Lập các văn bản của năm (Word, Excel) từ bản sao kho lưu. / Write the year's papers to complete and sign; lists also for Excel."""
-    with _answered():
+    """Lập các văn bản của năm (Word, Excel) từ bản sao kho lưu. / Generate the year's documents (Word, Excel) for signing."""
+    with _exit_on_error():
         if evidence is not None and (kind is not None or not evidence.is_dir()):
             raise _UsageError(
-                "--evidence cần một thư mục, không kèm loại văn bản / takes a folder, and no kind"
+                "--evidence cần một thư mục, không kèm loại văn bản / requires a folder and cannot be combined with a kind"
             )
-        held = _held(folder, policy)
+        archive = _open_archive(folder, policy)
         into.mkdir(parents=True, exist_ok=True)
-        position = held.position(at)
+        position = archive.position(at)
         document: dict[str, Any] = {"schema_version": 1}
         if evidence is None:
-            written = [str(each) for each in write_papers(held, cycle, kind, position, into)]
-            words = "\n".join(written)
+            written = [str(path) for path in write_papers(archive, cycle, kind, position, into)]
+            text = "\n".join(written)
         else:
-            made = write_dossiers(held, cycle, position, evidence, into)
-            written = [str(one.path) for one in made]
-            document["missing"] = {one.unit: one.missing for one in made}
-            words = output.say_dossiers(made)
-    _print({**document, "files": written}, words, as_json=as_json)
+            dossiers = write_dossiers(archive, cycle, position, evidence, into)
+            written = [str(dossier.path) for dossier in dossiers]
+            document["missing"] = {dossier.unit: dossier.missing for dossier in dossiers}
+            text = output.format_dossiers(dossiers)
+    _print({**document, "files": written}, text, as_json=as_json)
 
 
-def _compared(first: HeldFolder, second: HeldFolder) -> tuple[dict[str, Any], str, bool]:
-    found = compare(first, second)
+def _compare_copies(first: HeldFolder, second: HeldFolder) -> tuple[dict[str, Any], str, bool]:
+    comparison = compare(first, second)
     document: dict[str, Any] = {
         "schema_version": 1,
-        "common": found.common,
-        "parts": found.parts,
-        "checkpoints": [found.first.note, found.second.note],
+        "common": comparison.common,
+        "parts": comparison.parts,
+        "checkpoints": [comparison.first.note, comparison.second.note],
     }
     sentences: list[str] = []
-    if found.parts:
-        for held in (first, second):
-            with replayed(held.pages, found.common + 1) as read:
-                told = happening(read, position=found.common + 1)
-            sentences.append(f"{told.vi} / {told.en}" if told else "–")
+    if comparison.parts:
+        for archive in (first, second):
+            with replayed(archive.pages, comparison.common + 1) as read:
+                sentence = happening(read, position=comparison.common + 1)
+            sentences.append(f"{sentence.vi} / {sentence.en}" if sentence else "–")
         document["entries"] = sentences
-    return document, output.say_compared(found, sentences), found.parts
+    return document, output.format_comparison(comparison, sentences), comparison.parts
 
 
-def _log(
+def _open_log(
     folder: Path | None, policy: Path | None, redis: str | None, at: str
 ) -> tuple[HeldFolder | None, list[tuple[int, bytes]], int]:
-    """A held folder, or else the entries that Redis has; and the position that *at* means in it."""
+    """
+    Open the log from an archive folder or from Redis.
+
+    Return the verified folder (``None`` for Redis), the entries read from Redis, and the position that *at*
+    refers to.
+    """
     if redis is not None:
-        entries = asyncio.run(_entries(redis))
-        return None, entries, _position_in(entries, at)
+        entries = asyncio.run(_read_redis_entries(redis))
+        return None, entries, _resolve_position(entries, at)
     if folder is None or policy is None:
         raise _UsageError("cần FOLDER và --policy, hoặc --redis / FOLDER and --policy, or --redis")
-    held = _held(folder, policy)
-    return held, [], held.position(at)
+    archive = _open_archive(folder, policy)
+    return archive, [], archive.position(at)
 
 
-def _position_in(entries: list[tuple[int, bytes]], at: str) -> int:
+def _resolve_position(entries: list[tuple[int, bytes]], at: str) -> int:
     if at == NEWEST:
         return len(entries)
     moment = read_moment(at)
@@ -376,12 +397,12 @@ def _position_in(entries: list[tuple[int, bytes]], at: str) -> int:
     return position_before(entries, moment)
 
 
-async def _entries(url: str) -> list[tuple[int, bytes]]:
+async def _read_redis_entries(url: str) -> list[tuple[int, bytes]]:
     client = new_client(url)
     try:
         log = await log_from_start(client)
         entries: list[tuple[int, bytes]] = []
-        while page := await log.read(len(entries), PAGE):
+        while page := await log.read(len(entries), PAGE_SIZE):
             entries += [(entry.position, entry.raw) for entry in page]
         return entries
     finally:

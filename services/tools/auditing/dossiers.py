@@ -1,4 +1,4 @@
-"""``thidua paper … --evidence``: each proposed unit's dossier as one file, from copies of the archive and of the evidence store."""
+"""``thidua paper … --evidence``: one dossier file per proposed unit, built from copies of the archive and evidence store."""
 
 from __future__ import annotations
 
@@ -23,15 +23,15 @@ if TYPE_CHECKING:
 
 
 class DossierIncompleteError(RejectError):
-    """Files that a unit sent are not in the folder of evidence, or are too large together; nothing of its dossier was written."""
+    """The error raised, before a dossier is written, if its evidence files are missing or too large in total."""
 
     remedy = (
         "Chép lại kho minh chứng rồi lập lại hồ sơ. / Copy the evidence store again, then repeat."
     )
 
 
-class DossierMade(NamedTuple):
-    """Where a unit's dossier was written, and which papers it still needs."""
+class GeneratedDossier(NamedTuple):
+    """The path of a unit's generated dossier, and the required documents that it still lacks."""
 
     path: Path
     unit: str
@@ -39,54 +39,54 @@ class DossierMade(NamedTuple):
 
 
 class EvidenceFolder:
-    """A copy of the evidence store, or any folder with the files themselves, whatever they are called."""
+    """A source of evidence files: a copy of the evidence store, or any folder that has the files under any names."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
 
     @cached_property
-    def _loose(self) -> dict[str, Path]:
-        return {sha256_of(one): one for one in sorted(self._folder.iterdir()) if one.is_file()}
+    def _paths_by_digest(self) -> dict[str, Path]:
+        return {sha256_of(path): path for path in sorted(self._folder.iterdir()) if path.is_file()}
 
     def contents(self, unit: str, attached: tuple[Attached, ...]) -> list[bytes]:
-        """The bytes of a unit's files; raises :class:`DossierIncompleteError`, which names all that are not here."""
-        places = [self._place(one.sha256) for one in attached]
-        lost = [f"{one.called} ({one.sha256})" for one, at in zip(attached, places, strict=True) if at is None]  # fmt: skip
+        """Return the contents of a unit's evidence files; raise :class:`DossierIncompleteError` listing any that are missing."""
+        places = [self._find_file(item.sha256) for item in attached]
+        lost = [f"{item.called} ({item.sha256})" for item, path in zip(attached, places, strict=True) if path is None]  # fmt: skip
         if lost:
-            told = "; ".join(lost)
-            msg = f"{unit}: thư mục minh chứng {self._folder} không có / the evidence folder lacks: {told}"
+            listed = "; ".join(lost)
+            msg = f"{unit}: thư mục minh chứng {self._folder} không có / the evidence folder lacks: {listed}"
             raise DossierIncompleteError(msg)
-        found = [one for one in places if one is not None]
-        size = sum(one.stat().st_size for one in found)
+        paths = [item for item in places if item is not None]
+        size = sum(item.stat().st_size for item in paths)
         if size > MOST_BYTES:
             msg = (
                 f"{unit}: hồ sơ có {size} byte, nhiều nhất {MOST_BYTES} / the dossier is too large"
             )
             raise DossierIncompleteError(msg)
-        return [one.read_bytes() for one in found]
+        return [item.read_bytes() for item in paths]
 
-    def _place(self, digest: str) -> Path | None:
-        kept = self._folder / "files" / digest[:2] / digest
-        if kept.is_file() and sha256(kept.read_bytes()).hexdigest() == digest:
-            return kept
-        return self._loose.get(digest)
+    def _find_file(self, digest: str) -> Path | None:
+        stored = self._folder / "files" / digest[:2] / digest
+        if stored.is_file() and sha256(stored.read_bytes()).hexdigest() == digest:
+            return stored
+        return self._paths_by_digest.get(digest)
 
 
 def write_dossiers(
-    held: HeldFolder, cycle: str, position: int, evidence: Path, into: Path
-) -> list[DossierMade]:
+    archive: HeldFolder, cycle: str, position: int, evidence: Path, into: Path
+) -> list[GeneratedDossier]:
     """Write the dossier of every proposed unit as a new file."""
-    boxes = Boxes(lambda: held.size, held.entries)
-    origin = held.checkpoint.origin
-    under = footing(held.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    boxes = Boxes(lambda: archive.size, archive.entries)
+    origin = archive.checkpoint.origin
+    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
     folder, written = EvidenceFolder(evidence), []
-    with replayed(held.pages, position) as read:
-        units = dict.fromkeys(one.unit for one in awards_of(read, cycle).rows)
-        common = common_drafts(read, boxes, cycle, under) if units else []
+    with replayed(archive.pages, position) as read:
+        units = dict.fromkeys(row.unit for row in awards_of(read, cycle).rows)
+        common = common_drafts(read, boxes, cycle, footer) if units else []
         for unit in units:
-            dossier = dossier_of(read, boxes, cycle, unit, under, common)
+            dossier = dossier_of(read, boxes, cycle, unit, footer, common)
             if dossier is not None:
                 path = into / dossier.name
                 write_paper(path, dossier.archive(folder.contents(unit, dossier.attached)))
-                written.append(DossierMade(path, unit, dossier.missing))
+                written.append(GeneratedDossier(path, unit, dossier.missing))
     return written

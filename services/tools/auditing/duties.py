@@ -1,4 +1,4 @@
-"""What a unit or an authority owes and may say, asked of the judges at a moment of a log."""
+"""The tasks and available actions of a unit or an authority, as the judges (deciders) compute them from a log."""
 
 from __future__ import annotations
 
@@ -24,21 +24,21 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 
-class NobodyError(RejectError):
-    """No unit and no authority of the log has this code."""
+class UnknownSourceError(RejectError):
+    """The error raised if no unit or authority in the log has the given code."""
 
-    def __init__(self, given: str) -> None:
+    def __init__(self, code: str) -> None:
         super().__init__(
-            f"{given}: sổ không có đơn vị, cơ quan mang mã này / no unit and no authority of the log has this code"
+            f"{code}: sổ không có đơn vị, cơ quan mang mã này / no unit and no authority of the log has this code"
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Duties:
     """
-    What *source* owes and may say at a moment, duties first and what ends first before the rest.
+    The tasks and available actions of *source* at a point in time, tasks first and ordered by deadline.
 
-    ``terms`` are those of the cluster under whose subject an event is to be said.
+    ``terms`` maps each event subject to the terminology of its cluster.
     """
 
     source: str
@@ -47,64 +47,68 @@ class Duties:
     terms: Mapping[str, Terms]
 
     def document(self) -> dict[str, Any]:
-        """The same for programs: what is known of each event, and the members that a person has still to give."""
+        """Return the list as JSON data, with each event's known field values and the fields that a user must still supply."""
         return {
             "schema_version": 1,
             "source": self.source,
             "at": format_instant(self.at),
-            "offers": [_told(offer) for offer in self.offers],
+            "offers": [_action_to_json(offer) for offer in self.offers],
         }
 
 
 def duties_of(
-    entries: Iterable[tuple[int, bytes]], code: str, asked: datetime | None, now: datetime | None
+    entries: Iterable[tuple[int, bytes]],
+    code: str,
+    requested_time: datetime | None,
+    now: datetime | None,
 ) -> Duties:
     """
-    What *code* owes after *entries*, at the moment *asked* for; else *now*.
+    Return the tasks and available actions of the unit or authority *code* after replaying *entries*.
 
-    A sandbox lives by its own clock, the latest arrival; so does a log of which no more than a part is looked at, with
-    no *now*.
-
-    Raises :class:`NobodyError`.
+    They are computed for *requested_time* if given, otherwise for *now*. A sandbox uses its own clock, the
+    latest arrival time; so does a partial replay, for which *now* is ``None``. Raises
+    :class:`UnknownSourceError`.
     """
-    known = [Knowledge(point.load()) for point in entry_points(group="thidua.judges")]
+    judges = [Knowledge(point.load()) for point in entry_points(group="thidua.judges")]
     for position, raw in entries:
         entry = read_entry(position, raw)
-        for one in known:
-            one.take(entry)
-    folds = [one.fold for one in known]
+        for item in judges:
+            item.take(entry)
+    folds = [item.fold for item in judges]
     root = folds[0].registry(folds[0].founder)
-    at = asked or (now if now and not root.sandbox else from_ms(known[0].clock_ms))
+    at = requested_time or (now if now and not root.sandbox else from_ms(judges[0].clock_ms))
     source = source_of(folds[0], code)
     if source is None:
-        raise NobodyError(code)
+        raise UnknownSourceError(code)
     offers = everything(folds, source, at)
-    terms = {one.subject: _terms(folds[0], one.subject) for one in offers}
+    terms = {item.subject: _terms_for_subject(folds[0], item.subject) for item in offers}
     return Duties(source, at, offers, terms)
 
 
-def _terms(fold: Folded[Any], subject: str) -> Terms:
+def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
     authority, *cycle = subject.split("/")
     return fold.registry(authority).terms(cycle[0], int(cycle[1])) if cycle else CLUSTER
 
 
-def say_duties(told: Duties) -> str:
-    """A line for each duty and for each thing that may be said, in two parts."""
-    lines = [f"{told.source} · {display_moment(told.at)}"]
-    for owed, title in ((True, "PHẢI LÀM / owed"), (False, "CÓ THỂ LÀM / may be said")):
-        part = [_line(offer, told) for offer in told.offers if offer.owed is owed]
+def say_duties(duties: Duties) -> str:
+    """Format the tasks and the available actions as two lists with one line per item."""
+    lines = [f"{duties.source} · {display_moment(duties.at)}"]
+    for owed, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):
+        part = [_format_action(offer, duties) for offer in duties.offers if offer.owed is owed]
         lines += ["", f"{title}: {len(part)}", *part]
     return "\n".join(lines)
 
 
-def _line(offer: Offer, told: Duties) -> str:
+def _format_action(offer: Offer, duties: Duties) -> str:
     vi, en = (event_name(offer.data.TYPE, language) for language in ("vi", "en"))
-    vi = told.terms[offer.subject].say(vi)
-    known = [str(value) for _, value in _known(offer) if isinstance(value, str | int)]
-    return f"- {vi} / {en}  [{' '.join((offer.subject, *known))}]{_limit(offer, told.at)}"
+    vi = duties.terms[offer.subject].say(vi)
+    known = [str(value) for _, value in _known_fields(offer) if isinstance(value, str | int)]
+    return (
+        f"- {vi} / {en}  [{' '.join((offer.subject, *known))}]{_format_deadline(offer, duties.at)}"
+    )
 
 
-def _limit(offer: Offer, at: datetime) -> str:
+def _format_deadline(offer: Offer, at: datetime) -> str:
     day, over = last_day(offer.due), over_at(offer.due)
     if over is None:
         return ""
@@ -115,12 +119,12 @@ def _limit(offer: Offer, at: datetime) -> str:
     return f"  QUÁ HẠN {late} ngày, hạn {shown} / {late} days overdue"
 
 
-def _known(offer: Offer) -> list[tuple[str, Any]]:
+def _known_fields(offer: Offer) -> list[tuple[str, Any]]:
     return [(name, value) for name, value in offer.data if name not in offer.asked]
 
 
-def _told(offer: Offer) -> dict[str, Any]:
-    over, known = over_at(offer.due), {name for name, _ in _known(offer)}
+def _action_to_json(offer: Offer) -> dict[str, Any]:
+    over, known = over_at(offer.due), {name for name, _ in _known_fields(offer)}
     return {
         "type": offer.data.TYPE,
         "subject": offer.subject,

@@ -1,4 +1,4 @@
-"""A published result explained from a held archive: its chain with sentences, signers and proofs."""
+"""Explanation of a published result from a verified archive: its evidence chain with sentences, signers and proofs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from services.tools.auditing.facts import Facts, facts_of
 from services.tools.auditing.pledging import explain_pledge, explain_unit
 from services.tools.auditing.replaying import replayed
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.auditing.ties import concluded
+from services.tools.auditing.ties import ballot_conclusion
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
 from thidua.errors import RejectError
@@ -29,46 +29,47 @@ if TYPE_CHECKING:
 
 
 RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE BALLOT | pledge CYCLE | unit AUTHORITY UNIT"
-"""What can be explained: the words of each case below."""
+"""The usage string that lists the kinds of result that :func:`explain` accepts."""
 
 
 class NoSuchResultError(RejectError):
-    """The words after ``explain`` name no kind of result, or too few of its parts."""
+    """The error raised if the arguments of ``thidua explain`` name an unknown kind of result or are incomplete."""
 
     def __init__(self, given: str) -> None:
         super().__init__(f"{given}: cần / expected: {RESULTS}")
 
 
-def explain(held: HeldFolder, words: list[str], position: int | None = None) -> Chain:
+def explain(archive: HeldFolder, words: list[str], position: int | None = None) -> Chain:
     """
-    The chain of the result that *words* name, as of *position*, each entry proven and held to its signature.
+    Return the evidence chain, as of *position*, of the result that the command arguments *words* name.
 
-    Raises :class:`NoSuchResultError` for words that name nothing.
+    Each entry gets an inclusion proof, and its signature is verified. Raises :class:`NoSuchResultError` if
+    the arguments name no result.
     """
-    until = held.size if position is None else position
+    until = archive.size if position is None else position
     chain = Chain(" ".join(words))
-    facts = facts_of(held.entries(0, until), words[1] if len(words) > 1 else "")
+    facts = facts_of(archive.entries(0, until), words[1] if len(words) > 1 else "")
     match words:
         case ["award", _, unit, title]:
             explain_award(facts, chain, unit, title)
         case ["ranking", _, *unit] if len(unit) <= 1:
-            _ranking(facts, chain, *unit)
+            _conclude_ranking(facts, chain, *unit)
         case ["ballot", _, ballot]:
-            _ballot(facts, chain, ballot)
+            _conclude_ballot(facts, chain, ballot)
         case ["pledge", _]:
             explain_pledge(facts, chain)
         case ["unit", _, unit]:
             explain_unit(facts, chain, unit)
         case _:
             raise NoSuchResultError(" ".join(words))
-    _say(held, chain, facts, until)
+    _annotate_links(archive, chain, facts, until)
     return chain
 
 
-def _ranking(facts: Facts, chain: Chain, unit: str | None = None) -> None:
-    told = explain_ranking(facts, chain, unit=unit)
-    if told is not None:
-        rows = [row for row in told.data.rows if unit in (None, row.unit)]
+def _conclude_ranking(facts: Facts, chain: Chain, unit: str | None = None) -> None:
+    ranking = explain_ranking(facts, chain, unit=unit)
+    if ranking is not None:
+        rows = [row for row in ranking.data.rows if unit in (None, row.unit)]
         classes = {unit: f" ({name})" for unit, name in explain_classes(facts, chain, rows).items()}
         listed = "; ".join(
             f"{row.rank}. {row.unit} {row.total}{classes.get(row.unit, '')}" for row in rows
@@ -76,38 +77,38 @@ def _ranking(facts: Facts, chain: Chain, unit: str | None = None) -> None:
         chain.conclusion = Words(f"xếp hạng: {listed}", f"ranking: {listed}")
 
 
-def _ballot(facts: Facts, chain: Chain, ballot: str) -> None:
+def _conclude_ballot(facts: Facts, chain: Chain, ballot: str) -> None:
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is not None:
-        chain.conclusion = concluded(facts, outcome.data)
+        chain.conclusion = ballot_conclusion(facts, outcome.data)
 
 
-def _say(held: HeldFolder, chain: Chain, facts: Facts, until: int) -> None:
-    """Give every link its sentence, its signer and its proof."""
-    known = {told.position: told for told in facts.told}
-    keys = keys_of(held.folder, held.size)
-    with replayed(held.pages, until) as read:
-        said = in_words_at(read, [link.position for link in chain.links.values()])
+def _annotate_links(archive: HeldFolder, chain: Chain, facts: Facts, until: int) -> None:
+    """Fill in each link's timeline sentence, signer and inclusion proof, and verify its signature."""
+    by_position = {recorded.position: recorded for recorded in facts.events}
+    keys = keys_of(archive.folder, archive.size)
+    with replayed(archive.pages, until) as read:
+        sentences = in_words_at(read, [link.position for link in chain.links.values()])
         for link in chain.links.values():
-            told = known[link.position]
-            if (found := said.get(link.position)) is not None:
-                link.sentence = Words(found.vi, found.en)
-            link.rx, link.signer = format_instant(told.event.rx), told.event.kid
+            recorded = by_position[link.position]
+            if (sentence := sentences.get(link.position)) is not None:
+                link.sentence = Words(sentence.vi, sentence.en)
+            link.rx, link.signer = format_instant(recorded.event.rx), recorded.event.kid
             if link.position == chain.concluded_by:
                 chain.conclusion = link.sentence
-            hashes = held.proof(link.position).hashes
-            link.proof = tuple(base64.b64encode(one).decode() for one in hashes)
-            if not _is_signed(held, link.position, keys):
-                chain.finding(
-                    told,
+            hashes = archive.proof(link.position).hashes
+            link.proof = tuple(base64.b64encode(digest).decode() for digest in hashes)
+            if not _is_signed(archive, link.position, keys):
+                chain.add_finding(
+                    recorded,
                     f"chữ ký của {link.signer} không đúng",
-                    f"the signature of {link.signer} does not hold",
+                    f"the signature of {link.signer} is invalid",
                 )
 
 
-def _is_signed(held: HeldFolder, position: int, keys: Mapping[str, KeyLine]) -> bool:
-    """Whether the event is signed by the registered key it names."""
-    [(_, raw)] = held.entries(position - 1, position)
+def _is_signed(archive: HeldFolder, position: int, keys: Mapping[str, KeyLine]) -> bool:
+    """Return whether the event at *position* has a valid signature by the registered key that it names."""
+    [(_, raw)] = archive.entries(position - 1, position)
     try:
         parsed = parse_jws(read_entry(position, raw).jws or b"")
         key = keys[parsed.kid]

@@ -1,4 +1,4 @@
-"""A held log written out for people with other tools: events, every read model, a dictionary, and hashes of all files."""
+"""Export of a verified log for use in other tools: events, read models, a data dictionary and file checksums."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from thidua.log.entry import Entry
 
 FORMATS: Final = ("jsonl", "csv", "xlsx", "parquet")
-USUAL: Final = ("jsonl", "csv", "xlsx")
+DEFAULT_FORMATS: Final = ("jsonl", "csv", "xlsx")
 EVENTS: Final = "events.jsonl"
 DICTIONARY: Final = "dictionary.csv"
 SUMS: Final = "SHA256SUMS"
@@ -40,7 +40,7 @@ README: Final = "README.txt"
 
 
 class FormatError(RejectError):
-    """A format that is unknown, or whose library is not installed here."""
+    """The error raised if an export format is unknown or its library is not installed."""
 
     def __init__(self, given: str) -> None:
         why = (
@@ -52,21 +52,21 @@ class FormatError(RejectError):
 
 
 class FolderInUseError(RejectError):
-    """The folder to write to holds something already."""
+    """The error raised if the export folder is not empty."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(f"{path}: không trống, không ghi đè / is not empty, nothing was written")
 
 
-class NothingYetError(RejectError):
-    """No entry had arrived at the moment asked for: there is nothing to write."""
+class EmptyLogError(RejectError):
+    """The error raised if the log had no entries at the requested time, so there is nothing to export."""
 
     def __init__(self) -> None:
         super().__init__("chưa có mục nào đến lúc đó / no entry had arrived by then")
 
 
 class EmptyModelError(StopError):
-    """A read model is empty though the log holds events that fill it: publishing that would mislead."""
+    """The error raised if a read model is empty although the log has events that fill it; such an export would mislead."""
 
     def __init__(self, model: str, kinds: list[str]) -> None:
         super().__init__(
@@ -75,82 +75,84 @@ class EmptyModelError(StopError):
 
 
 @dataclass(slots=True)
-class Exported:
-    """What was written: each file's SHA-256 by name, and the empty tables with their reason."""
+class ExportResult:
+    """The result of an export: the SHA-256 of each file by name, and the reason for each empty table."""
 
     position: int
     files: dict[str, str] = field(default_factory=dict)
     empty: dict[str, str] = field(default_factory=dict)
 
 
-def export(held: HeldFolder, position: int, to: Path, formats: list[str]) -> Exported:
+def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> ExportResult:
     """
-    Write the first *position* entries and the read models after them into the empty folder *to*.
+    Write the first *position* entries, and the read models built from them, into the empty folder *to*.
 
-    The same log gives the same bytes. Raises :class:`FormatError`, :class:`NothingYetError`, :class:`FolderInUseError`,
-    :class:`EmptyModelError`.
+    The output is deterministic. Raises :class:`FormatError`, :class:`EmptyLogError`,
+    :class:`FolderInUseError` or :class:`EmptyModelError`.
     """
-    for one in formats:
-        if one not in FORMATS or (one == "parquet" and find_spec("pyarrow") is None):
-            raise FormatError(one)
+    for file_format in formats:
+        if file_format not in FORMATS or (
+            file_format == "parquet" and find_spec("pyarrow") is None
+        ):
+            raise FormatError(file_format)
     if position == 0:
-        raise NothingYetError
+        raise EmptyLogError
     if to.exists() and any(to.iterdir()):
         raise FolderInUseError(to)
-    done = Exported(position)
-    kinds, last_ms = _events(held, position, to, done, write="jsonl" in formats)
-    with replayed(held.pages, position) as read:
+    exported = ExportResult(position)
+    kinds, last_ms = _write_events(archive, position, to, exported, write="jsonl" in formats)
+    with replayed(archive.pages, position) as read:
         tables = [(table, read.rows(table)) for model in ALL for table in model.tables]
-        _hold_whole(read, kinds, done)
+        _check_empty_tables(read, kinds, exported)
     if "csv" in formats:
         for table, rows in tables:
-            _put(to, f"csv/{table.name}.csv", table_csv(table, rows), done)
+            _write_file(to, f"csv/{table.name}.csv", table_csv(table, rows), exported)
     if "xlsx" in formats:
-        _put(to, "tables.xlsx", tables_workbook(tables, from_ms(last_ms)), done)
+        _write_file(to, "tables.xlsx", tables_workbook(tables, from_ms(last_ms)), exported)
     if "parquet" in formats:
         for table, rows in tables:
-            _put(to, f"parquet/{table.name}.parquet", _parquet(table, rows), done)
-    _put(to, DICTIONARY, dictionary(done.empty), done)
-    _put(to, README, _readme(held, done).encode(), done)
-    sums = "".join(f"{value}  {name}\n" for name, value in sorted(done.files.items()))
+            _write_file(to, f"parquet/{table.name}.parquet", _to_parquet(table, rows), exported)
+    _write_file(to, DICTIONARY, dictionary(exported.empty), exported)
+    _write_file(to, README, _readme_text(archive, exported).encode(), exported)
+    sums = "".join(f"{value}  {name}\n" for name, value in sorted(exported.files.items()))
     write_whole(to / SUMS, sums.encode())
-    return done
+    return exported
 
 
-def _put(to: Path, name: str, data: bytes, done: Exported) -> None:
+def _write_file(to: Path, name: str, data: bytes, exported: ExportResult) -> None:
     write_whole(to / name, data)
-    done.files[name] = hashlib.sha256(data).hexdigest()
+    exported.files[name] = hashlib.sha256(data).hexdigest()
 
 
-def _events(
-    held: HeldFolder, position: int, to: Path, done: Exported, *, write: bool
+def _write_events(
+    archive: HeldFolder, position: int, to: Path, exported: ExportResult, *, write: bool
 ) -> tuple[set[str], int]:
-    """Write every entry as a line; the types that were recorded, and the last arrival."""
+    """Export each entry as a JSON line if *write* is true; return the recorded event types and the last arrival time in ms."""
     kinds: set[str] = set()
     last_ms = 0
     digest = hashlib.sha256()
     path = to / EVENTS
     to.mkdir(parents=True, exist_ok=True)
-    beside = path.with_name(f"{EVENTS}.tmp")
-    with beside.open("wb") as file:
-        for at, raw in held.entries(0, position):
+    temporary = path.with_name(f"{EVENTS}.tmp")
+    with temporary.open("wb") as file:
+        for at, raw in archive.entries(0, position):
             entry = read_entry(at, raw)
             last_ms = max(last_ms, entry.rx_ms)
             if entry.is_recorded:
                 kinds.add(type(recorded_event(entry).data).TYPE)
-            line = as_json(_line(entry)).encode() + b"\n"
+            line = as_json(_entry_to_json(entry)).encode() + b"\n"
             digest.update(line)
             file.write(line)
     if write:
-        beside.replace(path)
-        done.files[EVENTS] = digest.hexdigest()
+        temporary.replace(path)
+        exported.files[EVENTS] = digest.hexdigest()
     else:
-        beside.unlink()
+        temporary.unlink()
     return kinds, last_ms
 
 
-def _line(entry: Entry) -> dict[str, Any]:
-    told: dict[str, Any] = {
+def _entry_to_json(entry: Entry) -> dict[str, Any]:
+    record: dict[str, Any] = {
         "position": entry.position,
         "entry_hash": encode_base64url(hashlib.sha256(entry.raw).digest()),
         "rx": format_ms(entry.rx_ms),
@@ -158,52 +160,50 @@ def _line(entry: Entry) -> dict[str, Any]:
         "outcome": "recorded" if entry.is_recorded else "refused",
     }
     if entry.refused is not None:
-        told["refused"] = dict(entry.refused)
+        record["refused"] = dict(entry.refused)
     if entry.jws is not None:
         parsed = parse_jws(entry.jws)
-        told |= {"hash": parsed.hash, "kid": parsed.kid, "event": json.loads(parsed.payload)}
+        record |= {"hash": parsed.hash, "kid": parsed.kid, "event": json.loads(parsed.payload)}
     if entry.said is not None:
-        told |= {"hash": entry.said["hash"], "said": dict(entry.said)}
-    return told
+        record |= {"hash": entry.said["hash"], "said": dict(entry.said)}
+    return record
 
 
-def _hold_whole(read: Reading, kinds: set[str], done: Exported) -> None:
-    """Say why a table is empty; a model that should not be is a fault."""
+def _check_empty_tables(read: Reading, kinds: set[str], exported: ExportResult) -> None:
+    """Record why each empty table is empty; raise :class:`EmptyModelError` for a read model that should have rows."""
     for model in ALL:
         empty = [table.name for table in model.tables if not read.count(table)]
         wanted = sorted(kind.TYPE for kind in model.fillers if kind.TYPE in kinds)
         if len(empty) == len(model.tables) and wanted:
             raise EmptyModelError(model.name, wanted)
-        why = (
-            "không sự kiện nào đến vị trí này để lại dòng ở đây / no event up to here leaves a row"
-        )
-        done.empty |= dict.fromkeys(empty, why)
+        why = "không sự kiện nào đến vị trí này để lại dòng ở đây / no event up to this position adds a row"
+        exported.empty |= dict.fromkeys(empty, why)
 
 
-def _parquet(table: Table, rows: list[Row]) -> bytes:
+def _to_parquet(table: Table, rows: list[Row]) -> bytes:
     arrow, parquet = import_module("pyarrow"), import_module("pyarrow.parquet")
     names = [column.name for column in table.columns]
-    held = {
+    columns = {
         name: [
-            one if one is None or isinstance(one, str | int) else as_json(one)
-            for one in (row[name] for row in rows)
+            value if value is None or isinstance(value, str | int) else as_json(value)
+            for value in (row[name] for row in rows)
         ]
         for name in names
     }
     out = arrow.BufferOutputStream()
-    parquet.write_table(arrow.Table.from_pydict(held), out)
+    parquet.write_table(arrow.Table.from_pydict(columns), out)
     return bytes(out.getvalue())
 
 
-def _readme(held: HeldFolder, done: Exported) -> str:
+def _readme_text(archive: HeldFolder, exported: ExportResult) -> str:
     return (
-        f"Sổ / log: {held.checkpoint.origin}\n"
-        f"Tính đến vị trí / as of position: {done.position}\n"
-        f"Mã xác nhận của sổ / checkpoint: {held.checkpoint.short}\n\n"
-        f"{held.checkpoint.note}\n"
+        f"Sổ / log: {archive.checkpoint.origin}\n"
+        f"Tính đến vị trí / as of position: {exported.position}\n"
+        f"Mã xác nhận của sổ / checkpoint: {archive.checkpoint.short}\n\n"
+        f"{archive.checkpoint.note}\n"
         f"{DICTIONARY}: nghĩa của từng cột / what every column means\n"
-        f"{EVENTS}: mỗi dòng một mục của nhật ký / one entry of the log a line\n"
+        f"{EVENTS}: mỗi dòng một mục của nhật ký / one log entry per line\n"
         f"{SUMS}: mã băm từng tệp / the hash of every file\n"
-        "Thời điểm là UTC trong CSV, giờ Việt Nam trong XLSX. / Times are UTC in CSV, Vietnam's in XLSX.\n"
-        "Chữ bắt đầu bằng = + - @ có thêm dấu ' trong CSV. / Text beginning with = + - @ is led by ' in CSV.\n"
+        "Thời điểm là UTC trong CSV, giờ Việt Nam trong XLSX. / Times are UTC in CSV, Vietnam time in XLSX.\n"
+        "Chữ bắt đầu bằng = + - @ có thêm dấu ' trong CSV. / Text beginning with = + - @ is prefixed with ' in CSV.\n"
     )

@@ -1,4 +1,4 @@
-"""The recorded events that a result may rest on, found by type, by hash and by unit."""
+"""An in-memory list of the recorded events that a result may depend on, searchable by type and by hash."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ D = TypeVar("D", bound="EventData")
 
 
 class RecordedEvent(NamedTuple, Generic[D]):
-    """A recorded event and where it stands."""
+    """A recorded event with its log position and parsed data."""
 
     position: int
     event: Event
@@ -28,42 +28,51 @@ class RecordedEvent(NamedTuple, Generic[D]):
 @dataclass(slots=True)
 class Facts:
     """
-    The events of one cycle and of its authority's registry, in order.
+    The recorded events of one cycle and of its authority's registry, in log order.
 
-    ``before(position)`` looks only at what stood before a position: a result rests on nothing later.
+    Use ``before(position)`` to restrict a search to earlier events, since a result cannot depend on later
+    ones.
     """
 
     cycle: str
-    told: list[RecordedEvent[EventData]] = field(default_factory=list)
+    events: list[RecordedEvent[EventData]] = field(default_factory=list)
 
     def all(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> list[RecordedEvent[D]]:
-        """Every event of a type that is as asked, in order."""
+        """Return every event of type *kind* whose data satisfies *where*, in log order."""
         return [
-            cast("RecordedEvent[D]", one)
-            for one in self.told
-            if isinstance(one.data, kind) and where(one.data)
+            cast("RecordedEvent[D]", recorded)
+            for recorded in self.events
+            if isinstance(recorded.data, kind) and where(recorded.data)
         ]
 
     def last(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> RecordedEvent[D] | None:
-        """The last event of a type that is as asked."""
-        found = self.all(kind, where)
-        return found[-1] if found else None
+        """Return the last event of type *kind* whose data satisfies *where*, or ``None``."""
+        matches = self.all(kind, where)
+        return matches[-1] if matches else None
 
     def by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
-        """The event with this hash."""
-        return next((one for one in self.told if one.event.hash == event_hash), None)
+        """Return the event with the given hash, or ``None``."""
+        return next(
+            (recorded for recorded in self.events if recorded.event.hash == event_hash), None
+        )
 
     def before(self, position: int) -> Facts:
-        """What stood before a position."""
-        return Facts(self.cycle, [one for one in self.told if one.position < position])
+        """Return the events that precede *position* in the log."""
+        return Facts(
+            self.cycle, [recorded for recorded in self.events if recorded.position < position]
+        )
 
 
 def facts_of(entries: Iterable[tuple[int, bytes]], cycle: str) -> Facts:
-    """The events of *cycle* and its registry among *entries*; a registry's subject alone means just that."""
+    """
+    Collect the events of *cycle* and of its authority's registry from *entries*.
+
+    If *cycle* is a registry's subject, only the registry's events are collected.
+    """
     facts, authority = Facts(cycle), registry_of(cycle)
     for position, raw in entries:
         entry = read_entry(position, raw)
@@ -71,5 +80,5 @@ def facts_of(entries: Iterable[tuple[int, bytes]], cycle: str) -> Facts:
             continue
         event = recorded_event(entry)
         if {cycle, authority}.intersection(touched(event)):
-            facts.told.append(RecordedEvent(position, event, event.data))
+            facts.events.append(RecordedEvent(position, event, event.data))
     return facts

@@ -1,4 +1,4 @@
-"""``thidua minutes``: the counting minutes of a ballot made anew from an archive folder, as the public page shows them."""
+"""``thidua minutes``: a ballot's counting minutes, regenerated from an archive folder to match the public page."""
 
 from __future__ import annotations
 
@@ -23,59 +23,59 @@ if TYPE_CHECKING:
 
 
 class NoMinutesError(RejectError):
-    """There is no such ballot, or it has no outcome yet at that position."""
+    """The error raised if the ballot does not exist or has no outcome at the requested log position."""
 
     def __init__(self, cycle: str, ballot: str, position: int) -> None:
         super().__init__(
-            f"{cycle}/{ballot}: chưa có kết quả đến vị trí {position}, nên chưa có biên bản / no outcome up to there"
+            f"{cycle}/{ballot}: chưa có kết quả đến vị trí {position}, nên chưa có biên bản / no outcome up to that position"
         )
 
 
 class PaperNotWrittenError(RejectError):
-    """The file could not be written; nothing was overwritten."""
+    """The error raised if a document file cannot be written; no existing file is overwritten."""
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(f"{path}: {why}")
 
     @classmethod
-    def there(cls, path: Path) -> PaperNotWrittenError:
-        """A file of that name exists; it may be the one that somebody completed."""
+    def already_exists(cls, path: Path) -> PaperNotWrittenError:
+        """Return the error for a file that already exists, which may be a copy that someone has filled in."""
         why = "đã có, không ghi đè; hãy chọn tên khác / exists and is not overwritten: choose another name"
         return cls(path, why)
 
 
 @dataclass(frozen=True, slots=True)
-class MinutesMade:
-    """The minutes, and the Word file of them."""
+class GeneratedMinutes:
+    """A ballot's counting minutes, as data and as a Word file."""
 
     minutes: CountingMinutes
     paper: bytes
 
 
-def minutes_of(held: HeldFolder, cycle: str, ballot: str, position: int) -> MinutesMade:
-    """The minutes as of *position*; raises :class:`NoMinutesError`."""
-    with replayed(held.pages, position) as read:
-        boxes = Boxes(lambda: held.size, held.entries)
-        known = cycle_of(read, cycle) is not None
-        found = counting_minutes(read, boxes, cycle, ballot) if known else None
+def minutes_of(archive: HeldFolder, cycle: str, ballot: str, position: int) -> GeneratedMinutes:
+    """Generate a ballot's counting minutes as of *position*; raise :class:`NoMinutesError` if it has no outcome."""
+    with replayed(archive.pages, position) as read:
+        boxes = Boxes(lambda: archive.size, archive.entries)
+        cycle_exists = cycle_of(read, cycle) is not None
+        minutes = counting_minutes(read, boxes, cycle, ballot) if cycle_exists else None
         kind = KINDS["bien-ban-kiem-phieu"]
-        paper = paper_of(read, boxes, kind, cycle, ballot) if known else None
-        if found is None or paper is None:
+        paper = paper_of(read, boxes, kind, cycle, ballot) if cycle_exists else None
+        if minutes is None or paper is None:
             raise NoMinutesError(cycle, ballot, position)
-    origin = held.checkpoint.origin
-    under = footing(held.files, origin, position, sandbox=origin.startswith("sandbox/"))
-    return MinutesMade(found, to_word(paper, under))
+    origin = archive.checkpoint.origin
+    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    return GeneratedMinutes(minutes, to_word(paper, footer))
 
 
 def write_paper(path: Path, paper: bytes) -> None:
-    """Write a new file; raises :class:`PaperNotWrittenError` rather than overwrite one."""
+    """Write a document to a new file; raise :class:`PaperNotWrittenError` instead of overwriting one."""
     try:
         with path.open("xb") as file:
             file.write(paper)
     except FileExistsError:
-        raise PaperNotWrittenError.there(path) from None
+        raise PaperNotWrittenError.already_exists(path) from None
     except OSError as error:
-        # What a full disk left of it is no paper.
+        # Remove the partial file that a full disk may have left.
         with suppress(OSError):
             path.unlink(missing_ok=True)
         why = f"không ghi được / cannot be written: {error.strerror}"
@@ -83,19 +83,19 @@ def write_paper(path: Path, paper: bytes) -> None:
 
 
 def minutes_document(minutes: CountingMinutes) -> dict[str, Any]:
-    """The minutes as JSON: the ``data`` of ``/v1/cycles/…/ballots/…/minutes``."""
+    """Return the minutes as JSON data, the same as ``data`` in ``/v1/cycles/…/ballots/…/minutes``."""
     return asdict(minutes)
 
 
 def say_minutes(minutes: CountingMinutes) -> str:
-    """The figures, a line each, for whoever holds a printed paper beside them."""
-    one, names = minutes.ballot, minutes.names
+    """Format the figures of the counting minutes, one per line, for comparison with a printed copy."""
+    ballot, names = minutes.ballot, minutes.names
     lines = [
-        f"{minutes.cycle} · {one.ballot} · {one.about}",
-        f"Hình thức / mode\t{in_both('mode', one.mode)}",
-        f"Tình trạng / state\t{in_both('ballot state', one.state)}",
-        f"Phát, thu, hợp lệ / issued, returned, valid\t{one.issued}\t{one.returned}\t{one.valid}",
-        f"Cần / needed\t{one.needed}\t({one.share} / {one.base} {in_both('base', one.base_of)})",
+        f"{minutes.cycle} · {ballot.ballot} · {ballot.about}",
+        f"Hình thức / mode\t{in_both('mode', ballot.mode)}",
+        f"Tình trạng / state\t{in_both('ballot state', ballot.state)}",
+        f"Phát, thu, hợp lệ / issued, returned, valid\t{ballot.issued}\t{ballot.returned}\t{ballot.valid}",
+        f"Cần / needed\t{ballot.needed}\t({ballot.share} / {ballot.base} {in_both('base', ballot.base_of)})",
         *(
             "\t".join(
                 (
@@ -110,8 +110,8 @@ def say_minutes(minutes: CountingMinutes) -> str:
     ]
     if minutes.by_hand:
         lines.append(f"Giơ tay / by hand\t{', '.join(minutes.by_hand)}")
-    if one.void_reason:
-        lines.append(f"Đã hủy / void\t{one.void_reason}")
+    if ballot.void_reason:
+        lines.append(f"Đã hủy / void\t{ballot.void_reason}")
     if minutes.secret is not None:
         lines += [
             f"Mã băm / fingerprint\t{minutes.secret.fingerprint}",

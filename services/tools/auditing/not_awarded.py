@@ -1,4 +1,4 @@
-"""Why a unit was not proposed for a title: its votes, the places, no nomination, or a condition it does not meet."""
+"""Explanation of why a unit was not proposed for a title: too few votes or places, no nomination, or an unmet condition."""
 
 from __future__ import annotations
 
@@ -17,44 +17,44 @@ if TYPE_CHECKING:
 
 def explain_no_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
     """
-    Add the entries that decided it, and conclude with the reason.
+    Add the entries that explain why a unit was not proposed for a title, and set the reason as the conclusion.
 
-    A finding says that there is no such unit, or no such title in the year's regulation.
+    Records a finding if the unit does not exist or the year's regulation has no such title.
     """
-    titles = _titles(facts)
+    titles = _titles_by_code(facts)
     registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
     if registered is None:
-        chain.finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")
+        chain.add_finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")
         return
     if title not in titles:
-        chain.finding(
+        chain.add_finding(
             None,
             f"quy định thi đua của năm không có hình thức {title}",
             f"the year's regulation has no title {title}",
         )
         return
     reason = (
-        _voted_on(facts, chain, unit, title)
-        or _ineligible(facts, chain, unit, title)
-        or _excluded(facts, chain, unit, titles[title], titles)
-        or _not_nominated(facts, chain, unit, title)
+        _ballot_reason(facts, chain, unit, title)
+        or _ineligibility_reason(facts, chain, unit, title)
+        or _exclusion_reason(facts, chain, unit, titles[title], titles)
+        or _nomination_reason(facts, chain, unit, title)
     )
-    called = titles[title]
+    award = titles[title]
     short = registered.data.short_vi
     chain.conclusion = Words(
-        f"{short} không được đề nghị tặng {called.name_vi}: {reason.vi}",
-        f"{registered.data.name_en or short} was not proposed for {called.name_en}: {reason.en}",
+        f"{short} không được đề nghị tặng {award.name_vi}: {reason.vi}",
+        f"{registered.data.name_en or short} was not proposed for {award.name_en}: {reason.en}",
     )
 
 
-def _titles(facts: Facts) -> dict[str, Title]:
+def _titles_by_code(facts: Facts) -> dict[str, Title]:
     year = int(facts.cycle.rpartition("/")[2])
     rules = facts.last(u.RegulationIssuedV2, lambda data: data.year == year)
-    return {one.code: one for one in rules.data.titles} if rules is not None else {}
+    return {title.code: title for title in rules.data.titles} if rules is not None else {}
 
 
-def _voted_on(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
-    """What the last ballot with the unit among its nominees came to."""
+def _ballot_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
+    """Return the reason given by the last ballot in which the unit was a nominee, or ``None`` if there was none."""
     opened = facts.last(b.BallotOpened, lambda data: data.about == title and unit in data.nominees)
     if opened is None:
         return None
@@ -65,15 +65,17 @@ def _voted_on(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None
             return Words("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is None:
-        return Words("cuộc biểu quyết không có kết quả", "the ballot came to no outcome")
-    return _fell_short(chain, outcome, unit)
+        return Words("cuộc biểu quyết không có kết quả", "the ballot has no outcome")
+    return _vote_shortfall_reason(chain, outcome, unit)
 
 
-def _fell_short(chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], unit: str) -> Words:
+def _vote_shortfall_reason(
+    chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], unit: str
+) -> Words:
     data = outcome.data
     votes = data.votes.get(unit, 0)
     if unit in data.passed:
-        chain.finding(outcome, "thiếu: đề nghị của hội nghị", "missing: the cluster's proposal")
+        chain.add_finding(outcome, "thiếu: đề nghị của hội nghị", "missing: the cluster's proposal")
     if unit not in data.reached:
         return Words(
             f"được {votes} phiếu tán thành, cần từ {data.needed} phiếu",
@@ -87,21 +89,24 @@ def _fell_short(chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], unit: st
     )
 
 
-def _ineligible(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
-    """The conditions that the newest determination found unmet."""
-    for told in reversed(facts.all(b.EligibilityDeterminedV2)):
-        row = next((one for one in told.data.rows if (one.unit, one.title) == (unit, title)), None)
+def _ineligibility_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
+    """Return the conditions that the latest eligibility determination found unmet, or ``None`` if there are none."""
+    for determination in reversed(facts.all(b.EligibilityDeterminedV2)):
+        row = next(
+            (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)),
+            None,
+        )
         if row is None:
             continue
-        chain.add(told, "xác định điều kiện xét", "the determination of eligibility")
-        unmet = [one for one in row.findings if not one.holds]
+        chain.add(determination, "xác định điều kiện xét", "the determination of eligibility")
+        unmet = [item for item in row.findings if not item.holds]
         for finding in unmet:
-            ground = facts.before(told.position).by_hash(finding.event)
-            if ground is not None:
-                chain.add(ground, "căn cứ của điều kiện", "ground of the condition")
+            basis = facts.before(determination.position).by_hash(finding.event)
+            if basis is not None:
+                chain.add(basis, "căn cứ của điều kiện", "basis of the condition")
         if row.eligible:
             return None
-        rules = [(WORDS["rule"][one.rule], one.fact) for one in unmet]
+        rules = [(WORDS["rule"][item.rule], item.fact) for item in unmet]
         return Words(
             "chưa đủ điều kiện: " + "; ".join(f"{rule[0]} ({fact})" for rule, fact in rules),
             "not eligible: " + "; ".join(rule[1] for rule, _ in rules),
@@ -109,16 +114,16 @@ def _ineligible(facts: Facts, chain: Chain, unit: str, title: str) -> Words | No
     return None
 
 
-def _excluded(
+def _exclusion_reason(
     facts: Facts, chain: Chain, unit: str, title: Title, titles: dict[str, Title]
 ) -> Words | None:
-    """The title it was proposed for before, where one unit may not have both."""
+    """Return a reason if the unit was already proposed for a title that excludes this one, otherwise ``None``."""
     ballot = facts.last(b.BallotOpened, lambda data: data.about == title.code)
     earlier = facts if ballot is None else facts.before(ballot.position)
-    for told in earlier.all(b.ProposalRecorded, lambda data: data.unit == unit):
-        other = titles.get(told.data.title)
+    for proposal in earlier.all(b.ProposalRecorded, lambda data: data.unit == unit):
+        other = titles.get(proposal.data.title)
         if other and (other.code in title.excludes or title.code in other.excludes):
-            chain.add(told, "được đề nghị hình thức khác", "proposed for another title")
+            chain.add(proposal, "được đề nghị hình thức khác", "proposed for another title")
             return Words(
                 f"đã được đề nghị tặng {other.name_vi}, không nhận cả hai trong một năm",
                 f"it was proposed for {other.name_en}, and one unit does not get both in a year",
@@ -126,16 +131,16 @@ def _excluded(
     return None
 
 
-def _not_nominated(facts: Facts, chain: Chain, unit: str, title: str) -> Words:
-    named = facts.last(
+def _nomination_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words:
+    nomination = facts.last(
         b.NominationSubmitted, lambda data: (data.about, data.nominee) == (title, unit)
     )
     ballot = facts.last(b.BallotOpened, lambda data: data.about == title)
-    if named is not None:
-        chain.add(named, "đề cử", "the nomination")
+    if nomination is not None:
+        chain.add(nomination, "đề cử", "the nomination")
     if ballot is not None:
         chain.add(ballot, "danh sách biểu quyết", "the nominees of the ballot")
         return Words("không có trong danh sách biểu quyết", "it was not a nominee of the ballot")
-    if named is not None:
+    if nomination is not None:
         return Words("đã được đề cử, chưa biểu quyết", "nominated, and not yet voted on")
     return Words("chưa được đề cử", "it was not nominated")

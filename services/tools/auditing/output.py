@@ -1,4 +1,4 @@
-"""The reports of the auditor's commands in words, Vietnamese first."""
+"""Terminal output of the auditor commands, in Vietnamese followed by English."""
 
 from __future__ import annotations
 
@@ -15,45 +15,45 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.tools.auditing.chain import Chain, Words
-    from services.tools.auditing.dossiers import DossierMade
-    from services.tools.auditing.exporting import Exported
+    from services.tools.auditing.dossiers import GeneratedDossier
+    from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import Change
     from thidua.audit.comparing import Compared
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.prints import Compared as Prints
 
-MOST_CHANGES: Final = 200
-_NAMED: Final = {one.name: f"{one.vi} / {one.en}" for one in ALL}
+MAX_CHANGES_SHOWN: Final = 200
+_MODEL_LABELS: Final = {model.name: f"{model.vi} / {model.en}" for model in ALL}
 
 
-def say_prints(
+def format_fingerprints(
     position: int,
-    sealed: str | None,
-    found: Mapping[str, str],
+    checkpoint_id: str | None,
+    fingerprints: Mapping[str, str],
     compared: Prints | None,
     release: str | None = None,
 ) -> str:
-    """Every read model with its fingerprint, and whether it is the published one, where any were, by which *release*."""
-    lines = [*_head(position, sealed), ""]
-    marks = _marks(compared) if compared else {}
-    for name, value in found.items():
-        lines.append(f"{marks.get(name, '·')} {value}  {_NAMED[name]}")
+    """Format each read model's fingerprint and its comparison with the one that *release* published, if any."""
+    lines = [*_header_lines(position, checkpoint_id), ""]
+    marks = _comparison_marks(compared) if compared else {}
+    for name, value in fingerprints.items():
+        lines.append(f"{marks.get(name, '·')} {value}  {_MODEL_LABELS[name]}")
     if compared is None:
-        told = "Không có mã băm công bố ở vị trí này. / No fingerprints were published for this position."
+        verdict = "Không có mã băm công bố ở vị trí này. / No fingerprints were published for this position."
     elif compared.differing:
-        told = "KHÔNG ĐÚNG: khác mã băm đã công bố (✗). / They differ from the published ones."
+        verdict = "KHÔNG ĐÚNG: khác mã băm đã công bố (✗). / They differ from the published ones."
     elif compared.unlike and release is not None:
-        told = f"Do bản phát hành {release} công bố; không so (?): / Published by release {release}; not compared:"
+        verdict = f"Do bản phát hành {release} công bố; không so (?): / Published by release {release}; not compared:"
     elif compared.unlike:
-        told = "CHƯA SO ĐƯỢC HẾT (?): / Not all could be compared:"
+        verdict = "CHƯA SO ĐƯỢC HẾT (?): / Not all could be compared:"
     else:
-        told = "ĐÚNG: bằng các mã băm đã công bố. / They equal the published fingerprints."
+        verdict = "ĐÚNG: bằng các mã băm đã công bố. / They equal the published fingerprints."
     unlike = compared.unlike if compared else {}
     reasons = [f"? {name}: {why.vi} / {why.en}" for name, why in unlike.items()]
-    return "\n".join([*lines, "", told, *reasons])
+    return "\n".join([*lines, "", verdict, *reasons])
 
 
-def _marks(compared: Prints) -> dict[str, str]:
+def _comparison_marks(compared: Prints) -> dict[str, str]:
     return {
         **dict.fromkeys(compared.equal, "✓"),
         **dict.fromkeys(compared.differing, "✗"),
@@ -61,130 +61,135 @@ def _marks(compared: Prints) -> dict[str, str]:
     }
 
 
-def say_rows(position: int, sealed: str | None, tables: Mapping[str, Sequence[Any]]) -> str:
-    """The rows of tables, a line each, tab-separated under their column names."""
-    lines = _head(position, sealed)
+def format_rows(
+    position: int, checkpoint_id: str | None, tables: Mapping[str, Sequence[Any]]
+) -> str:
+    """Format the rows of each table as tab-separated lines under the column names."""
+    lines = _header_lines(position, checkpoint_id)
     for name, rows in tables.items():
         lines += ["", f"# {name} ({len(rows)})"]
         if rows:
             lines.append("\t".join(rows[0]))
-        lines += ["\t".join(_cell(value) for value in row.values()) for row in rows]
+        lines += ["\t".join(_format_cell(value) for value in row.values()) for row in rows]
     return "\n".join(lines)
 
 
-def say_changes(first: int, second: int, changes: Sequence[Change]) -> str:
-    """What rows came, went and changed between two positions."""
+def format_changes(first: int, second: int, changes: Sequence[Change]) -> str:
+    """Format the rows that were added, removed or changed between two log positions."""
     lines = [f"Từ vị trí {first} đến {second} / from position {first} to {second}"]
-    counted = Counter(one.model for one in changes)
+    counted = Counter(change.model for change in changes)
     for name, number in counted.items():
-        lines.append(f"  {_NAMED[name]}: {number}")
-    for one in changes[:MOST_CHANGES]:
-        key = " ".join(map(_cell, one.key))
-        if one.before is None:
-            lines.append(f"+ {one.table} {key}: mới / new")
-        elif one.after is None:
-            lines.append(f"- {one.table} {key}: không còn / gone")
+        lines.append(f"  {_MODEL_LABELS[name]}: {number}")
+    for change in changes[:MAX_CHANGES_SHOWN]:
+        key = " ".join(map(_format_cell, change.key))
+        if change.before is None:
+            lines.append(f"+ {change.table} {key}: mới / new")
+        elif change.after is None:
+            lines.append(f"- {change.table} {key}: không còn / removed")
         else:
-            pairs = (f"{name}: {_cell(a)} → {_cell(b)}" for name, (a, b) in one.columns.items())
-            lines.append(f"~ {one.table} {key}: {'; '.join(pairs)}")
-    if len(changes) > MOST_CHANGES:
-        rest = len(changes) - MOST_CHANGES
+            pairs = (
+                f"{name}: {_format_cell(a)} → {_format_cell(b)}"
+                for name, (a, b) in change.columns.items()
+            )
+            lines.append(f"~ {change.table} {key}: {'; '.join(pairs)}")
+    if len(changes) > MAX_CHANGES_SHOWN:
+        rest = len(changes) - MAX_CHANGES_SHOWN
         lines.append(f"… còn {rest} dòng, xem --json / {rest} more with --json")
     if not changes:
         lines.append("Không số liệu nào đổi. / No figure changed.")
     return "\n".join(lines)
 
 
-def say_compared(found: Compared, sentences: Sequence[str]) -> str:
-    """Which copy is a beginning of the other, or where they part and the evidence for it."""
-    sizes = f"{found.first.size}, {found.second.size}"
-    lines = [f"Số mục / entries: {sizes}; giống nhau / the same: {found.common}"]
-    if not found.parts:
-        same = found.first.size == found.second.size
-        told = (
+def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
+    """Format the comparison of two log copies: whether one is a prefix of the other, or where they diverge and the proof."""
+    sizes = f"{comparison.first.size}, {comparison.second.size}"
+    lines = [f"Số mục / entries: {sizes}; giống nhau / the same: {comparison.common}"]
+    if not comparison.parts:
+        same = comparison.first.size == comparison.second.size
+        sentence = (
             "Hai bản có cùng gốc: cùng một nhật ký. / Both have the same root: one log."
             if same
-            else "Bản ngắn là phần đầu của bản dài. / The shorter one is a beginning of the longer."
+            else "Bản ngắn là phần đầu của bản dài. / The shorter one is a prefix of the longer."
         )
-        return "\n".join([*lines, told])
-    place = found.common + 1
-    lines.append(f"KHÁC NHAU từ mục {place} / they part at entry {place}:")
-    lines += [f"  {name}: {told}" for name, told in zip("AB", sentences, strict=True)]
+        return "\n".join([*lines, sentence])
+    place = comparison.common + 1
+    lines.append(f"KHÁC NHAU từ mục {place} / they diverge at entry {place}:")
+    lines += [f"  {name}: {sentence}" for name, sentence in zip("AB", sentences, strict=True)]
     lines.append(
         "Hai mã xác nhận dưới đây cùng một khóa ký mà trái nhau: giữ cả hai làm bằng chứng. / "
         "The two checkpoints below are signed by one key and contradict each other: keep both as evidence."
     )
-    return "\n".join([*lines, "", found.first.note, found.second.note])
+    return "\n".join([*lines, "", comparison.first.note, comparison.second.note])
 
 
-def say_chain(chain: Chain, checkpoint: Checkpoint) -> str:
-    """An explanation, entry by entry."""
+def format_chain(chain: Chain, checkpoint: Checkpoint) -> str:
+    """Format an evidence chain entry by entry, followed by its conclusion and findings."""
     lines = [f"{chain.result}", ""]
     for _, link in sorted(chain.links.items()):
-        lines.append(f"mục / entry {link.position} · {_moment(link.rx)} · {link.signer}")
-        lines.append(f"  {_both(link.sentence)}")
-        lines += [f"  vì / why: {_both(one)}" for one in link.why]
-        lines += [f"  = {_both(one)}" for one in link.figures]
+        lines.append(
+            f"mục / entry {link.position} · {_format_arrival_time(link.rx)} · {link.signer}"
+        )
+        lines.append(f"  {_bilingual(link.sentence)}")
+        lines += [f"  vì / why: {_bilingual(text)}" for text in link.why]
+        lines += [f"  = {_bilingual(text)}" for text in link.figures]
         lines.append(
             f"  bằng chứng: {len(link.proof)} mã băm đến gốc / proof: {len(link.proof)} hashes to the root"
         )
     lines += ["", f"Mã xác nhận của sổ / checkpoint {checkpoint.short}"]
     if chain.conclusion.vi:
-        lines.append(f"KẾT LUẬN / conclusion: {_both(chain.conclusion)}")
+        lines.append(f"KẾT LUẬN / conclusion: {_bilingual(chain.conclusion)}")
     for finding in chain.findings:
         at = f"mục / entry {finding.position}: " if finding.position is not None else ""
-        lines.append(f"✗ {at}{_both(finding.words)}")
+        lines.append(f"✗ {at}{_bilingual(finding.words)}")
     if chain.findings:
         lines.append(
-            "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP. / The chain is incomplete or does not fit."
+            "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP. / The chain is incomplete or inconsistent."
         )
     else:
-        told = (
-            "Chuỗi đầy đủ, mọi số tính lại đều khớp. / The chain is complete; every figure holds."
-        )
-        lines.append(f"ĐÚNG: {told}")
+        verdict = "Chuỗi đầy đủ, mọi số tính lại đều khớp. / The chain is complete; every recomputed figure matches."
+        lines.append(f"ĐÚNG: {verdict}")
     return "\n".join(lines)
 
 
-def say_export(done: Exported, to: Path) -> str:
-    """What was written where, and what is empty and why."""
-    lines = [f"{value}  {name}" for name, value in sorted(done.files.items())]
-    lines += [f"– {name}: {why}" for name, why in sorted(done.empty.items())]
-    return "\n".join([*lines, "", f"Đã ghi {len(done.files)} tệp vào / files written to {to}"])
+def format_export(exported: ExportResult, to: Path) -> str:
+    """Format the list of exported files and the reason for each empty table."""
+    lines = [f"{value}  {name}" for name, value in sorted(exported.files.items())]
+    lines += [f"– {name}: {why}" for name, why in sorted(exported.empty.items())]
+    return "\n".join([*lines, "", f"Đã ghi {len(exported.files)} tệp vào / files written to {to}"])
 
 
-def _head(position: int, sealed: str | None) -> list[str]:
-    under = (
-        f"mã xác nhận / checkpoint {sealed}"
-        if sealed
+def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
+    provenance = (
+        f"mã xác nhận / checkpoint {checkpoint_id}"
+        if checkpoint_id
         else "đọc từ Redis, chưa niêm: không có bằng chứng / from Redis, not sealed: nothing is proven"
     )
-    return [f"Tính đến vị trí / as of position {position}", under]
+    return [f"Tính đến vị trí / as of position {position}", provenance]
 
 
-def _both(words: Words) -> str:
+def _bilingual(words: Words) -> str:
     return words.vi if words.vi == words.en else f"{words.vi} / {words.en}"
 
 
-def _moment(rx: str) -> str:
+def _format_arrival_time(rx: str) -> str:
     local = parse_instant(rx).astimezone(LOCAL)
     return f"{display_date(local.date())} {local:%H:%M:%S}"
 
 
-def _cell(value: Any) -> str:
+def _format_cell(value: Any) -> str:
     if value is None:
         return "–"
     return value if isinstance(value, str) else as_json(value)
 
 
-def say_dossiers(made: Iterable[DossierMade]) -> str:
-    """Each file with what its dossier still needs."""
+def format_dossiers(dossiers: Iterable[GeneratedDossier]) -> str:
+    """Format the path of each dossier file with the documents that it still lacks."""
     lines = []
-    for one in made:
-        lines.append(f"{one.path}")
-        if one.missing is None:
+    for dossier in dossiers:
+        lines.append(f"{dossier.path}")
+        if dossier.missing is None:
             lines.append(
-                "  chưa có danh mục văn bản của năm / the authority has set no list of papers"
+                "  chưa có danh mục văn bản của năm / the authority has set no list of documents"
             )
-        lines += [f"  ✗ Thiếu / missing: {name}" for name in one.missing or ()]
+        lines += [f"  ✗ Thiếu / missing: {name}" for name in dossier.missing or ()]
     return "\n".join(lines)

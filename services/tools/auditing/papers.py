@@ -1,4 +1,8 @@
-"""``thidua paper``: the year's papers as Word files, lists also as workbooks, from a copy of the archive, the same to the byte as the public pages give."""
+"""
+``thidua paper``: a cycle's documents as Word files, and its lists also as workbooks, built from an archive copy.
+
+The files are byte-identical to those that the public pages serve.
+"""
 
 from __future__ import annotations
 
@@ -20,25 +24,25 @@ if TYPE_CHECKING:
 
 
 class NoPaperError(RejectError):
-    """There is no such year or kind of paper, or the log does not have the facts for it up to that position."""
+    """The error raised if the cycle or document kind is unknown, or the log lacks the data for it at that position."""
 
-    def __init__(self, asked: str, position: int) -> None:
+    def __init__(self, requested: str, position: int) -> None:
         known = ", ".join(KINDS)
         super().__init__(
-            f"{asked}: đến vị trí {position} chưa đủ số liệu để lập / no facts for it up to there; có / known: {known}"
+            f"{requested}: đến vị trí {position} chưa đủ số liệu để lập / not enough data up to that position; có / known: {known}"
         )
 
 
 def write_papers(
-    held: HeldFolder, cycle: str, kind: str | None, position: int, into: Path
+    archive: HeldFolder, cycle: str, kind: str | None, position: int, into: Path
 ) -> list[Path]:
-    """Write every paper of *cycle*, or those of one *kind*, as new files; raises :class:`NoPaperError` where there is none."""
-    boxes = Boxes(lambda: held.size, held.entries)
-    origin = held.checkpoint.origin
-    under = footing(held.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    """Write all documents of *cycle*, or those of one *kind*, as new files; raise :class:`NoPaperError` if there are none."""
+    boxes = Boxes(lambda: archive.size, archive.entries)
+    origin = archive.checkpoint.origin
+    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
     written = []
-    with replayed(held.pages, position) as read:
-        for file in files_of(read, boxes, cycle, under, kind) if cycle_of(read, cycle) else ():
+    with replayed(archive.pages, position) as read:
+        for file in files_of(read, boxes, cycle, footer, kind) if cycle_of(read, cycle) else ():
             write_paper(into / file.name, file.content)
             written.append(into / file.name)
     if not written:

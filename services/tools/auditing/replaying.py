@@ -1,4 +1,4 @@
-"""The read models of a beginning of the log, built anew from its entries: fingerprints and rows, and what changed between two."""
+"""Read models rebuilt from a prefix of the log: their fingerprints, their rows and the changes between two positions."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ Rows = dict[tuple[Any, ...], Mapping[str, Any]]
 
 
 class NoSuchModelError(RejectError):
-    """There is no read model of this name."""
+    """The error raised if no read model has the given name."""
 
     def __init__(self, given: str) -> None:
-        known = ", ".join(one.name for one in ALL)
+        known = ", ".join(projection.name for projection in ALL)
         super().__init__(f"{given}: không có bảng số liệu này / no such read model; {known}")
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A row that is other at a later position; ``before`` or ``after`` is ``None`` where there was or is none."""
+    """A row that differs between two log positions; ``before`` is ``None`` if it was added, ``after`` if it was removed."""
 
     model: str
     table: str
@@ -57,7 +57,7 @@ class Change:
 
 @contextmanager
 def replayed(pages: Pages, position: int) -> Iterator[Reading]:
-    """The read models of the first *position* entries that *pages* gives."""
+    """Yield the read models built from the first *position* entries that *pages* returns."""
     engine = as_of(pages, position)
     try:
         with reading(engine) as read:
@@ -66,41 +66,43 @@ def replayed(pages: Pages, position: int) -> Iterator[Reading]:
         engine.dispose()
 
 
-def model_named(name: str) -> Projection:
-    """The read model; raises :class:`NoSuchModelError`."""
-    found = next((one for one in ALL if one.name == name), None)
-    if found is None:
+def find_read_model(name: str) -> Projection:
+    """Return the read model called *name*; raise :class:`NoSuchModelError` if there is none."""
+    model = next((projection for projection in ALL if projection.name == name), None)
+    if model is None:
         raise NoSuchModelError(name)
-    return found
+    return model
 
 
 def rows_of(read: Reading, table: Table) -> Rows:
-    """The rows of a table by their key."""
+    """Return the rows of a table, keyed by primary key."""
     key = [column.name for column in table.primary_key]
     return {tuple(row[name] for name in key): row for row in read.rows(table)}
 
 
-def published_prints(held: HeldFolder, position: int) -> PublishedPrints | None:
-    """What the log's operator signed of the read models at a position; ``None`` when there is nothing."""
+def published_fingerprints(archive: HeldFolder, position: int) -> PublishedPrints | None:
+    """Return the read-model fingerprints that the log's operator signed for *position*, or ``None`` if there are none."""
     try:
-        note = KeptNotes(held.folder, FOLDER).read(position)
+        note = KeptNotes(archive.folder, FOLDER).read(position)
     except ArchiveUnreadableError:
         return None
-    return read_prints(note, held.policy.log)
+    return read_prints(note, archive.policy.log)
 
 
 def changes(pages: Pages, first: int, second: int) -> list[Change]:
-    """Every row of every read model that is other after *second* entries than after *first*."""
+    """Return every read-model row that differs between the log positions *first* and *second*."""
     with replayed(pages, first) as read:
-        before = {table.name: rows_of(read, table) for one in ALL for table in one.tables}
-    found: list[Change] = []
+        before = {
+            table.name: rows_of(read, table) for projection in ALL for table in projection.tables
+        }
+    row_changes: list[Change] = []
     with replayed(pages, second) as read:
         for model in ALL:
             for table in model.tables:
                 old, new = before[table.name], rows_of(read, table)
-                found += [
+                row_changes += [
                     Change(model.name, table.name, key, old.get(key), new.get(key))
                     for key in sorted({*old, *new}, key=as_json)
                     if old.get(key) != new.get(key)
                 ]
-    return found
+    return row_changes

@@ -1,4 +1,4 @@
-"""Why a secret ballot came out as it did: its set-up, who voted, who opened the sum, and what the sum says of each nominee."""
+"""Explanation of a secret ballot's outcome: its setup, its voters, the trustees' decryptions and each nominee's total."""
 
 from __future__ import annotations
 
@@ -14,42 +14,50 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import Facts, RecordedEvent
 
 
-def explain_sealed(
+def explain_secret_ballot(
     facts: Facts, chain: Chain, ballot: str, tally: RecordedEvent[b.TallyPublished]
 ) -> None:
-    """Add what a secret ballot's figures rest on; its proofs are checked by ``thidua verify`` (V16)."""
+    """Add the entries that a secret ballot's tally depends on; ``thidua verify`` (check V16) verifies their proofs."""
     draft = facts.last(s.ElectionDrafted, lambda data: data.ballot == ballot)
     fixed = facts.last(s.ElectionFixed, lambda data: data.ballot == ballot)
     opened = facts.last(s.ElectionOpened, lambda data: data.ballot == ballot)
-    added = facts.last(s.TallyEncrypted, lambda data: data.ballot == ballot)
+    encrypted_tally = facts.last(s.TallyEncrypted, lambda data: data.ballot == ballot)
     result = facts.last(s.ResultPublished, lambda data: data.ballot == ballot)
-    chain.need(fixed, "nội dung phiếu được chốt, có mã băm", "the election fixed, by fingerprint")
-    chain.need(opened, "hòm phiếu mở cho thẻ đã đăng ký", "the box opened for credentials")
-    voters = voters_of(facts, chain, ballot)
-    chain.need(added, "tổng đã mã hóa", "the encrypted sum")
-    for told in facts.all(s.PartiallyDecrypted, lambda data: data.ballot == ballot):
-        owner = told.data.owner
-        chain.add(told, f"khóa số {owner} giải mã một phần", f"key {owner} took its part")
-    if not chain.need(result, "các tổng đã mở", "the sums opened"):
+    chain.require(
+        fixed, "nội dung phiếu được chốt, có mã băm", "the election fixed, by fingerprint"
+    )
+    chain.require(opened, "hòm phiếu mở cho thẻ đã đăng ký", "the box opened for credentials")
+    voters = secret_ballot_voters(facts, chain, ballot)
+    chain.require(encrypted_tally, "tổng đã mã hóa", "the encrypted sum")
+    for decryption in facts.all(s.PartiallyDecrypted, lambda data: data.ballot == ballot):
+        owner = decryption.data.owner
+        chain.add(
+            decryption,
+            f"khóa số {owner} giải mã một phần",
+            f"key {owner} contributed a partial decryption",
+        )
+    if not chain.require(result, "các tổng đã mở", "the decrypted totals"):
         return
     if draft is None:
-        chain.finding(None, "thiếu: chuẩn bị phiếu kín", "missing: the draft")
+        chain.add_finding(None, "thiếu: chuẩn bị phiếu kín", "missing: the draft")
         return
     counted = Words("số phiếu được cộng", "votes added up")
-    chain.equal(result, counted, len(voters), result.data.counted)
+    chain.check_equal(result, counted, len(voters), result.data.counted)
     computed = answers_of(
         draft.data.form, draft.data.nominees, result.data.result, result.data.counted
     )
-    recorded = {unit: (of.yes, of.no, of.none) for unit, of in tally.data.marks.items()}
+    recorded = {
+        unit: (counts.yes, counts.no, counts.none) for unit, counts in tally.data.marks.items()
+    }
     words = Words("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)")
-    chain.equal(tally, words, computed, recorded)
+    chain.check_equal(tally, words, computed, recorded)
 
 
-def voters_of(facts: Facts, chain: Chain, ballot: str) -> set[str]:
-    """Who voted in secret, each vote named by its tracker."""
+def secret_ballot_voters(facts: Facts, chain: Chain, ballot: str) -> set[str]:
+    """Return the units that voted in a secret ballot, and add each vote to *chain* with its tracker."""
     voters: set[str] = set()
-    for told in facts.all(s.SecretVoteCast, lambda data: data.ballot == ballot):
-        unit, tracker = told.event.unit or "", told.data.tracker
-        chain.add(told, f"{unit} bỏ phiếu kín, mã {tracker}", f"{unit} voted, tracker {tracker}")
+    for vote in facts.all(s.SecretVoteCast, lambda data: data.ballot == ballot):
+        unit, tracker = vote.event.unit or "", vote.data.tracker
+        chain.add(vote, f"{unit} bỏ phiếu kín, mã {tracker}", f"{unit} voted, tracker {tracker}")
         voters.add(unit)
     return voters

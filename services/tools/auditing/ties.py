@@ -1,4 +1,4 @@
-"""Why one of several units with equal votes was chosen, or why none of them is."""
+"""Explanation of how a tie between units with equal votes was broken, or why it is still open."""
 
 from __future__ import annotations
 
@@ -13,67 +13,71 @@ if TYPE_CHECKING:
 
 
 def explain_tie(facts: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
-    """Add what separated units of equal votes: the ranking, the conference, or chair and deputy."""
+    """Add the entries that broke a tie in votes: the ranking, or a decision by the conference or the chair and deputy."""
     data = outcome.data
     if data.tie_by == "ranking":
-        _by_ranking(facts.before(outcome.position), chain, outcome)
-    left = facts.last(b.TieLeftOpen, lambda one: one.ballot == data.ballot)
-    if left is None:
+        _explain_tie_break_by_rank(facts.before(outcome.position), chain, outcome)
+    open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == data.ballot)
+    if open_tie is None:
         return
-    ranks = _ranks(facts.before(left.position))
-    chain.add(left, "bằng phiếu và đồng hạng, chưa phân định", "equal in votes and rank, undecided")
-    votes = {data.votes[unit] for unit in left.data.among}
-    same = {ranks.get(unit) for unit in left.data.among}
-    chain.equal(
-        left,
+    ranks = _ranks_by_unit(facts.before(open_tie.position))
+    chain.add(
+        open_tie, "bằng phiếu và đồng hạng, chưa phân định", "equal in votes and rank, undecided"
+    )
+    votes = {data.votes[unit] for unit in open_tie.data.among}
+    tied_ranks = {ranks.get(unit) for unit in open_tie.data.among}
+    chain.check_equal(
+        open_tie,
         Words("số mức phiếu, số hạng", "different votes, ranks"),
-        (len(votes), len(same)),
+        (len(votes), len(tied_ranks)),
         (1, 1),
     )
-    if (decided := decision(facts, data.ballot)) is not None:
+    if (decided := tie_decision(facts, data.ballot)) is not None:
         by = Words("các đơn vị điều hành quyết định", "chair and deputy decided")
         if decided.data.conference is not None:
             by = Words("hội nghị quyết định", "the conference decided")
         chain.add(decided, by.vi, by.en)
 
 
-def decision(facts: Facts, ballot: str) -> RecordedEvent[b.TieDecided] | None:
-    """How the tie of a ballot was decided, if it was."""
-    return facts.last(b.TieDecided, lambda one: one.ballot == ballot)
+def tie_decision(facts: Facts, ballot: str) -> RecordedEvent[b.TieDecided] | None:
+    """Return the event that decided a ballot's tie, or ``None`` if there is none."""
+    return facts.last(b.TieDecided, lambda event: event.ballot == ballot)
 
 
-def concluded(facts: Facts, outcome: b.OutcomeDecided) -> Words:
-    """Whom a ballot chose in the end, and between whom it is open."""
-    left = facts.last(b.TieLeftOpen, lambda one: one.ballot == outcome.ballot)
-    decided = decision(facts, outcome.ballot)
+def ballot_conclusion(facts: Facts, outcome: b.OutcomeDecided) -> Words:
+    """Return a sentence that names a ballot's winners and any units that are still tied."""
+    open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
+    decided = tie_decision(facts, outcome.ballot)
     passed = ", ".join((*outcome.passed, *(decided.data.chosen if decided else ()))) or "–"
     words = Words(f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}")
-    if left is None or decided is not None:
+    if open_tie is None or decided is not None:
         return words
-    among, places = ", ".join(left.data.among), left.data.places
+    among, places = ", ".join(open_tie.data.among), open_tie.data.places
     return Words(
         f"{words.vi}; {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
         f"{words.en}; {among} are equal in votes and rank, {places} places are open",
     )
 
 
-def _by_ranking(earlier: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
-    data, ranks = outcome.data, _ranks(earlier)
+def _explain_tie_break_by_rank(
+    earlier: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]
+) -> None:
+    data, ranks = outcome.data, _ranks_by_unit(earlier)
     ranked = ", ".join(f"{unit} {ranks.get(unit, '–')}" for unit in data.reached)
-    chain.figure(outcome, f"bằng phiếu, xét theo hạng: {ranked}", f"a tie, by rank: {ranked}")
+    chain.add_figure(outcome, f"bằng phiếu, xét theo hạng: {ranked}", f"a tie, by rank: {ranked}")
     left = [unit for unit in data.reached if unit not in data.passed]
     last = data.passed[-1] if data.passed else None
     if data.next == "done" and any(
         (data.votes[unit], ranks.get(unit)) == (data.votes.get(last or ""), ranks.get(last or ""))
         for unit in left
     ):
-        chain.figure(
+        chain.add_figure(
             outcome,
             "hạng cũng bằng nhau: phiên bản 1 của bộ quy tắc xét đã chọn theo mã đơn vị",
             "the ranks are equal too: version 1 of the judge chose by the units' codes",
         )
 
 
-def _ranks(earlier: Facts) -> dict[str, int]:
+def _ranks_by_unit(earlier: Facts) -> dict[str, int]:
     ranking = earlier.last(u.RankingConsolidatedV2)
     return {} if ranking is None else {row.unit: row.rank for row in ranking.data.rows}
