@@ -30,7 +30,7 @@ DATABASE_AWAY = "the database does not answer"
 
 
 def create_web(settings: ReadingSettings | None = None) -> FastAPI:
-    """Pages and API as a process of their own. They read database and archive, and write nothing."""
+    """Create the standalone app for the pages and the API, which only reads the database and the archive."""
     settings = settings or ReadingSettings.from_environment()
     engine, metrics = engine_of(settings), WebMetrics()
     metrics.watch_disk({"archive": settings.archive_dir})

@@ -1,4 +1,4 @@
-"""The read models of now, or of the earlier moment a reader asks for, out of a few that are kept in memory."""
+"""Access to the current read models and, for ``as_of`` requests, to a small in-memory cache of historical ones."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ if TYPE_CHECKING:
     from services.archive.store import SealedLog
 
 MOST_KEPT: Final = 4
-MOST_ENTRIES: Final = 100_000
-"""Farther on than this a page would take many seconds and much memory; ``thidua replay`` goes there."""
+MAX_REBUILT_ENTRIES: Final = 100_000
+"""The highest position that a request may rebuild; more needs too much time and memory, so use ``thidua replay``."""
 WAIT_SECONDS: Final = 10.0
 
-_ASKED: Final[ContextVar[str | None]] = ContextVar("as_of", default=None)
+_REQUESTED_AS_OF: Final[ContextVar[str | None]] = ContextVar("as_of", default=None)
 
 
 class NoSuchMomentError(RejectError):
-    """The log has no such position yet, had no entry at that time, or it lies too far for a page."""
+    """The error raised when ``as_of`` lies outside the sealed log or is too large to rebuild for a request."""
 
     def __init__(self, given: str) -> None:
         super().__init__(given)
@@ -42,7 +42,7 @@ class NoSuchMomentError(RejectError):
 
 
 class StillRebuildingError(RetryError):
-    """Another reader's moment is being rebuilt."""
+    """The error raised when a request times out waiting for another request's historical read models."""
 
     def __init__(self) -> None:
         super().__init__("another moment is being rebuilt")
@@ -59,39 +59,39 @@ async def ask(
         ),
     ] = None,
 ) -> None:
-    """Note which moment the present request asks for."""
-    _ASKED.set(as_of)
+    """Store the current request's ``as_of`` parameter."""
+    _REQUESTED_AS_OF.set(as_of)
 
 
 @dataclass(slots=True)
-class _Kept:
+class _CachedDatabase:
     engine: Engine
     users: int = 0
     evicted: bool = False
-    one: threading.Lock = field(default_factory=threading.Lock)
+    lock: threading.Lock = field(default_factory=threading.Lock)
 
 
 class Moments:
     """
-    What pages and API read: the live read models, or those of the first entries of the archive.
+    A provider of read models for a request: the live ones, or ones rebuilt up to its ``as_of`` position.
 
-    At most ``MOST_KEPT`` earlier moments are kept, and one is rebuilt at a time.
+    At most ``MAX_CACHED`` historical databases are cached, and only one is rebuilt at a time.
     """
 
     def __init__(
-        self, live: Engine, archive: SealedLog, *, most_entries: int = MOST_ENTRIES
+        self, live: Engine, archive: SealedLog, *, most_entries: int = MAX_REBUILT_ENTRIES
     ) -> None:
         self.live = live
         self.figures = ShownFigures()
         self._archive = archive
         self._most_entries = most_entries
-        self._kept: OrderedDict[int, _Kept] = OrderedDict()
-        self._book = threading.Lock()
-        self._building = threading.Lock()
+        self._cache: OrderedDict[int, _CachedDatabase] = OrderedDict()
+        self._cache_lock = threading.Lock()
+        self._build_lock = threading.Lock()
 
     @contextmanager
     def reading(self) -> Iterator[Reading]:
-        """The read models of the moment that the present request asks for."""
+        """Open the read models at the position that the current request asks for."""
         with self.engine() as engine, reading(engine) as read:
             read.is_earlier = engine is not self.live
             yield read
@@ -99,30 +99,31 @@ class Moments:
     @contextmanager
     def engine(self) -> Iterator[Engine]:
         """
-        The database of that moment.
+        Yield the database engine for the position that the current request asks for.
 
-        Raises :class:`NoSuchMomentError`, and :class:`StillRebuildingError` while others wait for another.
+        Raise :class:`NoSuchMomentError` for an invalid position, and :class:`StillRebuildingError` if waiting
+        for another request times out.
         """
-        asked = _ASKED.get()
-        if not asked:
+        as_of = _REQUESTED_AS_OF.get()
+        if not as_of:
             yield self.live
             return
-        kept = self._take(self._position(asked))
+        cached = self._acquire(self._resolve_position(as_of))
         try:
-            with _held(kept.one):
-                yield kept.engine
+            with _lock_with_timeout(cached.lock):
+                yield cached.engine
         finally:
-            self._give_back(kept)
+            self._release(cached)
 
     def dispose(self) -> None:
-        """Free what is kept."""
-        with self._book:
-            while self._kept:
+        """Release all cached databases."""
+        with self._cache_lock:
+            while self._cache:
                 self._evict()
 
-    def _position(self, asked: str) -> int:
+    def _resolve_position(self, as_of: str) -> int:
         try:
-            moment = read_moment(asked)
+            moment = read_moment(as_of)
         except MomentError as error:
             raise NoSuchMomentError(error.given) from None
         newest = self._archive.checkpoint()
@@ -134,52 +135,52 @@ class Moments:
             with reading(self.live) as read:
                 position = min(position_at(read, moment), newest.size)
         if not 1 <= position <= newest.size:
-            raise NoSuchMomentError(asked)
+            raise NoSuchMomentError(as_of)
         if position > self._most_entries:
-            told = f"as_of={asked} (> {self._most_entries}: thidua replay)"
-            raise NoSuchMomentError(told)
+            message = f"as_of={as_of} (> {self._most_entries}: thidua replay)"
+            raise NoSuchMomentError(message)
         return position
 
-    def _take(self, position: int) -> _Kept:
-        if (kept := self._known(position)) is not None:
-            return kept
-        with _held(self._building):
-            # Whoever built before may have wanted the same moment.
-            if (kept := self._known(position)) is not None:
-                return kept
+    def _acquire(self, position: int) -> _CachedDatabase:
+        if (cached := self._acquire_cached(position)) is not None:
+            return cached
+        with _lock_with_timeout(self._build_lock):
+            # The previous holder of the lock may have built the same position.
+            if (cached := self._acquire_cached(position)) is not None:
+                return cached
             files = self._archive.files()
             engine = built_as_of(
                 lambda after, most: list(files.entries(after, after + most)), position
             )
-            with self._book:
-                kept = self._kept[position] = _Kept(engine, users=1)
-                while len(self._kept) > MOST_KEPT:
+            with self._cache_lock:
+                cached = self._cache[position] = _CachedDatabase(engine, users=1)
+                while len(self._cache) > MOST_KEPT:
                     self._evict()
-            return kept
+            return cached
 
-    def _known(self, position: int) -> _Kept | None:
-        with self._book:
-            kept = self._kept.get(position)
-            if kept is not None:
-                self._kept.move_to_end(position)
-                kept.users += 1
-            return kept
+    def _acquire_cached(self, position: int) -> _CachedDatabase | None:
+        with self._cache_lock:
+            cached = self._cache.get(position)
+            if cached is not None:
+                self._cache.move_to_end(position)
+                cached.users += 1
+            return cached
 
-    def _give_back(self, kept: _Kept) -> None:
-        with self._book:
-            kept.users -= 1
-            if kept.evicted and not kept.users:
-                kept.engine.dispose()
+    def _release(self, cached: _CachedDatabase) -> None:
+        with self._cache_lock:
+            cached.users -= 1
+            if cached.evicted and not cached.users:
+                cached.engine.dispose()
 
     def _evict(self) -> None:
-        _, oldest = self._kept.popitem(last=False)
+        _, oldest = self._cache.popitem(last=False)
         oldest.evicted = True
         if not oldest.users:
             oldest.engine.dispose()
 
 
 @contextmanager
-def _held(lock: threading.Lock) -> Iterator[None]:
+def _lock_with_timeout(lock: threading.Lock) -> Iterator[None]:
     if not lock.acquire(timeout=WAIT_SECONDS):
         raise StillRebuildingError
     try:

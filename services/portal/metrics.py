@@ -6,4 +6,4 @@ from services.reporting.metrics import ReadModelMetrics
 
 
 class WebMetrics(ReadModelMetrics):
-    """The figures of the pages, which see neither Redis nor the log."""
+    """The metrics of the portal process, which has no access to Redis or the live log."""

@@ -1,4 +1,4 @@
-"""The whole surface of reporting on one app: JSON API, pages, style sheet, faults, headers."""
+"""Assembly of the portal on one app: JSON API, pages, static files, error handlers and security headers."""
 
 from __future__ import annotations
 
@@ -46,45 +46,48 @@ HEADERS: Final = {
 
 class ArchiveFiles(StaticFiles):
     """
-    The archive as C2SP tlog-tiles has it served: signed notes as text to be asked for anew, tiles as bytes for ever.
+    A static file server for the archive that follows C2SP tlog-tiles.
 
-    What the archive gave up or packed is answered at its old address.
+    Signed notes are served as text that must be revalidated, and tiles as immutable bytes. Files that the
+    archive has pruned or packed remain available at their original URLs.
     """
 
     async def get_response(self, path: str, scope: Scope) -> Response:
-        """The file, or what is left of it elsewhere."""
+        """Return the file, or reconstruct it if it was pruned or packed."""
         try:
             return await super().get_response(path, scope)
         except HTTPException as error:
             if error.status_code != HTTPStatus.NOT_FOUND:
                 raise
             try:
-                found = await asyncio.to_thread(read_address, Path(self.directory or ""), path)
+                content = await asyncio.to_thread(read_address, Path(self.directory or ""), path)
             except (ArchiveUnreadableError, ArchiveFaultError):
                 raise error from None
-        return self._named(Response(found), path)
+        return self._with_headers(Response(content), path)
 
-    def file_response(self, full_path: Any, *given: Any, **more: Any) -> Response:
-        """Name the kind of file, and how long it may be kept."""
-        answer = super().file_response(full_path, *given, **more)
-        return self._named(answer, Path(full_path).relative_to(self.directory or "").as_posix())
+    def file_response(self, full_path: Any, *args: Any, **kwargs: Any) -> Response:
+        """Return the file with its content type and cache headers."""
+        response = super().file_response(full_path, *args, **kwargs)
+        return self._with_headers(
+            response, Path(full_path).relative_to(self.directory or "").as_posix()
+        )
 
-    def _named(self, answer: Response, path: str) -> Response:
+    def _with_headers(self, response: Response, path: str) -> Response:
         is_tile = path.startswith(f"{TILES}/")
         is_text = not is_tile and not path.endswith(PACK)
         kind = "text/plain; charset=utf-8" if is_text else "application/octet-stream"
-        kept = "public, max-age=31536000, immutable" if is_tile else "no-cache"
-        answer.headers.update({"content-type": kind, "cache-control": kept})
-        return answer
+        cache_control = "public, max-age=31536000, immutable" if is_tile else "no-cache"
+        response.headers.update({"content-type": kind, "cache-control": cache_control})
+        return response
 
 
 def add_site(
     app: FastAPI, engine: Engine, archive: SealedLog, *, sandbox: bool, voting_page: str = ""
 ) -> None:
     """
-    Give *app* the API under ``/v1``, the pages under ``/`` and ``/en/``, and their faults.
+    Add the API under ``/v1``, the pages under ``/`` and ``/en/``, and their error handlers to *app*.
 
-    *voting_page* is where browsers reach the ballots service; nothing links there while it is empty.
+    *voting_page* is the public URL of the ballots service; if it is empty, no page links to it.
     """
     renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page)
     moments = Moments(engine, archive)
@@ -100,16 +103,16 @@ def add_site(
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
     app.mount("/static", StaticFiles(directory=STATIC), name="static")
 
-    def in_words(request: Request, document: dict[str, Any]) -> Response:
+    def render_error_page(request: Request, document: dict[str, Any]) -> Response:
         return renderer.fault(request.url.path, document)
 
-    answer_faults(app, in_words)
+    answer_faults(app, render_error_page)
 
     @app.middleware("http")
-    async def guarded(
-        request: Request, go_on: Callable[[Request], Awaitable[Response]]
+    async def add_security_headers(
+        request: Request, call_next: Callable[[Request], Awaitable[Response]]
     ) -> Response:
-        answer = await go_on(request)
+        response = await call_next(request)
         for name, value in HEADERS.items():
-            answer.headers.setdefault(name, value)
-        return answer
+            response.headers.setdefault(name, value)
+        return response

@@ -1,4 +1,4 @@
-"""The shapes of the API's answers, as its OpenAPI document shows them."""
+"""The API's response models, as published in its OpenAPI document."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ T = TypeVar("T")
 
 
 class Answer(BaseModel, Generic[T]):
-    """What was found, and up to which position of which kind of log."""
+    """A response envelope: the data, the log position it reflects and whether the log is a sandbox."""
 
-    position: int = Field(description="Vị trí nhật ký / the log is followed up to here")
-    sandbox: bool = Field(description="Sổ thử / a log that plays, not the real one")
+    position: int = Field(description="Vị trí nhật ký / the log position that the data reflects")
+    sandbox: bool = Field(description="Sổ thử / whether the log is a sandbox")
     data: T
 
 
 class Listed(Answer[list[T]], Generic[T]):
-    """A part of a list, newest first; ``next`` is the address of what comes before it."""
+    """A page of a newest-first list; ``next`` is the URL of the page with older entries."""
 
     next: str | None
 
@@ -49,7 +49,7 @@ class Problem(BaseModel):
 
 
 class Counted(BaseModel):
-    """How many entries were recorded, refused for a rule, and refused for their form."""
+    """The numbers of entries recorded, refused by a business rule, and refused by schema validation."""
 
     recorded: int
     refused: int
@@ -65,4 +65,4 @@ FAULTS: Final[dict[int | str, dict[str, Any]]] = {
     "4XX": _problem("Không tìm thấy / not found"),
     503: _problem("Chưa có số liệu / no read models yet; try again after Retry-After"),
 }
-"""What every address may answer beside what it is for."""
+"""The error responses that any endpoint may return."""

@@ -20,7 +20,7 @@ _YEAR: Final = "{authority}/{cluster}/{year}"
 
 
 def document_api(moments: Moments, boxes: Boxes, *, sandbox: bool) -> APIRouter:
-    """The drafts as JSON, under ``/cycles``."""
+    """Return the route of the draft counting minutes, under ``/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
     @routes.get(
@@ -28,7 +28,7 @@ def document_api(moments: Moments, boxes: Boxes, *, sandbox: bool) -> APIRouter:
         summary="Biên bản kiểm phiếu, bản nháp / counting minutes, a draft",
     )
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
-        """Times, board or trustees, quorum, figures, each nominee with percent, outcome; of a secret ballot its box."""
+        """Return the draft minutes: times, counters, quorum, figures, results and, for a secret ballot, its ballot box."""
         with moments.reading() as read:
             found(cycle_of(read, cycle), cycle)
             data = found(counting_minutes(read, boxes, cycle, ballot), ballot)

@@ -1,4 +1,4 @@
-"""Checking a receipt: what somebody pasted, held against the log and its sealed bytes."""
+"""Receipt verification: a pasted receipt is compared with the log and its sealed bytes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """What a receipt says: an event's hash, and where, as which bytes and with which tracker it was to stand, when it says so."""
+    """A receipt's claims: the event hash and, if stated, the position, entry hash and tracker."""
 
     hash: str
     position: int | None = None
@@ -34,9 +34,10 @@ class Claim:
 @dataclass(frozen=True, slots=True)
 class CheckedReceipt:
     """
-    What came of it: ``unreadable``, ``unknown``, ``recorded``, ``refused`` or ``differs``.
+    The result of checking a receipt.
 
-    ``differs``: the event is in the log, but not where or not as the receipt promised.
+    ``state`` is ``unreadable``, ``unknown``, ``recorded``, ``refused`` or ``differs``. ``differs`` means that
+    the event is in the log, but its position or content does not match the receipt.
     """
 
     state: str
@@ -47,23 +48,23 @@ class CheckedReceipt:
 
 def read_claim(text: str) -> Claim | None:
     """
-    An event hash, a receipt in JSON or as the door signs it, or a whole signed event; ``None`` for all other text.
+    Parse an event hash, a JSON or signed receipt, or a signed event; return ``None`` for any other text.
 
-    Who signed a receipt is not looked at: what it says is held to the log.
+    A receipt's signature is not verified, because its claims are checked against the log.
     """
-    told = text.strip()
-    if _HASH.fullmatch(told):
-        return Claim(told)
+    stripped = text.strip()
+    if _HASH.fullmatch(stripped):
+        return Claim(stripped)
     try:
-        if told.startswith("{"):
-            return _of_receipt(json.loads(told))
-        return Claim(parse_jws(told.encode()).hash)
+        if stripped.startswith("{"):
+            return _claim_from_json(json.loads(stripped))
+        return Claim(parse_jws(stripped.encode()).hash)
     except (RejectError, ValueError, RecursionError):
-        return _signed(told)
+        return _claim_from_signed_receipt(stripped)
 
 
 def checked_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedReceipt:
-    """What the log says to *text*."""
+    """Check the receipt in *text* against the log."""
     claim = read_claim(text)
     if claim is None:
         return CheckedReceipt("unreadable")
@@ -72,30 +73,30 @@ def checked_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedRece
         return CheckedReceipt("unknown", claim)
     sealed = sealed_entry(archive, entry.position)
     moved = claim.position not in (None, entry.position)
-    other = sealed is not None and claim.entry_hash not in (None, sealed.entry_hash)
-    other = other or claim.tracker not in (None, entry.facts.get("tracker"))
+    mismatch = sealed is not None and claim.entry_hash not in (None, sealed.entry_hash)
+    mismatch = mismatch or claim.tracker not in (None, entry.facts.get("tracker"))
     state = "recorded" if entry.outcome == "recorded" else "refused"
-    return CheckedReceipt("differs" if moved or other else state, claim, entry, sealed)
+    return CheckedReceipt("differs" if moved or mismatch else state, claim, entry, sealed)
 
 
-def _signed(told: str) -> Claim | None:
+def _claim_from_signed_receipt(text: str) -> Claim | None:
     try:
-        receipt = parse_receipt(told.encode()).receipt
+        receipt = parse_receipt(text.encode()).receipt
     except (RejectError, ValueError):
         return None
     return Claim(receipt.hash, receipt.position, receipt.entry_hash, receipt.tracker)
 
 
-def _of_receipt(members: object) -> Claim | None:
-    if not isinstance(members, dict):
+def _claim_from_json(document: object) -> Claim | None:
+    if not isinstance(document, dict):
         return None
-    told = members.get("hash")
-    position, entry_hash = members.get("position"), members.get("entry_hash")
-    tracker = members.get("tracker")
-    if not isinstance(told, str) or not _HASH.fullmatch(told):
+    event_hash = document.get("hash")
+    position, entry_hash = document.get("position"), document.get("entry_hash")
+    tracker = document.get("tracker")
+    if not isinstance(event_hash, str) or not _HASH.fullmatch(event_hash):
         return None
     return Claim(
-        told,
+        event_hash,
         position if isinstance(position, int) else None,
         entry_hash if isinstance(entry_hash, str) else None,
         tracker if isinstance(tracker, str) else None,

@@ -44,77 +44,81 @@ if TYPE_CHECKING:
 def add_api(
     app: FastAPI, moments: Moments, archive: SealedLog, boxes: Boxes, *, sandbox: bool
 ) -> None:
-    """The routes under ``/v1``; those over the read models also answer as of an earlier moment."""
+    """Add the routes under ``/v1``; those that query the read models accept an ``as_of`` parameter."""
     routes = APIRouter()
-    _of_the_registry(routes, moments, sandbox=sandbox)
-    _of_the_log(routes, moments, sandbox=sandbox)
-    _of_the_figures(routes, moments)
-    _of_receipts(routes, moments, archive, sandbox=sandbox)
+    _add_registry_routes(routes, moments, sandbox=sandbox)
+    _add_log_routes(routes, moments, sandbox=sandbox)
+    _add_outcome_routes(routes, moments)
+    _add_receipt_route(routes, moments, archive, sandbox=sandbox)
     years = cycle_api(moments, sandbox=sandbox), document_api(moments, boxes, sandbox=sandbox)
-    for one in (*years, routes):
-        app.include_router(one, prefix="/v1", responses=FAULTS, dependencies=[Depends(ask)])
+    for router in (*years, routes):
+        app.include_router(router, prefix="/v1", responses=FAULTS, dependencies=[Depends(ask)])
     sealed = APIRouter()
-    _of_the_archive(sealed, archive)
+    _add_archive_routes(sealed, archive)
     app.include_router(sealed, prefix="/v1", responses=FAULTS)
 
 
-def _told(read: Reading, data: Any, *, sandbox: bool) -> Answer[Any]:
+def _envelope(read: Reading, data: Any, *, sandbox: bool) -> Answer[Any]:
     return Answer(position=read.position, sandbox=sandbox, data=data)
 
 
-def _of_the_registry(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
+def _add_registry_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
     @routes.get("/units", summary="Các đơn vị / units")
     def units() -> Answer[list[Unit]]:
-        """Every unit ever registered, with names, changes and memberships."""
+        """List every unit ever registered, with its names, changes and memberships."""
         with moments.reading() as read:
-            return _told(read, all_units(read), sandbox=sandbox)
+            return _envelope(read, all_units(read), sandbox=sandbox)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
     def unit(code: given.Code) -> Answer[Unit]:
-        """A unit's names through time, mergers, memberships and delegates."""
+        """Return a unit's name history, mergers, memberships and delegates."""
         with moments.reading() as read:
-            return _told(read, found(unit_of(read, code), code), sandbox=sandbox)
+            return _envelope(read, found(unit_of(read, code), code), sandbox=sandbox)
 
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:
-        """Every cluster with its names and memberships."""
+        """List all clusters with their names and memberships."""
         with moments.reading() as read:
-            return _told(read, all_clusters(read), sandbox=sandbox)
+            return _envelope(read, all_clusters(read), sandbox=sandbox)
 
     @routes.get(
         "/clusters/{authority}/{cluster}/officers",
         summary="Cụm trưởng, Cụm phó qua các năm / officers through the years",
     )
     def officers(authority: given.Code, cluster: given.Code) -> Answer[list[Officers]]:
-        """Chair and deputy of every year, the newest first, and how they came to be."""
+        """List the chair and deputy of every year, newest first, and how each was appointed."""
         with moments.reading() as read:
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
                 raise UnknownError(f"{authority}/{cluster}")
-            return _told(read, officers_through_years(read, authority, cluster), sandbox=sandbox)
+            return _envelope(
+                read, officers_through_years(read, authority, cluster), sandbox=sandbox
+            )
 
     @routes.get("/keys", summary="Các khóa ký / keys")
     def keys() -> Answer[list[KeyOnRecord]]:
-        """Every key ever registered, its state, and how far its chains have come."""
+        """List every key ever registered, with its status and the progress of its event chains."""
         with moments.reading() as read:
-            return _told(read, all_keys(read), sandbox=sandbox)
+            return _envelope(read, all_keys(read), sandbox=sandbox)
 
 
-def _of_the_log(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
+def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
     def listed(read: Reading, path: str, part: given.Slice, data: list[Any]) -> Listed[Any]:
-        there_is_more = len(data) == part.most and data[-1].position > 1
-        asked = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
-        query: dict[str, Any] = {name: value for name, value in asked.items() if value is not None}
+        has_more = len(data) == part.most and data[-1].position > 1
+        filters = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
+        query: dict[str, Any] = {
+            name: value for name, value in filters.items() if value is not None
+        }
         if read.is_earlier:
             query["as_of"] = read.position
-        more = (
-            f"{path}?{urlencode({**query, 'before': data[-1].position})}" if there_is_more else None
+        next_url = (
+            f"{path}?{urlencode({**query, 'before': data[-1].position})}" if has_more else None
         )
-        return Listed(position=read.position, sandbox=sandbox, data=data, next=more)
+        return Listed(position=read.position, sandbox=sandbox, data=data, next=next_url)
 
     @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
     def timeline(part: given.AnyPart) -> Listed[Happening]:
-        """Entries in words, newest first, of a subject, a unit or a type."""
+        """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
         with moments.reading() as read:
             data = happenings(
                 read,
@@ -128,43 +132,43 @@ def _of_the_log(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
 
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
     def entry(position: given.Position) -> Answer[Happening]:
-        """One entry in words, by its position."""
+        """Return the description of the log entry at a position."""
         with moments.reading() as read:
             data = found(happening(read, position=position), position)
-            return _told(read, data, sandbox=sandbox)
+            return _envelope(read, data, sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
     def entries() -> Answer[Counted]:
-        """How many entries were recorded and refused."""
+        """Return the numbers of recorded and refused entries."""
         with moments.reading() as read:
-            return _told(read, entries_by_outcome(read), sandbox=sandbox)
+            return _envelope(read, entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.AnyPart) -> Listed[RefusedEvent]:
-        """Refused events, newest first, of a subject if it is named; never what they held."""
+        """List refused events without their content, newest first, optionally filtered by subject."""
         with moments.reading() as read:
             data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             return listed(read, "/v1/refused", part, data)
 
     @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
     def refused_one(position: given.Position) -> Answer[RefusedEvent]:
-        """Why an event was refused and what its publisher can do."""
+        """Return the reason that an event was refused and what its publisher can do."""
         with moments.reading() as read:
-            return _told(read, found(refused_at(read, position), position), sandbox=sandbox)
+            return _envelope(read, found(refused_at(read, position), position), sandbox=sandbox)
 
     @routes.get("/parked", summary="Mục để riêng / parked entries")
     def parked() -> Answer[list[Parked]]:
-        """Entries that could not be read into the read models, and why."""
+        """List the entries that could not be applied to the read models, with the reasons."""
         with moments.reading() as read:
-            return _told(read, parked_entries(read), sandbox=sandbox)
+            return _envelope(read, parked_entries(read), sandbox=sandbox)
 
 
-def _of_the_figures(routes: APIRouter, moments: Moments) -> None:
+def _add_outcome_routes(routes: APIRouter, moments: Moments) -> None:
     @routes.get("/outcome", summary="Kết quả của một năm thi đua / a year's outcome")
     def outcome_of(
         cycle: Annotated[str, Query(pattern=given.CYCLE, examples=["BVHTTDL/BGPB/2020"])],
     ) -> dict[str, Any]:
-        """Officers and pledge of the next year; ranking, ballots, awards and money of this one."""
+        """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
         with moments.engine() as engine:
             with reading(engine) as read:
                 found(cycle_of(read, cycle), cycle)
@@ -172,34 +176,36 @@ def _of_the_figures(routes: APIRouter, moments: Moments) -> None:
 
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
     def fingerprints_now(*, bound_to_log: bool = True) -> dict[str, Any]:
-        """SHA-256 per read model; ``bound_to_log=false`` leaves positions and event hashes out."""
+        """Return a SHA-256 hash per read model; ``bound_to_log=false`` excludes positions and event hashes."""
         with moments.reading() as read:
             if not are_of_this_release(read):
                 raise NothingYetError
             return moments.figures.of(read, bound_to_log=bound_to_log)._asdict()
 
 
-def _of_receipts(routes: APIRouter, moments: Moments, archive: SealedLog, *, sandbox: bool) -> None:
+def _add_receipt_route(
+    routes: APIRouter, moments: Moments, archive: SealedLog, *, sandbox: bool
+) -> None:
     @routes.get("/receipt", summary="Kiểm tra biên nhận / check a receipt")
     def receipt(
-        hash: Annotated[str, Query(min_length=1, max_length=MOST)],  # noqa: A002 - the wire's own word
+        hash: Annotated[str, Query(min_length=1, max_length=MOST)],  # noqa: A002 - the query parameter's name
     ) -> Answer[dict[str, Any]]:
-        """What the log says to an event hash, a receipt or a signed event: ``recorded``, ``refused`` or ``differs``."""
+        """Check an event hash, receipt or signed event against the log: ``recorded``, ``refused`` or ``differs``."""
         with moments.reading() as read:
             checked = checked_receipt(read, archive, hash)
             entry = found(checked.entry, hash[:80])
-            told = {"state": checked.state, "position": entry.position, "hash": entry.hash}
-            return _told(read, told, sandbox=sandbox)
+            result = {"state": checked.state, "position": entry.position, "hash": entry.hash}
+            return _envelope(read, result, sandbox=sandbox)
 
 
-def _of_the_archive(routes: APIRouter, archive: SealedLog) -> None:
+def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
     @routes.get(
         "/proofs/{position}",
         summary="Bằng chứng của một mục / the proof of one entry",
         response_class=PlainTextResponse,
     )
     def proof(position: given.Position) -> PlainTextResponse:
-        """The C2SP tlog-proof that the entry stands under the newest checkpoint."""
+        """Return the C2SP tlog-proof that the latest checkpoint includes the entry."""
         checkpoint = archive.checkpoint()
         sealed = checkpoint is not None and position <= checkpoint.size
         newest = found(checkpoint if sealed else None, position)
@@ -207,19 +213,19 @@ def _of_the_archive(routes: APIRouter, archive: SealedLog) -> None:
 
     @routes.get("/entries/{position}", summary="Byte của một mục / the bytes of one entry")
     def entry_bytes(position: given.Position) -> Response:
-        """The exact bytes that are hashed as the leaf of the tree."""
+        """Return the exact bytes of an entry, which are hashed as a leaf of the Merkle tree."""
         raw = found(sealed_bytes(archive, position), position)
         return Response(raw, media_type="application/json")
 
     @routes.get("/checks", summary="Các lần tự kiểm / the service's own verifications")
     def checks() -> dict[str, Any]:
-        """The lamps of the last verification and the earlier ones; an auditor trusts only his own."""
-        made = read_checks(archive.folder)
-        return {"lamps": lamps(made[0] if made else None), "checks": made}
+        """Return the results of the service's own verifications; auditors should run their own."""
+        history = read_checks(archive.folder)
+        return {"lamps": lamps(history[0] if history else None), "checks": history}
 
     @routes.get("/archive", summary="Kho lưu / the archive")
     def archive_now() -> dict[str, Any]:
-        """How far the log is sealed, and whether it is open."""
+        """Return the size of the sealed log and whether the write gate is open."""
         gate, checkpoint = archive.gate(), archive.checkpoint()
         return {
             "position": checkpoint.size if checkpoint else 0,

@@ -1,1 +1,1 @@
-"""The desk (*bàn làm việc*): what each department has to do, its forms, a trial before signing, and the signing itself."""
+"""The desk (*bàn làm việc*): each unit's workspace, with its tasks, forms, dry runs and event signing."""

@@ -1,4 +1,4 @@
-"""The next year as the authority sets it up: its steps in their order, done and still to do."""
+"""The checklist that an authority follows to set up the next year."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _STEPS: Final[dict[type[EventData], Word]] = {
 
 
 class Step(NamedTuple):
-    """One thing that the next year needs; ``address`` is its form, ``None`` where it cannot be said yet."""
+    """A setup step for the next year; ``address`` is its form's URL, or ``None`` if it is not available yet."""
 
     called: Word
     done: bool
@@ -34,7 +34,7 @@ class Step(NamedTuple):
 
 
 class Ahead(NamedTuple):
-    """The year after this one, and what it rests on."""
+    """The next year and the steps needed to set it up."""
 
     year: int
     steps: tuple[Step, ...]
@@ -43,7 +43,7 @@ class Ahead(NamedTuple):
 def ahead(
     ledger: Ledger, authority: str, open_tasks: Collection[Task], today: date
 ) -> Ahead | None:
-    """What *authority* still has to set up for the next year; nothing before this year's reports are due."""
+    """Return the authority's checklist for next year; ``None`` if it is complete or this year's reports are not yet due."""
     registry, year = ledger.registry(authority), today.year + 1
     this_year = registry.regulations.get(today.year)
     due = None if this_year is None else this_year.deadlines.yearly_report
@@ -53,30 +53,30 @@ def ahead(
     done = (
         year in registry.calendars,
         year in registry.regulations,
-        all(ledger.frame(one).opened for one in cycles),
+        all(ledger.frame(cycle).opened for cycle in cycles),
         year in registry.movements,
     )
     if all(done):
         return None
     steps = (
-        Step(called, is_done, None if is_done else _form(open_tasks, event.word(), year))
+        Step(called, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
         for (event, called), is_done in zip(_STEPS.items(), done, strict=True)
     )
     return Ahead(year, tuple(steps))
 
 
-def _form(open_tasks: Collection[Task], event: str, year: int) -> str | None:
-    """Where an event of a year is said, for all clusters at once where there are several."""
+def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None:
+    """Return the URL of the form for an event type and year, preferring the batch form for all clusters."""
     of_year = [
-        one
-        for one in open_tasks
-        if one.event == event
-        and year in {getattr(one.offer.data, "year", None), _year_of(one.offer.subject)}
+        task
+        for task in open_tasks
+        if task.event == event
+        and year in {getattr(task.offer.data, "year", None), _year_of(task.offer.subject)}
     ]
-    together = next(iter(groups(of_year)), None)
-    if together is not None:
-        return f"cung-luc/{together.name}"
-    return next((one.name for one in of_year), None)
+    group = next(iter(groups(of_year)), None)
+    if group is not None:
+        return f"cung-luc/{group.name}"
+    return next((task.name for task in of_year), None)
 
 
 def _year_of(subject: str) -> int | None:

@@ -1,4 +1,4 @@
-"""What was changed in a draft that somebody prepared, since whoever signs it saw it last."""
+"""The changes made to a prepared draft since its signer last saw it."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
     from services.portal.desk.typed import Typed
 
 BEFORE: Final = "truoc"
-"""Sent with a form: what was typed in it before, as pairs of field and text."""
+"""The form field that carries the previous input, as pairs of field name and text."""
 _PAIRS: Final[TypeAdapter[tuple[tuple[str, str], ...]]] = TypeAdapter(tuple[tuple[str, str], ...])
 
 
 class Change(NamedTuple):
-    """A field by its label, with its text before and now."""
+    """A changed form field: its label, previous text and current text."""
 
     label: str
     before: str
@@ -31,12 +31,12 @@ class Change(NamedTuple):
 
 
 def changes(
-    shapes: Sequence[Shape], typed: Typed, fields: Iterable[Field], called: Mapping[str, str]
+    shapes: Sequence[Shape], typed: Typed, fields: Iterable[Field], display_names: Mapping[str, str]
 ) -> tuple[Change, ...]:
     """
-    The fields of *shapes* that differ from what came with the form as its earlier text.
+    Return the fields of *shapes* that differ from the previous input submitted with the form.
 
-    *fields* are those of the page, for their labels; *called* has the names of codes.
+    *fields* supplies the labels, and *display_names* maps codes to names.
     """
     earlier: dict[str, tuple[str, ...]] = {}
     with suppress(ValidationError):
@@ -44,24 +44,26 @@ def changes(
             earlier[name] = (*earlier.get(name, ()), text)
     if not earlier:
         return ()
-    # Both as the event would have them: an empty line between others is no change.
-    old, new = (as_typed(shapes, read_typed(shapes, one).data) for one in (earlier, typed))
-    known = dict(labels(fields))
-    names = {**called, **file_names(earlier), **file_names(typed)}
+    # Normalise both inputs through the event data, so that a blank row does not count as a change.
+    old, new = (as_typed(shapes, read_typed(shapes, values).data) for values in (earlier, typed))
+    field_labels = dict(labels(fields))
+    names = {**display_names, **file_names(earlier), **file_names(typed)}
     return tuple(
         Change(
-            _label(name, known), _text(old.get(name, ()), names), _text(new.get(name, ()), names)
+            _label(name, field_labels),
+            _text(old.get(name, ()), names),
+            _text(new.get(name, ()), names),
         )
         for name in dict.fromkeys((*new, *old))
         if old.get(name) != new.get(name)
     )
 
 
-def _label(name: str, known: Mapping[str, str]) -> str:
-    """The label of a field, or of the table from which its line was taken."""
-    while name and name not in known:
+def _label(name: str, field_labels: Mapping[str, str]) -> str:
+    """Return the label of a field, or of its table if the row was removed."""
+    while name and name not in field_labels:
         name = name.rpartition("/")[0]
-    return known.get(name, "")
+    return field_labels.get(name, "")
 
 
 def _text(texts: Iterable[str], names: Mapping[str, str]) -> str:

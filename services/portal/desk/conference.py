@@ -1,4 +1,4 @@
-"""A conference as those who sit in it see it: what is being decided now, every step with how far it is, and the forms that say it."""
+"""The view model of a conference: the current ballot, the progress of each step and the related tasks."""
 
 from __future__ import annotations
 
@@ -53,14 +53,14 @@ _STEPS: Final = {
     "conference-closed": "closing",
     "cluster-report-submitted": "closing",
 }
-"""The step of each event, in the order in which they are said; those of a ballot belong to what it is about."""
+"""The conference step of each event type, in agenda order. Ballot events belong to their agenda item instead."""
 _BEFORE_VOTING: Final = frozenset({"nomination-submitted", DRAFTED})
 _NEXT_YEAR: Final = "pledge"
 _FIGURES: Final = ("returned", "valid", "invalid", "marks")
 
 
 class Nominee(NamedTuple):
-    """Who was named, by whom, and whether it may be considered; an office has no such rules."""
+    """A nominated unit, its nominators and its eligibility verdict (``None`` for an office)."""
 
     unit: str
     by: tuple[str, ...]
@@ -68,7 +68,7 @@ class Nominee(NamedTuple):
 
 
 class Matter(NamedTuple):
-    """What the conference votes on: a title or an office of a year, who is named for it, and its ballots."""
+    """An agenda item that is put to a vote: a title or an office, with its nominees and ballots."""
 
     about: str
     for_year: int | None
@@ -80,7 +80,7 @@ class Matter(NamedTuple):
 
     @property
     def is_settled(self) -> bool:
-        """Whether its last ballot left nothing open."""
+        """Whether the last ballot is decided, with no revote or tie-break pending."""
         last = self.ballots[-1].ballot if self.ballots else None
         return (
             last is not None
@@ -93,10 +93,10 @@ class Matter(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Sitting:
     """
-    The conference of a year with all that is decided at it.
+    A cycle's conference and everything that is decided at it.
 
-    ``quorum`` is how many members must take part. ``consent`` are the titles that need no ballot, with whom the conference
-    has proposed. ``ahead`` is the pledge of the year after.
+    ``quorum`` is the number of members that must attend. ``consent`` maps each title that needs no ballot to
+    the units proposed for it. ``ahead`` is the next year's pledge.
     """
 
     conference: Conference | None
@@ -111,168 +111,182 @@ class Sitting:
 
     @property
     def attending(self) -> int:
-        """How many members are there, in the room or remote."""
-        one = self.conference
-        return 0 if one is None else len(one.present) + len(one.remote)
+        """The number of members attending in person or remotely."""
+        conference = self.conference
+        return 0 if conference is None else len(conference.present) + len(conference.remote)
 
     @property
     def now(self) -> BallotInFull | None:
-        """The ballot that everybody looks at: the one that is open, else the last."""
-        known = [one for matter in self.matters for one in matter.ballots]
-        known.sort(key=lambda one: (one.ballot.state == "open", one.ballot.position))
-        return known[-1] if known else None
+        """The current ballot: the open one, or else the most recent."""
+        ballots = [full for matter in self.matters for full in matter.ballots]
+        ballots.sort(key=lambda full: (full.ballot.state == "open", full.ballot.position))
+        return ballots[-1] if ballots else None
 
     @property
     def decided(self) -> list[Ballot]:
-        """Every ballot that has an outcome, in the order in which they came."""
-        known = (one.ballot for matter in self.matters for one in matter.ballots)
+        """The decided ballots, in log order."""
+        ballots = (item.ballot for matter in self.matters for item in matter.ballots)
         return sorted(
-            (one for one in known if one.state == "decided"), key=lambda one: one.position
+            (item for item in ballots if item.state == "decided"), key=lambda item: item.position
         )
 
     def counting(self, full: BallotInFull) -> list[str]:
-        """The units of the counting board whose turn it is: a second count is for who had no part in the first."""
+        """Return the counting board's units that may count next; a second count excludes the first count's members."""
         board = [] if self.conference is None else self.conference.board
-        counted = {member for one in full.counts for member in one["counters"]}
-        left = counted if len(full.counts) == 1 else frozenset()
-        return list(dict.fromkeys(one["unit"] for one in board if one["member"] not in left))
+        counted = {member for record in full.counts for member in record["counters"]}
+        excluded = counted if len(full.counts) == 1 else frozenset()
+        return list(
+            dict.fromkeys(record["unit"] for record in board if record["member"] not in excluded)
+        )
 
 
 def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> Sitting:
-    """The newest conference of a cycle; *members* are the units that belong to it today."""
+    """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
     year = int(cycle.rpartition("/")[2])
-    held = conferences_of(read, cycle)
+    conferences = conferences_of(read, cycle)
     rules, ranked = rulebook(read, cycle), ranking(read, cycle)
     voting = None if rules is None else rules.rules.voting
     verdicts = eligibility(read, cycle)
-    named = nominations_of(read, cycle)
-    full = [ballot_in_full(read, cycle, one.ballot) for one in ballots_of(read, cycle)]
-    ballots = [one for one in full if one is not None and one.ballot.state != "void"]
+    nominations = nominations_of(read, cycle)
+    full = [ballot_in_full(read, cycle, item.ballot) for item in ballots_of(read, cycle)]
+    ballots = [item for item in full if item is not None and item.ballot.state != "void"]
     prepared = set_ups(read, cycle, members)
     matters = []
     for question in () if voting is None else voting.questions:
         about = question.about
         for_year = year + 1 if about in OFFICES else None
-        own = [one for one in verdicts if one.title == about]
+        title_verdicts = [item for item in verdicts if item.title == about]
         by: dict[str, list[str]] = {}
-        for one in named:
-            if one["about"] == about and one["for_year"] == (for_year or year):
-                by.setdefault(one["nominee"], []).append(one["by"])
-        judged = {one.unit: one for one in own}
+        for item in nominations:
+            if item["about"] == about and item["for_year"] == (for_year or year):
+                by.setdefault(item["nominee"], []).append(item["by"])
+        verdict_by_unit = {item.unit: item for item in title_verdicts}
         matters.append(
             Matter(
                 about,
                 for_year,
-                tuple(Nominee(unit, tuple(who), judged.get(unit)) for unit, who in by.items()),
-                tuple(one for one in own if not one.eligible),
                 tuple(
-                    one
-                    for one in ballots
-                    if one.ballot.about == about and one.ballot.for_year in {None, for_year}
+                    Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
+                    for unit, nominators in by.items()
+                ),
+                tuple(item for item in title_verdicts if not item.eligible),
+                tuple(
+                    item
+                    for item in ballots
+                    if item.ballot.about == about and item.ballot.for_year in {None, for_year}
                 ),
                 prepared.get(about),
             )
         )
     return Sitting(
-        held[-1] if held else None,
+        conferences[-1] if conferences else None,
         leading(read, cycle),
         members,
         0 if voting is None else voting.quorum.needed(len(members)),
         None if ranked is None else ranked.version,
         tuple(matters),
-        _agreed(read, cycle),
+        _titles_by_consent(read, cycle),
         pledge(read, next_year(cycle, year + 1)),
         year,
     )
 
 
-def _agreed(read: Reading, cycle: str) -> dict[str, list[str]]:
+def _titles_by_consent(read: Reading, cycle: str) -> dict[str, list[str]]:
     authority, cluster, year = cycle.split("/")
     organised = organisation(read, cluster, int(year), authority)
     proposed = awards_of(read, cycle).rows
     return {
-        title: [one.unit for one in proposed if one.award == title and one.order is not None]
+        title: [
+            award.unit for award in proposed if award.award == title and award.order is not None
+        ]
         for title in (organised.by_consent if organised else ())
     }
 
 
 def said_at(task: Task) -> bool:
-    """Whether it is something that is said at a conference."""
+    """Return whether a task is performed at a conference."""
     data = task.offer.data
     return task.event in _STEPS or hasattr(data, "ballot") or task.event == "nomination-submitted"
 
 
-def by_step(tasks: Iterable[Task], cycle: str, at: Sitting) -> Mapping[str, list[Task]]:
-    """The tasks that belong to the conference, by the step or the matter that they are about, each in its order."""
-    ahead = next_year(cycle, at.year + 1)
-    about = {one.ballot.ballot: matter.about for matter in at.matters for one in matter.ballots}
-    found: dict[str, list[Task]] = {}
-    settled = {matter.about for matter in at.matters if matter.is_settled}
-    is_called = at.conference is not None and at.conference.state != "closed"
+def by_step(tasks: Iterable[Task], cycle: str, view: Sitting) -> Mapping[str, list[Task]]:
+    """Group the conference's tasks by step or agenda item, in agenda order."""
+    ahead = next_year(cycle, view.year + 1)
+    about = {item.ballot.ballot: matter.about for matter in view.matters for item in matter.ballots}
+    grouped: dict[str, list[Task]] = {}
+    settled = {matter.about for matter in view.matters if matter.is_settled}
+    is_convened = view.conference is not None and view.conference.state != "closed"
     order = list(_STEPS)
-    for task in sorted(tasks, key=lambda one: order.index(one.event) if one.event in order else 0):
+    for task in sorted(
+        tasks, key=lambda item: order.index(item.event) if item.event in order else 0
+    ):
         data = task.offer.data
         over = task.event in _BEFORE_VOTING and getattr(data, "about", "") in settled
-        if over or (is_called and task.event == "conference-convened"):
+        if over or (is_convened and task.event == "conference-convened"):
             continue
         step = _STEPS.get(task.event) or about.get(getattr(data, "ballot", ""))
         step = step or getattr(data, "about", None)
         wanted = ahead if step == _NEXT_YEAR else cycle
         if step is not None and task.offer.subject == wanted:
-            found.setdefault(step, []).append(task)
-    return found
+            grouped.setdefault(step, []).append(task)
+    return grouped
 
 
 def keyless(registry: Registry, members: Iterable[str]) -> list[str]:
-    """Members that no key can sign for: they vote on paper or by hand alone, unless one is registered in time."""
+    """Return the members without an active signing key, which can vote only on paper or by show of hands."""
     signing = {
-        one.owner for one in registry.keys.values() if one.status == "active" and one.use == "sign"
+        key.owner for key in registry.keys.values() if key.status == "active" and key.use == "sign"
     }
     return [unit for unit in members if f"/units/{unit}" not in signing]
 
 
-def took_over(registry: Registry, at: Sitting, day: date) -> dict[str, str]:
-    """By unit of the counting board that has merged, the one that speaks in its place."""
-    board = () if at.conference is None else at.conference.board
-    found = {one["unit"]: heirs(registry, one["unit"], day) for one in board}
-    return {unit: some[0] for unit, some in found.items() if len(some) == 1 and some[0] != unit}
+def took_over(registry: Registry, view: Sitting, day: date) -> dict[str, str]:
+    """Map each merged unit on the counting board to the successor that acts for it."""
+    board = () if view.conference is None else view.conference.board
+    successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
+    return {
+        unit: units[0] for unit, units in successors.items() if len(units) == 1 and units[0] != unit
+    }
 
 
 def agree(counts: Sequence[Mapping[str, Any]]) -> bool:
-    """Whether two counts of a box say the same."""
-    told = [tuple(str(one[name]) for name in _FIGURES) for one in counts]
-    return len(set(told)) < len(told)
+    """Return whether two counts of a ballot box have the same figures."""
+    figures = [tuple(str(count[name]) for name in _FIGURES) for count in counts]
+    return len(set(figures)) < len(figures)
 
 
 def meeting_of(read: Reading, subject: str) -> str | None:
-    """The year whose conference is called or open, of the year that *subject* is and the one before."""
+    """Return the cycle with a conference in progress: *subject*, the previous year's cycle, or ``None``."""
     if "/" not in subject:
         return None
     year = int(subject.rpartition("/")[2])
     for cycle in (subject, next_year(subject, year - 1)):
-        if any(one.state != "closed" or one.minutes is None for one in conferences_of(read, cycle)):
+        if any(
+            conference.state != "closed" or conference.minutes is None
+            for conference in conferences_of(read, cycle)
+        ):
             return cycle
     return None
 
 
 def brief(names: Mapping[str, str]) -> dict[str, str]:
-    """Names without the words that all of them begin with, so that they can be written large."""
+    """Strip the leading words that all names share, so that the names fit in large type."""
     words = [name.split() for name in names.values()]
     shared = 0
-    while len(words) > 1 and all(len(one) > shared + 1 for one in words):
-        if len({one[shared] for one in words}) > 1:
+    while len(words) > 1 and all(len(parts) > shared + 1 for parts in words):
+        if len({parts[shared] for parts in words}) > 1:
             break
         shared += 1
     return {code: " ".join(name.split()[shared:]) for code, name in names.items()}
 
 
-def next_step(known: Mapping[str, list[Task]], at: Sitting) -> Task | None:
-    """What somebody has to do first: for the ballot that is open, else in the order of a conference."""
-    open_now = at.now.ballot.about if at.now and at.now.ballot.state == "open" else ""
-    matters = (one.about for one in at.matters)
+def next_step(tasks_by_step: Mapping[str, list[Task]], view: Sitting) -> Task | None:
+    """Return the next required task: one for the open ballot, or else the first in agenda order."""
+    open_now = view.now.ballot.about if view.now and view.now.ballot.state == "open" else ""
+    matters = (item.about for item in view.matters)
     order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")
     for step in (open_now, *order):
-        owed = [one for one in known.get(step, ()) if one.offer.owed]
+        owed = [item for item in tasks_by_step.get(step, ()) if item.offer.owed]
         if owed:
             return owed[0]
     return None

@@ -1,4 +1,4 @@
-"""The page of a conference: the same for the projector, for who presides, for each member's phone and for the counting board."""
+"""The conference page, shared by the projector, the presiding unit, members' phones and the counting board."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 
 
 def conference_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """The conference of every year, as each code sees it."""
+    """Return the routes of the conference page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         page = _Page(moments, renderer, live, language)
@@ -42,7 +42,7 @@ def conference_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> 
 
 
 class _Page(DeskPages):
-    """The page in one language."""
+    """The conference page's handler for one language."""
 
     def show(
         self,
@@ -50,13 +50,14 @@ class _Page(DeskPages):
         cycle: given.Cycle,
         if_none_match: Annotated[str | None, Header()] = None,
     ) -> Response:
-        """The conference as it stands; nothing new is answered in no time, since everybody asks every few seconds."""
+        """Render the conference, or return 304 if nothing changed, because every client polls every few seconds."""
         with self.moments.reading() as read:
             tag = f'"{self.live.newest().position}-{read.position}"'
             headers = {"etag": tag, "cache-control": "no-cache"}
-            # A proxy that compresses a page makes its tag a weak one.
+            # A compressing proxy turns the ETag into a weak one.
             if if_none_match is not None and if_none_match.removeprefix("W/") == tag:
-                # A browser takes an unchanged page's headers from this answer, the policy too.
+                # Browsers update the cached headers from a 304 response, including the content security
+                # policy.
                 return Response(
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
@@ -65,14 +66,14 @@ class _Page(DeskPages):
             authority, cluster, _ = cycle.split("/")
             registry = visit.ledger.registry(authority)
             members = registry.members(cluster, local_day(visit.now))
-            at = sitting(read, cycle, members)
-            known = by_step(visit.tasks(visit.now), cycle, at)
-            first = next_step(known, at)
+            view = sitting(read, cycle, members)
+            tasks_by_step = by_step(visit.tasks(visit.now), cycle, view)
+            first = next_step(tasks_by_step, view)
 
-            def called(task: Task) -> tuple[Task, str]:
+            def with_title(task: Task) -> tuple[Task, str]:
                 return task, title_of(task, visit.names(task))
 
-            made = self.page(
+            response = self.page(
                 "conference.html",
                 f"{ROOT}/{code}/hoi-nghi/{cycle}",
                 read,
@@ -80,17 +81,25 @@ class _Page(DeskPages):
                 cycle=cycle,
                 code=code,
                 of_year=of_year,
-                at=at,
+                at=view,
                 agree=agree,
                 keyless=keyless(registry, members),
-                took_over=took_over(registry, at, local_day(visit.now)),
+                took_over=took_over(registry, view, local_day(visit.now)),
                 brief=brief({unit: visit.speech.name(unit) for unit in members}),
-                steps={step: [called(one) for one in some] for step, some in known.items()},
-                first=None if first is None else called(first),
+                steps={
+                    step: [with_title(step_task) for step_task in step_tasks]
+                    for step, step_tasks in tasks_by_step.items()
+                },
+                first=None if first is None else with_title(first),
                 now=visit.now,
                 clock=next(
-                    (one for one in visit.tasks(visit.now) if one.event == "clock-advanced"), None
+                    (
+                        step_task
+                        for step_task in visit.tasks(visit.now)
+                        if step_task.event == "clock-advanced"
+                    ),
+                    None,
                 ),
             )
-        made.headers.update(headers)
-        return made
+        response.headers.update(headers)
+        return response

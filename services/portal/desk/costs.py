@@ -1,4 +1,4 @@
-"""What being late costs: the criteria whose points follow from the day of a report."""
+"""The points that a unit loses by submitting a report late."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ def costs(
     ledger: Ledger, task: Task, after: Iterable[Task]
 ) -> tuple[tuple[Criterion, Decimal], ...]:
     """
-    The criteria that a late report leaves below their maximum, with the points that are left.
+    Return the criteria that a late report leaves below their maximum, each with the remaining points.
 
-    They are read off the score sheet that the judge itself would offer *after* it.
+    The points come from the score sheet that the judge would propose among the tasks *after* the report.
     """
     data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV2) or rulebook is None:
@@ -29,9 +29,9 @@ def costs(
     lines = rulebook.scoring.lines
     return tuple(
         (line, mark.points)
-        for one in after
-        if isinstance(one.offer.data, u.ScoreSheetSubmittedV2) and one.offer.owed
-        for mark in one.offer.data.marks
+        for later_task in after
+        if isinstance(later_task.offer.data, u.ScoreSheetSubmittedV2) and later_task.offer.owed
+        for mark in later_task.offer.data.marks
         if (line := lines[mark.criterion]).ladder is not None
         and line.ladder.report == data.kind
         and mark.points < line.maximum

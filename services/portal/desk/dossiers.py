@@ -1,4 +1,4 @@
-"""From dossiers to awards as the authority's officer sees them: each unit's papers, what is missing, whose turn it is, and what comes next."""
+"""The authority officer's view of award dossiers: each unit's documents, missing items and next steps."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ STEPS: Final = {
     "award-revoked": "correction",
     "award-downgraded": "correction",
 }
-"""Where the officer finds what may be said of a year's awards."""
+"""The section of the officer's page that lists each award-related event type."""
 
 
 class Paper(NamedTuple):
-    """A paper of a dossier; without a hash it is still missing."""
+    """A document in a dossier; ``sha256`` is ``None`` while it is missing."""
 
     kind: str
     name: str
@@ -42,77 +42,88 @@ class Paper(NamedTuple):
 
 
 class File(NamedTuple):
-    """One unit that the cluster proposed: for what, its dossier with all papers, and the limit that runs now."""
+    """A unit proposed for awards, with its dossier and documents."""
 
     unit: str
     awards: tuple[Award, ...]
     dossier: Dossier | None
     papers: tuple[Paper, ...]
     unlike: tuple[str, ...] = ()
-    """Papers that most others have who are proposed for the same; asked where the authority has set no list."""
+    """Documents missing here that most dossiers for the same title contain; used if the authority has no checklist."""
 
     @property
     def now(self) -> Limit | None:
-        """The first limit that is not met yet."""
+        """The first deadline that has not been met."""
         limits = self.dossier.limits if self.dossier else ()
-        return next((one for one in limits if one.done is None), None)
+        return next((limit for limit in limits if limit.done is None), None)
 
     @property
     def lacks(self) -> tuple[Paper, ...]:
-        """What is missing of the authority's own list."""
-        return tuple(one for one in self.papers if one.sha256 is None)
+        """The documents on the authority's checklist that are missing."""
+        return tuple(paper for paper in self.papers if paper.sha256 is None)
 
 
 def files_of(
     read: Reading, cycle: str, now: datetime, required: u.DossierRequirementsSet | None
 ) -> tuple[File, ...]:
-    """Every unit that was proposed, in the order of the proposals."""
+    """Return a record for each unit proposed for an award, in proposal order."""
     awards: dict[str, list[Award]] = {}
-    for one in awards_of(read, cycle).rows:
-        awards.setdefault(one.unit, []).append(one)
-    known = {one.unit: one for one in dossiers_of(read, cycle, now)}
+    for item in awards_of(read, cycle).rows:
+        awards.setdefault(item.unit, []).append(item)
+    dossiers = {item.unit: item for item in dossiers_of(read, cycle, now)}
     files = [
-        File(unit, tuple(some), known.get(unit), _papers(some, known.get(unit), required))
-        for unit, some in awards.items()
+        File(
+            unit,
+            tuple(unit_awards),
+            dossiers.get(unit),
+            _list_documents(unit_awards, dossiers.get(unit), required),
+        )
+        for unit, unit_awards in awards.items()
     ]
-    return tuple(files if required else (one._replace(unlike=_unlike(one, files)) for one in files))
-
-
-def _unlike(file: File, files: Iterable[File]) -> tuple[str, ...]:
-    """What *file* has not, and more than half of the dossiers for the same title have."""
-    titles = {one.award for one in file.awards}
-    others = [
-        {paper.kind: paper.name for paper in one.papers}
-        for one in files
-        if one.dossier and one.unit != file.unit and titles & {award.award for award in one.awards}
-    ]
-    own = {one.kind for one in file.papers}
-    usual = {kind: name for one in others for kind, name in one.items() if kind not in own}
     return tuple(
-        name
-        for kind, name in usual.items()
-        if file.dossier and 2 * sum(kind in one for one in others) > len(others)
+        files
+        if required
+        else (item._replace(unlike=_missing_usual_documents(item, files)) for item in files)
     )
 
 
-def _papers(
+def _missing_usual_documents(file: File, files: Iterable[File]) -> tuple[str, ...]:
+    """Return the documents that *file* lacks but more than half of the other dossiers for its titles contain."""
+    titles = {item.award for item in file.awards}
+    others = [
+        {paper.kind: paper.name for paper in item.papers}
+        for item in files
+        if item.dossier
+        and item.unit != file.unit
+        and titles & {award.award for award in item.awards}
+    ]
+    own_kinds = {item.kind for item in file.papers}
+    usual = {kind: name for item in others for kind, name in item.items() if kind not in own_kinds}
+    return tuple(
+        name
+        for kind, name in usual.items()
+        if file.dossier and 2 * sum(kind in item for item in others) > len(others)
+    )
+
+
+def _list_documents(
     awards: Iterable[Award], dossier: Dossier | None, required: u.DossierRequirementsSet | None
 ) -> tuple[Paper, ...]:
     sent: list[dict[str, Any]] = [*dossier.documents, *dossier.added] if dossier else []
-    papers = [Paper(one["kind"], one["name"], one["sha256"]) for one in sent]
-    kinds = {one.kind for one in papers}
-    titles = (dossier and dossier.titles) or [one.award for one in awards]
-    asked = lacking(required.papers if required else (), titles, kinds)
-    missing = (Paper(one.kind, one.name_vi, None) for one in asked)
+    papers = [Paper(item["kind"], item["name"], item["sha256"]) for item in sent]
+    kinds = {item.kind for item in papers}
+    titles = (dossier and dossier.titles) or [item.award for item in awards]
+    absent = lacking(required.papers if required else (), titles, kinds)
+    missing = (Paper(item.kind, item.name_vi, None) for item in absent)
     return (*papers, *missing)
 
 
 def by_step(tasks: Iterable[Task], cycle: str) -> Mapping[str, list[Task]]:
-    """The tasks of *cycle* by where the officer finds them; those about a dossier by its unit."""
-    found: dict[str, list[Task]] = {}
-    for one in tasks:
-        step = STEPS.get(one.event) if one.offer.subject == cycle else None
+    """Group a cycle's tasks by section of the officer's page, and dossier tasks by unit."""
+    grouped: dict[str, list[Task]] = {}
+    for task in tasks:
+        step = STEPS.get(task.event) if task.offer.subject == cycle else None
         if step is not None:
-            place = getattr(one.offer.data, "unit", step) if step == "unit" else step
-            found.setdefault(place, []).append(one)
-    return found
+            section = getattr(task.offer.data, "unit", step) if step == "unit" else step
+            grouped.setdefault(section, []).append(task)
+    return grouped

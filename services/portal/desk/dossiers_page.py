@@ -1,4 +1,4 @@
-"""The page on which the authority's officer takes a year's proposals from their dossiers to the notice of the result."""
+"""The page on which the authority's officer processes award proposals, from dossier to result notice."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PATH: Final = "/{code}/ho-so/{authority}/{cluster}/{year}"
 
 
 def dossier_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """The dossiers of every year, under the desk of each code."""
+    """Return the routes of the officer's dossier page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
@@ -36,18 +36,18 @@ def dossier_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> API
 
 
 class _Pages(DeskPages):
-    """The page in one language."""
+    """The dossier page's handler for one language."""
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """Each unit's dossier with what may be done about it, then council, decision and notice."""
+        """Render each unit's dossier with its available actions, followed by the council, decision and notice steps."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             of_year = found(cycle_of(read, cycle), cycle)
             authority, _, year = cycle.split("/")
-            known = visit.tasks(visit.now)
+            open_tasks = visit.tasks(visit.now)
             steps = {
-                step: [(one, title_of(one, visit.names(one))) for one in some]
-                for step, some in by_step(known, cycle).items()
+                step: [(item, title_of(item, visit.names(item))) for item in step_tasks]
+                for step, step_tasks in by_step(open_tasks, cycle).items()
             }
             required = visit.ledger.registry(authority).papers.get(int(year))
             return self.page(
@@ -63,18 +63,19 @@ class _Pages(DeskPages):
                 required=required,
                 most_bytes=MOST_BYTES,
                 signatures=signatures_of(read, cycle),
-                sent=lambda unit: [one._asdict() for one in sent_by(read, cycle, unit)],
+                sent=lambda unit: [item._asdict() for item in sent_by(read, cycle, unit)],
                 listing=next(
                     (
-                        one
-                        for one in known
-                        if one.event == "dossier-requirements-set"
-                        and dict(one.offer.data)["year"] == int(year)
+                        item
+                        for item in open_tasks
+                        if item.event == "dossier-requirements-set"
+                        and dict(item.offer.data)["year"] == int(year)
                     ),
                     None,
                 ),
                 steps=steps,
                 together=next(
-                    (one for one in groups(known) if one.name == f"award-decided.{year}"), None
+                    (item for item in groups(open_tasks) if item.name == f"award-decided.{year}"),
+                    None,
                 ),
             )

@@ -1,4 +1,4 @@
-"""What the judges take and a person may not have meant: it is said before anybody signs, and may be signed all the same."""
+"""Warnings shown before signing an event that is valid but possibly unintended. They never block signing."""
 
 from __future__ import annotations
 
@@ -31,21 +31,23 @@ def doubts(
     speech: Speech,
     at: datetime,
 ) -> Iterator[str]:
-    """Sentences on a conference opened early, a protest for fewer points, a report's missing parts, and files never chosen."""
+    """Yield warnings about an early conference, a protest that gains no points, an incomplete report or missing files."""
     if convened := context.get("convened"):
         starts = convened["resumes"] or convened["starts"]
         if local_day(at) < local_day(parse_instant(starts)):
-            said = speech.t("Chưa đến ngày họp", "It is not the day of the conference yet")
-            yield f"{said} ({speech.moment(starts)})."
+            message = speech.t("Chưa đến ngày họp", "It is not the day of the conference yet")
+            yield f"{message} ({speech.moment(starts)})."
     score, claimed = context.get("score"), event.data.get("claimed")
     if score and claimed and score.points and Decimal(claimed) <= Decimal(score.points):
-        said = speech.t("Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now")
-        yield f"{said} ({speech.points(score.points)})."
+        message = speech.t(
+            "Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now"
+        )
+        yield f"{message} ({speech.points(score.points)})."
     if event.type.split(".")[2] in _REPORTS:
-        for name, words in _CONTENT.items():
+        for name, translations in _CONTENT.items():
             if not event.data.get(name):
-                yield speech.t(*words)
+                yield speech.t(*translations)
     for field in (name.removeprefix(NAMED) for name in typed if name.startswith(NAMED)):
         if names := "; ".join(files_to_choose(typed, field)):
-            said = speech.t("còn thiếu tệp", "a file is still missing")
-            yield f"{labels.get(field, '')} – {said}: {names}".removeprefix(" – ")
+            message = speech.t("còn thiếu tệp", "a file is still missing")
+            yield f"{labels.get(field, '')} – {message}: {names}".removeprefix(" – ")

@@ -1,4 +1,4 @@
-"""What a department, or the authority, has to do now and may do: what the judges themselves would take from it."""
+"""The required and optional tasks of a unit or authority, derived from the events that the judges would accept."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from thidua.deciding.offers import Offer
 
 SOON: Final = timedelta(days=7)
-"""What is owed within this time is urgent."""
+"""A required task is urgent if it is due within this period."""
 ELSEWHERE: Final = frozenset(
     {
         "key-registered", "key-rotated", "key-revoked", "delegate-appointed", "personal-data-erased",
@@ -28,15 +28,15 @@ ELSEWHERE: Final = frozenset(
         "key-share-destroyed", "judge-activated", "log-restored", "clock-corrected",
     }
 )  # fmt: skip
-"""What needs secrets or an operator: keys have a page of their own, secret votes too, the rest are commands."""
+"""Event types that are not listed as tasks: keys and secret votes have their own pages, the rest are operator commands."""
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
     """
-    One thing that somebody may say now, with a name that stays the same until it is said.
+    An event that a source may submit now, with a name that stays stable until it is submitted.
 
-    ``until`` is the moment at which its time is over, ``None`` where nothing sets a limit.
+    ``until`` is the deadline, or ``None`` if there is none.
     """
 
     name: str
@@ -46,47 +46,47 @@ class Task:
 
     @property
     def event(self) -> str:
-        """The event's word, such as ``pledge-signed``."""
+        """The short name of the event type, such as ``pledge-signed``."""
         return self.offer.data.word()
 
     @property
     def last_day(self) -> date | None:
-        """The last whole day on which it may be said; ``None`` where an hour ends it, or nothing does."""
+        """The last full day for submission; ``None`` if the deadline is a time of day or there is none."""
         return duties.last_day(self.offer.due)
 
     def is_late(self, now: datetime) -> bool:
-        """Whether its time is over."""
+        """Return whether the deadline has passed."""
         return self.until is not None and self.until <= now
 
     def is_urgent(self, now: datetime) -> bool:
-        """Whether it is owed and its time is over or nearly so."""
+        """Return whether the task is required and its deadline is near or past."""
         return self.offer.owed and self.until is not None and self.until - SOON <= now
 
 
 def source_of(ledger: Ledger, code: str) -> str | None:
-    """The source that a code speaks as; ``None`` for a code that nobody has."""
+    """Return the event source of a unit or authority code, or ``None`` if the code is unknown."""
     return duties.source_of(next(iter(ledger.folds.values())), code)
 
 
 def tasks(ledger: Ledger, source: str, at: datetime) -> tuple[Task, ...]:
-    """Everything that *source* may say *at* a moment, what is owed first and by its limit."""
+    """Return the tasks available to *source* at a given time, required tasks first and ordered by deadline."""
     offers = duties.everything(ledger.folds.values(), source, at)
     return tuple(
-        Task(_name(one), source, one, duties.over_at(one.due))
+        Task(_task_name(variant), source, variant, duties.over_at(variant.due))
         for offer in with_plans_anew(ledger, source, offers, at)
         if offer.data.word() not in ELSEWHERE
-        for one in by_matter(ledger, offer)
+        for variant in by_matter(ledger, offer)
     )
 
 
 def opened_by(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
-    """What somebody may do after an event and could not before it."""
-    known = {one.name for one in before}
-    return tuple(one for one in after if one.name not in known)
+    """Return the tasks that are available after an event but were not before it."""
+    earlier_names = {task.name for task in before}
+    return tuple(task for task in after if task.name not in earlier_names)
 
 
-def _name(offer: Offer) -> str:
-    """The event's word and a few letters that tell it from others of its type."""
-    known = (f"{name}={value}" for name, value in offer.data if name not in offer.asked)
-    digest = hashlib.sha256("\0".join((offer.subject, *known)).encode()).hexdigest()
+def _task_name(offer: Offer) -> str:
+    """Return a task name made of the event type and a short hash of the subject and fixed fields."""
+    fixed_fields = (f"{name}={value}" for name, value in offer.data if name not in offer.asked)
+    digest = hashlib.sha256("\0".join((offer.subject, *fixed_fields)).encode()).hexdigest()
     return f"{offer.data.word()}.{digest[:8]}"

@@ -1,7 +1,8 @@
 """
-The judges' states of a long log without reading all of it: the registries at once, a cycle when somebody asks for it.
+Lazy loading of the judges' states from a long log: registries are loaded at once, cycles on first use.
 
-The read models only say where a subject's entries stand. What they say is read in the sealed archive.
+The read models supply only the positions of a subject's entries. The entries are read from the sealed
+archive.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class EarlierYears:
-    """The log up to the position of *index*. Any thread may ask; each cycle is read once, for all judges."""
+    """A thread-safe, lazy view of the log up to the position of *index*; each cycle is read once for all judges."""
 
     def __init__(
         self, judges: Sequence[Judge[Any]], files: TileFolder, index: SubjectIndex
@@ -37,26 +38,26 @@ class EarlierYears:
             for subject in touched(event)[1:]:
                 self._from_elsewhere.setdefault(subject, []).append(position)
         subjects = {*index.under, *self._from_elsewhere}
-        self.cycles = frozenset(one for one in subjects if "/" in one)
+        self.cycles = frozenset(name for name in subjects if "/" in name)
         self._registries = subjects - self.cycles
-        self._read: dict[str, dict[str, Any]] = {}
-        self._one = threading.Lock()
+        self._loaded: dict[str, dict[str, Any]] = {}
+        self._lock = threading.Lock()
 
     def folds(self) -> dict[str, Folded[Any]]:
-        """Every judge's state by service, from which later entries go on."""
-        folds = [Folded(one, earlier=_Cycles(self, one.service)) for one in self._judges]
+        """Return each judge's state by service, ready for later entries to be applied."""
+        folds = [Folded(judge, earlier=_Cycles(self, judge.service)) for judge in self._judges]
         self._fold(folds, self._registries)
         return {fold.judge.service: fold for fold in folds}
 
     def states(self, cycle: str) -> dict[str, Any]:
-        """The states of one of ``cycles``, by service."""
-        if cycle not in self._read:
-            with self._one:
-                if cycle not in self._read:
+        """Return a cycle's state by service, reading it from the archive on first use."""
+        if cycle not in self._loaded:
+            with self._lock:
+                if cycle not in self._loaded:
                     folds = [Folded(judge) for judge in self._judges]
                     self._fold(folds, {cycle})
-                    self._read[cycle] = {one.judge.service: one.cycle(cycle) for one in folds}
-        return self._read[cycle]
+                    self._loaded[cycle] = {fold.judge.service: fold.cycle(cycle) for fold in folds}
+        return self._loaded[cycle]
 
     def _fold(self, folds: Sequence[Folded[Any]], subjects: set[str]) -> None:
         positions = {
@@ -72,14 +73,16 @@ class EarlierYears:
                     fold.apply(event, subjects)
 
     def _events(self, positions: Iterable[int]) -> Iterator[tuple[int, Event]]:
-        for number, together in groupby(sorted(positions), lambda at: (at - 1) // WIDTH):
+        for number, bundle_positions in groupby(
+            sorted(positions), lambda position: (position - 1) // WIDTH
+        ):
             bundle = self._files.bundle(number)
-            for at in together:
-                yield at, recorded_event(read_entry(at, bundle[(at - 1) % WIDTH]))
+            for position in bundle_positions:
+                yield position, recorded_event(read_entry(position, bundle[(position - 1) % WIDTH]))
 
 
 class _Cycles(Mapping[str, Any]):
-    """One service's states of the cycles."""
+    """A lazy mapping from cycle to one service's state."""
 
     def __init__(self, years: EarlierYears, service: str) -> None:
         self._years, self._service = years, service

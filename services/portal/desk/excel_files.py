@@ -1,4 +1,4 @@
-"""A workbook that a browser sends: bounded in size and time, read on the server, and given back; nothing is stored."""
+"""Workbook uploads: limited in size and time, parsed on the server and never stored."""
 
 from __future__ import annotations
 
@@ -21,63 +21,65 @@ if TYPE_CHECKING:
 
 XLSX: Final = MEDIA["xlsx"]
 ACCEPTED: Final = ".xlsx,.xls,.ods,.csv"
-"""The names of files that a page offers to choose."""
+"""The file extensions that the upload field accepts."""
 FIELD: Final = "tep"
-"""What a page's form sends the file under."""
-_ROOM: Final = 20_000
-"""What a form's other parts and borders may take beside the file."""
-_SECONDS: Final = 60
-_AT_ONCE: Final = 2
+"""The name of the form field that carries the file."""
+_MULTIPART_OVERHEAD: Final = 20_000
+"""The bytes allowed for multipart boundaries and other fields, in addition to the file."""
+_UPLOAD_TIMEOUT_SECONDS: Final = 60
+_MAX_CONCURRENT_READS: Final = 2
 STATUS: Final = {SheetCode.FILE_TOO_LARGE: 413, SheetCode.FILE_NOT_XLSX: 400}
 
 
 class WorkbookReader:
-    """Reads workbooks for pages, few at a time: each takes memory and a processor."""
+    """A reader of uploaded workbooks that limits concurrency, because parsing uses much memory and CPU."""
 
     def __init__(self) -> None:
-        self._busy = asyncio.Semaphore(_AT_ONCE)
+        self._busy = asyncio.Semaphore(_MAX_CONCURRENT_READS)
 
     async def read(self, request: Request, check: Callable[[bytes], Report]) -> Report:
-        """The report on the file in *request*; raises WorkbookError when none came whole and in time."""
+        """Return the validation report for the uploaded file; raise WorkbookError if the upload is missing or times out."""
         try:
-            async with asyncio.timeout(_SECONDS):
-                raw = await _file(request)
+            async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
+                raw = await _read_upload(request)
         except TimeoutError:
-            raise WorkbookError(SheetCode.FILE_DAMAGED, "", f"> {_SECONDS} s") from None
+            raise WorkbookError(
+                SheetCode.FILE_DAMAGED, "", f"> {_UPLOAD_TIMEOUT_SECONDS} s"
+            ) from None
         if raw is None:
             raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED.replace(",", ", "))
         async with self._busy:
             return await asyncio.to_thread(check, raw)
 
 
-async def _file(request: Request) -> bytes | None:
-    """The file that was sent; ``None`` when there is none."""
+async def _read_upload(request: Request) -> bytes | None:
+    """Return the uploaded file's content, or ``None`` if there is no file."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
-        if len(body) > MAX_FILE + _ROOM:
+        if len(body) > MAX_FILE + _MULTIPART_OVERHEAD:
             raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte")
     sent = False
 
     async def receive() -> dict[str, Any]:
         nonlocal sent
-        said = b"" if sent else bytes(body)
+        data = b"" if sent else bytes(body)
         sent = True
-        return {"type": "http.request", "body": said, "more_body": False}
+        return {"type": "http.request", "body": data, "more_body": False}
 
     try:
         async with Request(request.scope, receive).form(max_files=1, max_fields=4) as form:
-            given = form.get(FIELD)
-            if not isinstance(given, UploadFile):
+            upload = form.get(FIELD)
+            if not isinstance(upload, UploadFile):
                 return None
-            return await given.read()
+            return await upload.read()
     except (MultiPartException, KeyError, ValueError):
         return None
 
 
 def marked_file(report: Report) -> str | None:
-    """The user's workbook with its faults beside the rows, as an address that holds the file itself."""
-    from thidua.excel.marking import marked  # noqa: PLC0415 - a start needs no Excel
+    """Return a data URL of the user's workbook with errors noted beside the rows."""
+    from thidua.excel.marking import marked  # noqa: PLC0415 - keeps Excel libraries out of startup
 
     try:
         book = marked(report)
@@ -87,5 +89,5 @@ def marked_file(report: Report) -> str | None:
 
 
 def held(media: str, content: bytes) -> str:
-    """An address that holds *content* itself, as nothing is kept here."""
+    """Return a data URL that embeds *content*, because the server stores nothing."""
     return f"data:{media};base64,{base64.b64encode(content).decode()}"

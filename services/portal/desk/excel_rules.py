@@ -1,4 +1,4 @@
-"""What an Excel form of a year is made from, out of the read models."""
+"""The rules that define a cycle's Excel forms, loaded from the read models."""
 
 from __future__ import annotations
 
@@ -19,43 +19,44 @@ if TYPE_CHECKING:
 
 
 def form_rules(read: Reading, kind: Kind, cycle: str) -> Rules | None:
-    """What a form of the cycle is made from, out of the read models; ``None`` while it is not decided."""
-    one = cycle_of(read, cycle)
-    if one is None or not one.opened:
+    """Return the rules for one kind of Excel form, or ``None`` if the cycle has not adopted them yet."""
+    summary = cycle_of(read, cycle)
+    if summary is None or not summary.opened:
         return None
-    book, drafted, named = rulebook(read, cycle), pledge(read, cycle), names(read)
-    # A cycle may be opened in the year before it.
-    day = max(parse_instant(one.opened).astimezone(LOCAL).date(), date(one.year, 1, 1))
-    units = members(read, one.authority, one.cluster, day)
+    book, drafted, unit_names = rulebook(read, cycle), pledge(read, cycle), names(read)
+    # A cycle may be opened before its year starts.
+    day = max(parse_instant(summary.opened).astimezone(LOCAL).date(), date(summary.year, 1, 1))
+    units = members(read, summary.authority, summary.cluster, day)
     try:
         return rules_of(
             kind,
             cycle,
             rulebook=book.rules if book else None,
-            regulation=regulation(read, one.authority, one.year),
-            pledge=_draft(drafted) if drafted else None,
+            regulation=regulation(read, summary.authority, summary.year),
+            pledge=_pledge_as_event(drafted) if drafted else None,
             revised={},
             units=tuple(
-                Named(code=code, name=named.short(code), full=named.full(code)) for code in units
+                Named(code=code, name=unit_names.short(code), full=unit_names.full(code))
+                for code in units
             ),
         )
     except RulesMissingError:
         return None
 
 
-def _draft(drafted: Pledge) -> p.PledgeDraftedV2 | None:
+def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV2 | None:
     if not drafted.targets:
         return None
     targets = [
         {
-            "target": one.target,
-            "name_vi": one.name_vi,
-            "measure": one.measure,
-            "value": one.value,
-            "sense": one.sense,
-            "of": one.of,
+            "target": target.target,
+            "name_vi": target.name_vi,
+            "measure": target.measure,
+            "value": target.value,
+            "sense": target.sense,
+            "of": target.of,
         }
-        for one in drafted.targets
+        for target in drafted.targets
     ]
     document = {"version": drafted.version, "theme": drafted.theme, "text": drafted.text}
     return p.PledgeDraftedV2.model_validate_json(json.dumps({**document, "targets": targets}))

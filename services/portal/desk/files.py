@@ -1,4 +1,4 @@
-"""The desk's scripts: few, the same bytes for every visitor, and from nowhere else."""
+"""The routes that serve the desk's scripts, which are self-hosted and identical for every visitor."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ STATIC: Final = Path(__file__).parent / "static"
 
 
 def desk_files(root: str) -> APIRouter:
-    """The scripts under ``tep/``: the desk's own and those that all pages share, where they load each other."""
+    """Return routes that serve the desk's scripts and the shared ones from ``tep/``, so that they can import each other."""
     routes = APIRouter()
-    own = {path.name: path.read_bytes() for path in sorted(STATIC.glob("*.js"))}
-    known = {**{name: script(name) for name in FILES}, **own}
+    desk_scripts = {path.name: path.read_bytes() for path in sorted(STATIC.glob("*.js"))}
+    scripts = {**{name: script(name) for name in FILES}, **desk_scripts}
 
-    # Under a number a browser asks anew for what it remembers as lost.
+    # The numbered path lets a browser retry a module whose failed load it has cached.
     @routes.get(f"{root}/tep/{{turn:int}}/{{name}}")
     @routes.get(f"{root}/tep/{{name}}")
     def file(name: str) -> Response:
         headers = {"cache-control": "no-cache", "x-content-type-options": "nosniff"}
-        return Response(found(known.get(name), name), media_type=MEDIA_TYPE, headers=headers)
+        return Response(found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers)
 
     return routes

@@ -1,4 +1,4 @@
-"""A form that was sent in: read, held to the contract, tried by the judge, and ready to be signed; or what to mend at which field."""
+"""Form validation: parse the input, check it against the event contract and dry-run it through the judge."""
 
 from __future__ import annotations
 
@@ -24,24 +24,24 @@ if TYPE_CHECKING:
     from services.portal.desk.typed import Typed
     from thidua.deciding import Refused
 
-_POINTING: Final = ("criterion", "target", "title", "unit")
-"""Facts of a refusal that say in which line of a table the fault is."""
-_AT_POINTS: Final = "points"
-_NUMBER: Final = (
+_ROW_IDENTIFYING_FACTS: Final = ("criterion", "target", "title", "unit")
+"""The refusal facts that identify the table row containing the error."""
+_POINTS_FIELD: Final = "points"
+_NUMBER_REQUIRED: Final = (
     "Cần một số, nhiều nhất hai chữ số thập phân, ví dụ 12,5.",
     "A number is needed, with at most two decimals, such as 12.5.",
 )
-_MOST_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 2000
-"""What is left of a signed event for what people write."""
+_MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 2000
+"""The bytes of a signed event that remain for user input."""
 _TOO_LONG: Final = (
     "Văn bản dài quá mức sổ nhận, và chỗ này dài nhất. Hãy rút ngắn, hoặc đưa vào tệp đính kèm.",
-    "All of it is longer than the log takes, and this is the longest part. Shorten it, or attach it as a file.",
+    "The event exceeds the log's size limit, and this is its longest field. Shorten it, or attach it as a file.",
 )
 _MISSING: Final = ("Cần điền mục này.", "This has to be filled in.")
 
 
 class Ready(NamedTuple):
-    """An event as it will be signed, but for what the key adds; ``data`` is in the contract's own order."""
+    """An event ready for signing, without the fields that the signer adds; ``data`` is in contract order."""
 
     type: str
     subject: str
@@ -51,10 +51,10 @@ class Ready(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Filled:
     """
-    What came of a form.
+    The result of validating a submitted form.
 
-    ``event`` is there when its form is right, ``tried`` then says what the judge makes of it. ``faults`` are by
-    field; a refusal without a field of its own stands in ``tried`` alone.
+    ``event`` is set if schema validation passed, and ``tried`` then holds the judge's dry-run result.
+    ``faults`` lists errors by field; a refusal appears only in ``tried``.
     """
 
     event: Ready | None = None
@@ -63,98 +63,108 @@ class Filled:
 
     @property
     def refused(self) -> Refused | None:
-        """Why the judge would refuse it."""
+        """The refusal that the judge would issue, if any."""
         return self.tried.refused if self.tried else None
 
 
 def asked_shapes(task: Task) -> tuple[Shape, ...]:
-    """What a person has to give for a task."""
+    """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
-    return tuple(one for one in shapes_of(type(task.offer.data)) if one.name in asked)
+    return tuple(shape for shape in shapes_of(type(task.offer.data)) if shape.name in asked)
 
 
 def fill(ledger: Ledger, task: Task, typed: Typed, at: datetime) -> Filled:
-    """Read what was typed for *task*, and try it as it would be judged *at* a moment."""
+    """Parse and validate the form input for *task*, then dry-run the event at the given time."""
     read = read_typed(asked_shapes(task), typed)
     offered = task.offer.data
-    known = {
+    fixed = {
         name: value
         for name, value in offered.model_dump(mode="json", exclude_none=True).items()
         if name not in task.offer.asked and name in offered.model_fields_set
     }
-    given = {**known, **_left_empty(task), **read.data}
-    data = {name: given[name] for name in type(offered).model_fields if name in given}
+    merged = {**fixed, **_empty_tables(task), **read.data}
+    data = {name: merged[name] for name in type(offered).model_fields if name in merged}
     event = Ready(offered.TYPE, task.offer.subject, data)
-    faults = [*read.faults, *_left_out(task, read)]
-    wrong = {fault.field for fault in faults}
+    faults = [*read.faults, *_blank_row_errors(task, read)]
+    invalid_fields = {fault.field for fault in faults}
     for fault in form_faults(event._asdict()):
-        said = _said(fault, read)
-        if said.field not in wrong:
-            faults.append(said)
-            wrong.add(said.field)
+        field_error = _to_field_error(fault, read)
+        if field_error.field not in invalid_fields:
+            faults.append(field_error)
+            invalid_fields.add(field_error.field)
     if faults:
-        # A table whose lines are wrong is no table to the contract; the lines say what to mend.
-        inside = tuple(fault.field for fault in faults)
-        own = (one for one in faults if not any(it.startswith(f"{one.field}/") for it in inside))
-        return Filled(faults=tuple(own))
+        # Invalid rows also invalidate their table; report only the more specific row errors.
+        error_fields = tuple(fault.field for fault in faults)
+        specific = (
+            error
+            for error in faults
+            if not any(path.startswith(f"{error.field}/") for path in error_fields)
+        )
+        return Filled(faults=tuple(specific))
     payload = json.dumps({"data": data}, ensure_ascii=False).encode()
-    if len(payload) > _MOST_BYTES:
+    if len(payload) > _MAX_PAYLOAD_BYTES:
         longest = max(typed, key=lambda name: sum(map(len, typed[name])))
         return Filled(faults=(FieldFault(longest, *_TOO_LONG),))
     parsed = CONTRACTS[event.type].parse(payload)
-    # The contract writes figures in one way: the log's own.
+    # Serialise through the contract, which writes numbers in the log's canonical format.
     data = parsed.model_dump(mode="json", exclude_unset=True)
     tried = try_event(ledger, task.source, event.subject, parsed, at)
     if tried.refused is not None and tried.refused.code is Code.REWARD_MISMATCH:
-        # Nobody writes the sum: it follows from the day of the decision, and the judge has just said it.
+        # The user does not enter the reward: it depends on the decision date, and the refusal reports the
+        # amount.
         data["reward"] = tried.refused.facts["expected"]
         parsed = parsed.model_copy(update={"reward": data["reward"]})
         tried = try_event(ledger, task.source, event.subject, parsed, at)
     return Filled(event._replace(data=data), tried)
 
 
-def _left_empty(task: Task) -> dict[str, list[Any]]:
-    """Tables that have to be said and may be without a line, as where a cross-check changes nothing."""
-    known = type(task.offer.data).model_fields
-    tables = (one.name for one in asked_shapes(task) if one.kind == "rows" and one.required)
+def _empty_tables(task: Task) -> dict[str, list[Any]]:
+    """Return empty defaults for required tables that may have no rows, such as a cross-check without changes."""
+    model_fields = type(task.offer.data).model_fields
+    tables = (shape.name for shape in asked_shapes(task) if shape.kind == "rows" and shape.required)
     return {
         name: []
         for name in tables
-        if not any(getattr(bound, "min_length", 0) for bound in known[name].metadata)
+        if not any(getattr(bound, "min_length", 0) for bound in model_fields[name].metadata)
     }
 
 
 def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
-    """The field of *data* that a refusal is about; ``None`` where it is about the whole."""
+    """Return the form field that a refusal concerns, or ``None`` if it concerns the whole event."""
     facts = refused.facts
     for name, value in data.items():
-        for place, row in enumerate(value if isinstance(value, list) else ()):
+        for index, row in enumerate(value if isinstance(value, list) else ()):
             if isinstance(row, dict) and any(
-                known in row and row[known] == facts.get(known) for known in _POINTING
+                fact in row and row[fact] == facts.get(fact) for fact in _ROW_IDENTIFYING_FACTS
             ):
-                member = "evidence" if refused.code is Code.EVIDENCE_MISSING else _AT_POINTS
-                return f"{name}/{place}/{member}" if _AT_POINTS in row else f"{name}/{place}"
+                column = "evidence" if refused.code is Code.EVIDENCE_MISSING else _POINTS_FIELD
+                return f"{name}/{index}/{column}" if _POINTS_FIELD in row else f"{name}/{index}"
     given = facts.get("given")
     return next((name for name, value in data.items() if value == given), None)
 
 
-def _left_out(task: Task, read: Read) -> Iterator[FieldFault]:
-    """Lines of a table that were left blank, each at its first field: of a count, where nothing is not nought."""
+def _blank_row_errors(task: Task, read: Read) -> Iterator[FieldFault]:
+    """Yield an error at the first field of each blank row in a required table, because a blank count is not zero."""
     offered = dict(task.offer.data)
-    for one in asked_shapes(task):
-        if one.kind != "keyed" or not one.required or one.item is None or not one.item.parts:
+    for shape in asked_shapes(task):
+        if (
+            shape.kind != "keyed"
+            or not shape.required
+            or shape.item is None
+            or not shape.item.parts
+        ):
             continue
-        said = read.data.get(one.name, {})
-        for key in offered[one.name]:
-            if key not in said:
-                yield FieldFault(f"{one.name}/{key}/{one.item.parts[0].name}", *_MISSING)
+        entered = read.data.get(shape.name, {})
+        for key in offered[shape.name]:
+            if key not in entered:
+                yield FieldFault(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)
 
 
-def _said(fault: FormFault, read: Read) -> FieldFault:
-    """A fault of the contract as the form says it: at its field, without patterns."""
+def _to_field_error(fault: FormFault, read: Read) -> FieldFault:
+    """Convert a schema validation error to a readable error on a form field."""
     name = read.field(fault.path.removeprefix("/data"))
     if fault.given == "-":
         return FieldFault(name, *_MISSING)
-    if name.rpartition("/")[2] in {_AT_POINTS, "value", "claimed", "women_percent"}:
-        return FieldFault(name, *_NUMBER)
+    if name.rpartition("/")[2] in {_POINTS_FIELD, "value", "claimed", "women_percent"}:
+        return FieldFault(name, *_NUMBER_REQUIRED)
     return FieldFault(name, f"{fault.vi[:1].upper()}{fault.vi[1:]}.", f"{fault.en}.")

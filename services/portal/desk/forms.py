@@ -1,4 +1,4 @@
-"""A form as its page shows it: fields with their words, what was typed, the names to choose from, and the faults at each."""
+"""The view model of a form: its fields with their labels, input, choices and errors."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ if TYPE_CHECKING:
     from services.portal.desk.typed import Typed
 
 SPARE_ROWS: Final = 3
-"""Empty lines under what was written in a table, so that it works without any script."""
+"""The number of blank rows added to a table, so that the form works without JavaScript."""
 SHORT_LIST: Final = 7
-"""Up to so many names are shown at once; more are chosen from a list."""
-_WORDS: Final = frozenset({"line", "text", "lines"})
-"""Kinds in which people write words of their own."""
+"""The maximum number of choices shown as radio buttons; longer lists use a drop-down."""
+_FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
+"""The field kinds that accept free text."""
 
 
 @dataclass(frozen=True, slots=True)
 class Option:
-    """One thing to choose."""
+    """A choice in a drop-down, radio group or checkbox list."""
 
     value: str
     name: str
@@ -33,9 +33,9 @@ class Option:
 @dataclass(frozen=True, slots=True)
 class Field:
     """
-    One field. ``name`` is what the browser sends it under, ``kind`` how it is shown.
+    A form field; ``name`` is its HTML name and ``kind`` selects its widget.
 
-    ``rows`` are the lines of a table, each with its heading and its fields under the labels of ``heads``.
+    For a table, ``rows`` holds each row's heading and cells, and ``heads`` holds the column labels.
     """
 
     name: str
@@ -46,7 +46,7 @@ class Field:
     given: bool = False
     typed: tuple[str, ...] = ()
     named: tuple[str, ...] = ()
-    """Files that are still to be chosen here."""
+    """The names of files that still have to be attached to this field."""
     fault: str = ""
     options: tuple[Option, ...] = ()
     parts: tuple[Field, ...] = ()
@@ -55,47 +55,49 @@ class Field:
 
     @property
     def text(self) -> str:
-        """What was typed, as one text."""
+        """The field's input, joined into one string."""
         return "\n".join(self.typed)
 
     @property
     def grows(self) -> bool:
-        """Whether lines can be added: not where each thing has its line already."""
+        """Whether rows can be added, which is not so for a table with one fixed row per item."""
         return self.kind == "rows" and not (self.rows and self.rows[-1][0])
 
     @property
     def is_filled(self) -> bool:
-        """Whether something is written in it or in a part of it."""
-        return any(text.strip() for text in self.typed) or any(one.is_filled for one in self._inner)
+        """Whether this field or a nested field has input."""
+        return any(text.strip() for text in self.typed) or any(
+            child.is_filled for child in self._children
+        )
 
     @property
     def writes(self) -> bool:
-        """Whether somebody can write words of their own in it or in a part of it."""
-        return self.kind in _WORDS or any(one.writes for one in self._inner)
+        """Whether this field or a nested field accepts free text."""
+        return self.kind in _FREE_TEXT_KINDS or any(child.writes for child in self._children)
 
     @property
     def is_wrong(self) -> bool:
-        """Whether something is to be mended in it or in a part of it."""
-        return bool(self.fault) or any(one.is_wrong for one in self._inner)
+        """Whether this field or a nested field has an error."""
+        return bool(self.fault) or any(child.is_wrong for child in self._children)
 
     @property
-    def _inner(self) -> tuple[Field, ...]:
-        return (*self.parts, *(one for _, cells in self.rows for one in cells))
+    def _children(self) -> tuple[Field, ...]:
+        return (*self.parts, *(child for _, cells in self.rows for child in cells))
 
     @property
     def id(self) -> str:
-        """The field's name as an address inside the page."""
+        """The field's HTML ``id``."""
         return f"o-{self.name.replace('/', '-')}"
 
 
 @dataclass(frozen=True, slots=True)
 class FormWriter:
     """
-    Puts shapes and what was typed into fields.
+    A builder of form fields from field specifications and user input.
 
-    *names* gives the things of a kind by code, *word* what a code of a kind is called, *heading* a thing's name where
-    it heads a line; members in *idle* are not asked for this year. *notes* say at a field what is known of this one;
-    *more* is the table that is to have more lines.
+    *names* returns the choices of a kind by code, *word* the label of a code, and *heading* a row's heading.
+    Fields in *idle* are unused this year and hidden. *notes* holds extra help by field, and *more* names the
+    table to add rows to.
     """
 
     english: bool
@@ -109,21 +111,21 @@ class FormWriter:
     notes: Mapping[str, str] = field(default_factory=dict)
     more: str = ""
     own: Callable[[str], str] = str
-    """Our Vietnamese words in the terms of the cluster."""
+    """A function that rewrites a Vietnamese label in the cluster's own terminology."""
 
     def fields(self, shapes: Sequence[Shape], at: str = "") -> tuple[Field, ...]:
-        """The fields of the members under a place of the event."""
-        made = (self.field(one, at + one.name) for one in shapes if one.kind != "secret")
-        # Without a single key there is nothing to ask for.
-        return tuple(one for one in made if one.kind != "keyed" or one.rows)
+        """Return the form fields for *shapes*, with names prefixed by the path *at*."""
+        built = (self.field(entry, at + entry.name) for entry in shapes if entry.kind != "secret")
+        # Omit a keyed table that has no keys.
+        return tuple(entry for entry in built if entry.kind != "keyed" or entry.rows)
 
     def field(self, shape: Shape, at: str) -> Field:
-        """One field with what was typed in it."""
+        """Return one form field, populated with its input."""
         words = shape.words
         help_ = words.help_en if self.english else self.own(words.help_vi)
-        made = Field(
+        built = Field(
             name=at,
-            kind=self._shown_as(shape),
+            kind=self._widget_kind(shape),
             label=words.en if self.english else self.own(words.vi),
             help=" ".join(filter(None, (help_, self.notes.get(at)))),
             required=shape.required,
@@ -134,80 +136,84 @@ class FormWriter:
         )
         match shape.kind:
             case "choice" | "picks":
-                return replace(made, options=self._options(shape, made.typed))
+                return replace(built, options=self._options(shape, built.typed))
             case "group" if _is_table(shape):
-                return self._lines(made, shape)
+                return self._group_as_table(built, shape)
             case "group":
-                return replace(made, parts=self.fields(shape.parts, f"{at}/"))
+                return replace(built, parts=self.fields(shape.parts, f"{at}/"))
             case "rows":
-                return self._table(made, shape)
+                return self._table(built, shape)
             case "keyed" if shape.item is not None:
-                return self._keyed(made, shape, shape.item)
+                return self._keyed_table(built, shape, shape.item)
             case _:
-                return made
+                return built
 
-    def _table(self, made: Field, shape: Shape) -> Field:
+    def _table(self, built: Field, shape: Shape) -> Field:
         shown = [
-            one
-            for one in shape.parts
-            if one.kind != "secret" and f"{shape.name}/{one.name}" not in self.idle
+            part
+            for part in shape.parts
+            if part.kind != "secret" and f"{shape.name}/{part.name}" not in self.idle
         ]
-        given = next((one for one in shown if one.words.given), None)
-        places = _places(made.name, self.typed)
-        if given is None or self._lacks_criteria(made.name, given, places):
-            places = self._with_spare(made.name, shape, places)
-        inside = self._knowing_lines(made.name, shape, places)
-        # A line that nobody has begun asks what it is about.
-        chosen_here = [replace(one, words=one.words._replace(given=False)) for one in shown]
+        key_column = next((part for part in shown if part.words.given), None)
+        places = _row_keys(built.name, self.typed)
+        if key_column is None or self._lacks_criteria(built.name, key_column, places):
+            places = self._with_blank_rows(built.name, shape, places)
+        row_writer = self._row_writer(built.name, shape, places)
+        # In a blank row, the user chooses the value that would otherwise be the heading.
+        selectable = [replace(part, words=part.words._replace(given=False)) for part in shown]
         rows = []
         for place in places:
-            at = f"{made.name}/{place}"
+            at = f"{built.name}/{place}"
             heading = ""
-            if given is not None:
-                code = " ".join(self.typed.get(f"{at}/{given.name}", ()))
-                heading = self.heading(given.words.known, code) if code else ""
-            cells = inside.fields(shown if heading else chosen_here, f"{at}/")
-            rows.append((heading, _in_line(cells)))
+            if key_column is not None:
+                code = " ".join(self.typed.get(f"{at}/{key_column.name}", ()))
+                heading = self.heading(key_column.words.known, code) if code else ""
+            cells = row_writer.fields(shown if heading else selectable, f"{at}/")
+            rows.append((heading, _compact_cells(cells)))
         heads = tuple(
-            one.words.en if self.english else self.own(one.words.vi)
-            for one in (shown if rows and rows[0][0] else chosen_here)
-            if not (one.words.given or one.words.made)
+            part.words.en if self.english else self.own(part.words.vi)
+            for part in (shown if rows and rows[0][0] else selectable)
+            if not (part.words.given or part.words.made)
         )
-        return replace(made, heads=heads, rows=tuple(rows))
+        return replace(built, heads=heads, rows=tuple(rows))
 
-    def _lacks_criteria(self, at: str, given: Shape, places: Sequence[str]) -> bool:
-        """Whether a table of criteria has a line for some of them only, as that of a cross-check."""
-        there = {" ".join(self.typed.get(f"{at}/{one}/{given.name}", ())) for one in places}
-        return given.words.known == "criterion" and not there >= self.names("criterion").keys()
+    def _lacks_criteria(self, at: str, key_column: Shape, places: Sequence[str]) -> bool:
+        """Return whether a table of criteria has rows for only some criteria, as in a cross-check."""
+        present = {
+            " ".join(self.typed.get(f"{at}/{index}/{key_column.name}", ())) for index in places
+        }
+        return (
+            key_column.words.known == "criterion" and not present >= self.names("criterion").keys()
+        )
 
-    def _lines(self, made: Field, shape: Shape) -> Field:
-        """A group of things of one kind, each a line."""
-        groups = self.fields(shape.parts, f"{made.name}/")
-        heads = tuple(one.label for one in groups[0].parts)
-        rows = tuple((one.label, _in_line(one.parts)) for one in groups)
-        return replace(made, kind="keyed", heads=heads, rows=rows)
+    def _group_as_table(self, built: Field, shape: Shape) -> Field:
+        """Render a group of identically structured subgroups as a table with one row each."""
+        groups = self.fields(shape.parts, f"{built.name}/")
+        heads = tuple(group.label for group in groups[0].parts)
+        rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
+        return replace(built, kind="keyed", heads=heads, rows=rows)
 
-    def _knowing_lines(self, at: str, shape: Shape, places: list[str]) -> FormWriter:
-        """The writer of a table's lines: each that was written has a name, and can be chosen in the others."""
-        name = next((one for one in shape.parts if one.words.made and one.words.known), None)
+    def _row_writer(self, at: str, shape: Shape, places: list[str]) -> FormWriter:
+        """Return a builder for a table's rows in which each filled row has a code that other rows can refer to."""
+        name = next((row for row in shape.parts if row.words.made and row.words.known), None)
         if name is None:
             return self
-        written = [f"{at}/{one}" for one in places if is_written(shape, f"{at}/{one}", self.typed)]
-        codes = {one: " ".join(self.typed.get(f"{one}/{name.name}", ())) for one in written}
+        written = [f"{at}/{row}" for row in places if is_written(shape, f"{at}/{row}", self.typed)]
+        codes = {row: " ".join(self.typed.get(f"{row}/{name.name}", ())) for row in written}
         free = free_names(codes.values(), name.words.made)
-        codes = {one: code or next(free) for one, code in codes.items()}
+        codes = {row: code or next(free) for row, code in codes.items()}
         lines = {
-            code: " ".join(self.typed.get(f"{one}/name_vi", ())) for one, code in codes.items()
+            code: " ".join(self.typed.get(f"{row}/name_vi", ())) for row, code in codes.items()
         }
-        typed = {**self.typed, **{f"{one}/{name.name}": (code,) for one, code in codes.items()}}
+        typed = {**self.typed, **{f"{row}/{name.name}": (code,) for row, code in codes.items()}}
         return replace(
             self,
             typed=typed,
             names=lambda kind: lines if kind == name.words.known else self.names(kind),
         )
 
-    def _with_spare(self, at: str, shape: Shape, places: list[str]) -> list[str]:
-        """The lines of a table that were written, and some to write in; one inside a line has those when they are asked for."""
+    def _with_blank_rows(self, at: str, shape: Shape, places: list[str]) -> list[str]:
+        """Return the indexes of a table's filled rows plus blank ones; a nested table gets blank rows only on request."""
         if self.more != at:
             while places and not is_written(shape, f"{at}/{places[-1]}", self.typed):
                 places.pop()
@@ -216,23 +222,23 @@ class FormWriter:
         first = max((int(place) + 1 for place in places if place.isdecimal()), default=0)
         return [*places, *(str(first + number) for number in range(spare))]
 
-    def _keyed(self, made: Field, shape: Shape, item: Shape) -> Field:
+    def _keyed_table(self, built: Field, shape: Shape, item: Shape) -> Field:
         names = dict(self.names(shape.words.known or "unit"))
         if shape.options:
             names = {code: self.word(shape.words.codes, code) for code in shape.options}
-        keys = dict.fromkeys((*shape.options, *_places(made.name, self.typed)))
+        keys = dict.fromkeys((*shape.options, *_row_keys(built.name, self.typed)))
         parts = item.parts
         rows = tuple(
             (
                 names.get(key, key),
-                self.fields(parts, f"{made.name}/{key}/")
+                self.fields(parts, f"{built.name}/{key}/")
                 if parts
-                else (self.field(item, f"{made.name}/{key}"),),
+                else (self.field(item, f"{built.name}/{key}"),),
             )
             for key in keys
         )
-        heads = tuple(one.words.en if self.english else one.words.vi for one in parts)
-        return replace(made, heads=heads, rows=rows)
+        heads = tuple(part.words.en if self.english else part.words.vi for part in parts)
+        return replace(built, heads=heads, rows=rows)
 
     def _options(self, shape: Shape, typed: tuple[str, ...]) -> tuple[Option, ...]:
         words = shape.words
@@ -240,11 +246,11 @@ class FormWriter:
             named = dict(self.names(words.known))
         else:
             named = {code: self.word(words.codes, code) for code in shape.options}
-        # What was chosen stays chosen, though it is offered no more.
+        # Keep a selected value even if it is no longer among the choices.
         named |= {code: code for code in typed if code and code not in named}
         return tuple(Option(code, name, code in typed) for code, name in named.items())
 
-    def _shown_as(self, shape: Shape) -> str:
+    def _widget_kind(self, shape: Shape) -> str:
         if shape.kind != "choice":
             return shape.kind
         known = shape.words.known
@@ -252,35 +258,37 @@ class FormWriter:
 
 
 def _is_table(group: Shape) -> bool:
-    """Whether the members of a group are asked for alike."""
-    members = {tuple(part.name for part in one.parts) for one in group.parts}
+    """Return whether all subgroups of a group have the same fields."""
+    members = {tuple(part.name for part in subgroup.parts) for subgroup in group.parts}
     return len(group.parts) > 1 and len(members) == 1 and members != {()}
 
 
-def _in_line(cells: Iterable[Field]) -> tuple[Field, ...]:
-    """The fields of one line of a table, where a list takes the least room."""
-    return tuple(replace(one, kind="select") if one.kind == "radio" else one for one in cells)
+def _compact_cells(cells: Iterable[Field]) -> tuple[Field, ...]:
+    """Return a row's cells with radio groups replaced by drop-downs, which are more compact."""
+    return tuple(
+        replace(child, kind="select") if child.kind == "radio" else child for child in cells
+    )
 
 
-def _places(at: str, typed: Typed) -> list[str]:
+def _row_keys(at: str, typed: Typed) -> list[str]:
     names = (name[len(at) + 1 :] for name in typed if name.startswith(f"{at}/"))
     return list(dict.fromkeys(name.partition("/")[0] for name in names))
 
 
 def chosen(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
-    """Every code that was chosen in a form, with its name."""
-    for one in fields:
-        yield from ((option.value, option.name) for option in one.options if option.chosen)
-        yield from chosen(one.parts)
-        for _, cells in one.rows:
+    """Yield the code and name of every selected option in a form."""
+    for child in fields:
+        yield from ((option.value, option.name) for option in child.options if option.chosen)
+        yield from chosen(child.parts)
+        for _, cells in child.rows:
             yield from chosen(cells)
 
 
 def labels(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
-    """Every field of a form with its label; one in a table also says in which line it is."""
-    for one in fields:
-        yield one.name, one.label
-        yield from labels(one.parts)
-        for number, (heading, cells) in enumerate(one.rows, 1):
+    """Yield the name and label of every field; a table cell's label includes its row."""
+    for child in fields:
+        yield child.name, child.label
+        yield from labels(child.parts)
+        for number, (heading, cells) in enumerate(child.rows, 1):
             for name, label in labels(cells):
                 yield name, f"{heading or number}, {label}"

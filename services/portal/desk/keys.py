@@ -1,4 +1,4 @@
-"""The desk's pages of keys: open one, make one, register somebody else's, revoke a lost one. No private key comes in here."""
+"""The pages for unlocking, creating, registering and revoking keys. Private keys never reach the server."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ TEMPLATES: Final = {
 
 
 class Owner(NamedTuple):
-    """Who may have a key: its source and name, and the authority in whose registry it stands."""
+    """A unit or authority that may own a key, and the authority whose registry lists it."""
 
     source: str
     name: str
@@ -39,7 +39,7 @@ def key_pages(
     root: str, policy: str, moments: Moments, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
     """
-    The pages of keys under *root*, in Vietnamese and English; they stand before whatever else has an address there.
+    Return the routes of the key pages under *root*; include them before the catch-all routes there.
 
     *policy* is the desk's content security policy.
     """
@@ -47,14 +47,14 @@ def key_pages(
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _Pages(root, policy, moments, renderer, live, language)
         for path, template in TEMPLATES.items():
-            routes.add_api_route(f"{prefix}{root}{PATH}{path}", pages.showing(path, template))
-        routes.add_api_route(f"{prefix}{root}{PATH}/da-dang-ky.json", pages.registered)
+            routes.add_api_route(f"{prefix}{root}{PATH}{path}", pages.handler_for(path, template))
+        routes.add_api_route(f"{prefix}{root}{PATH}/da-dang-ky.json", pages.registered_keys)
     return routes
 
 
 @dataclass(frozen=True, slots=True)
 class _Pages:
-    """The pages in one language."""
+    """The key pages' handlers for one language."""
 
     root: str
     policy: str
@@ -64,13 +64,13 @@ class _Pages:
     language: str
     clock: WallClock = field(default_factory=WallClock)
 
-    def showing(self, path: str, template: str) -> Callable[[], Response]:
-        """What answers at one address."""
+    def handler_for(self, path: str, template: str) -> Callable[[], Response]:
+        """Return a request handler that renders *template*."""
 
         def show() -> Response:
             ledger = self.live.newest()
             with self.moments.reading() as read:
-                made = self.renderer.page(
+                response = self.renderer.page(
                     template,
                     self.language,
                     f"{self.root}{PATH}{path}",
@@ -80,14 +80,14 @@ class _Pages:
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
                     owners=self._owners(ledger, Speech(self.language, read)),
                 )
-            made.headers["content-security-policy"] = self.policy
-            made.headers["cache-control"] = "no-store"
-            return made
+            response.headers["content-security-policy"] = self.policy
+            response.headers["cache-control"] = "no-store"
+            return response
 
         return show
 
-    def registered(self) -> Response:
-        """Every key of a unit or an authority, and who may have one: public, and read by the pages' scripts."""
+    def registered_keys(self) -> Response:
+        """Return the public keys of all units and authorities, and the possible owners, as JSON for the pages' scripts."""
         ledger = self.live.newest()
         with self.moments.reading() as read:
             speech = Speech(self.language, read)
@@ -107,21 +107,25 @@ class _Pages:
                 for key in ledger.registry(authority).keys.values()
                 if not key.owner.startswith("/services/")
             ]
-        told = {"keys": keys, "owners": [one._asdict() for one in owners]}
-        return JSONResponse(told, headers={"cache-control": "no-store"})
+        body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
+        return JSONResponse(body, headers={"cache-control": "no-store"})
 
     def _owners(self, ledger: Ledger, speech: Speech) -> list[Owner]:
-        """The authorities, then all units that exist, by name."""
+        """Return the authorities, followed by the existing units sorted by name."""
         day = local_day(ledger.now(self.clock.now()))
         registries = [ledger.registry(code) for code in ledger.authorities()]
         authorities = [
-            Owner(f"/authorities/{one.authority}", speech.full(one.authority), one.authority)
-            for one in registries
+            Owner(
+                f"/authorities/{registry.authority}",
+                speech.full(registry.authority),
+                registry.authority,
+            )
+            for registry in registries
         ]
         units = [
-            Owner(f"/units/{code}", speech.full(code), one.authority)
-            for one in registries
-            for code, unit in one.units.items()
+            Owner(f"/units/{code}", speech.full(code), registry.authority)
+            for registry in registries
+            for code, unit in registry.units.items()
             if unit.ended is None or day < unit.ended
         ]
         return [*authorities, *sorted(units, key=lambda owner: owner.name)]

@@ -1,4 +1,4 @@
-"""What whoever leads a cluster has to see: who has not done what, protests that wait, who checks whom, and what closing would bring."""
+"""The data for a chair's dashboard: outstanding tasks, open protests, cross-check teams and a ranking preview."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ if TYPE_CHECKING:
     from thidua.deciding import Refused
 
 NEAR: Final = timedelta(days=14)
-"""Who is reminded earlier reads no reminder."""
+"""The reminder period before a deadline; earlier reminders would be ignored."""
 
 
 class Owed(NamedTuple):
-    """Something that several units still have to do, until the end of a day."""
+    """A required task, its deadline and the units that have not completed it."""
 
     title: str
     units: tuple[str, ...]
@@ -37,14 +37,14 @@ class Owed(NamedTuple):
 
 
 class Closing(NamedTuple):
-    """What would come of closing the scores now: the ranking, or why the judge would refuse it."""
+    """A preview of closing the scores now: the resulting ranking, or the judge's refusal."""
 
     ranking: u.RankingConsolidatedV2 | None
     refused: Refused | None
 
 
 class Checking(NamedTuple):
-    """A team that checks others: who leads it, who is in it, and whom it has still to check."""
+    """A cross-check team: its lead, its members and the units that it has and has not checked."""
 
     lead: str
     members: tuple[str, ...]
@@ -56,24 +56,26 @@ class Checking(NamedTuple):
 def owed_by(
     ledger: Ledger, cycle: str, units: Sequence[str], names: Names, now: datetime
 ) -> tuple[Owed, ...]:
-    """What each of *units* owes in a year by the judges' own word, the same for several in one line."""
-    found: dict[Owed, list[str]] = {}
+    """Return the required tasks of *units* in a cycle, merging identical tasks into one row."""
+    units_by_task: dict[Owed, list[str]] = {}
     for unit in units:
         for task in tasks(ledger, f"/units/{unit}", now):
             if task.offer.owed and task.offer.subject == cycle:
                 near = task.until is None or task.until - NEAR <= now
                 line = Owed(title_of(task, names), (), task.last_day, task.is_late(now), near)
-                found.setdefault(line, []).append(unit)
-    return tuple(one._replace(units=tuple(who)) for one, who in found.items())
+                units_by_task.setdefault(line, []).append(unit)
+    return tuple(
+        owed._replace(units=tuple(pending_units)) for owed, pending_units in units_by_task.items()
+    )
 
 
 def open_protests(read: Reading, cycle: str) -> list[dict[str, Any]]:
-    """Protests against points that nobody has answered yet."""
+    """Return the score protests that have not been answered."""
     return [dict(row) for row in read.rows(protests, cycle=cycle) if row["outcome"] is None]
 
 
 def checking(read: Reading, cycle: str) -> tuple[Checking, ...]:
-    """The teams of a year and how far they are."""
+    """Return a cycle's cross-check teams with their progress."""
     checked = {
         row.unit
         for row in board(read, cycle).rows
@@ -93,12 +95,12 @@ def checking(read: Reading, cycle: str) -> tuple[Checking, ...]:
 
 
 def closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> Closing:
-    """Close the scores on a branch of the log, and nothing is written."""
+    """Dry-run closing the scores, without writing to the log."""
     tried = try_event(ledger, source, cycle, u.ScoringClosed(), now)
     return Closing(ranking_in(tried.follows), tried.refused)
 
 
 def ranking_in(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
-    """The ranking that stands after what follows."""
-    found = [one.data for one in follows if isinstance(one.data, u.RankingConsolidatedV2)]
-    return found[-1] if found else None
+    """Return the last ranking among the derived events, if there is one."""
+    rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
+    return rankings[-1] if rankings else None

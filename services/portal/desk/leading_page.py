@@ -1,4 +1,4 @@
-"""The page from which a cluster is led: texts to send to those who are late, protests, cross-checks, closing, corrections."""
+"""The chair's dashboard page: reminder texts, protests, cross-checks, closing of scores and corrections."""
 
 from __future__ import annotations
 
@@ -27,16 +27,17 @@ if TYPE_CHECKING:
 
 PATH: Final = "/{code}/dieu-hanh/{authority}/{cluster}/{year}"
 LEADERS: Final = frozenset(
-    one.data.word()
-    for one in CONTRACTS.values()
-    if one.data.ROLES == (Role.CHAIR, Role.DEPUTY) and "conference" not in one.data.model_fields
+    contract.data.word()
+    for contract in CONTRACTS.values()
+    if contract.data.ROLES == (Role.CHAIR, Role.DEPUTY)
+    and "conference" not in contract.data.model_fields
 )
-"""What chair and deputy say for the cluster; what they say of a conference stands on its own page."""
-_LEADING: Final = LEADERS | {b.ConferenceConvened.word()}
+"""The event types that the chair or deputy submits for the cluster, except those on the conference page."""
+_DASHBOARD_EVENTS: Final = LEADERS | {b.ConferenceConvened.word()}
 
 
 def leading_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """The page of every year."""
+    """Return the routes of the chair's dashboard."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         page = _Page(moments, renderer, live, language)
@@ -45,10 +46,10 @@ def leading_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> API
 
 
 class _Page(DeskPages):
-    """The page in one language."""
+    """The dashboard's handler for one language."""
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """Everything at once, as the judges see it now."""
+        """Render the dashboard from the judges' current state."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             ledger, now = visit.ledger, visit.now
@@ -56,13 +57,13 @@ class _Page(DeskPages):
             authority, cluster, _ = cycle.split("/")
             members = ledger.registry(authority).members(cluster, local_day(now))
             names = Names(ledger, read, visit.speech, cycle, now)
-            known = [
-                one
-                for one in tasks(ledger, visit.source, now)
-                if one.offer.subject == cycle and one.event in _LEADING
+            chair_tasks = [
+                item
+                for item in tasks(ledger, visit.source, now)
+                if item.offer.subject == cycle and item.event in _DASHBOARD_EVENTS
             ]
-            end = closing(ledger, visit.source, cycle, now)
-            refused = end.refused
+            preview = closing(ledger, visit.source, cycle, now)
+            refused = preview.refused
             reason = refused and {"code": refused.code, "facts": refused.facts}
             return self.page(
                 "leading.html",
@@ -75,11 +76,11 @@ class _Page(DeskPages):
                 of_year=of_year,
                 now=now,
                 led=leading(read, cycle),
-                owed=owed_by(ledger, cycle, [one for one in members if one != code], names, now),
+                owed=owed_by(ledger, cycle, [item for item in members if item != code], names, now),
                 protests=open_protests(read, cycle),
                 teams=checking(read, cycle),
                 criteria=names.criteria,
-                ranking=end.ranking,
+                ranking=preview.ranking,
                 problem=reason and visit.speech.reason(reason, cycle),
-                tasks=[(one, title_of(one, names)) for one in known],
+                tasks=[(item, title_of(item, names)) for item in chair_tasks],
             )

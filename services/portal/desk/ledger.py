@@ -1,4 +1,4 @@
-"""The log as the judges know it, folded from the sealed archive: no way to Redis, no key."""
+"""The judges' state, rebuilt from the sealed archive without access to Redis or to any key."""
 
 from __future__ import annotations
 
@@ -39,17 +39,18 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 WAIT_SECONDS: Final = 5.0
-"""How long a page waits for the first reading before it says that the log is still being read."""
-FAR: Final = 20_000
-"""So many entries take a second or two to read. Who is further behind skips to where the read models are."""
+"""The time that a request waits for the initial load before reporting that the log is still loading."""
+SKIP_AHEAD_ENTRIES: Final = 20_000
+"""The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ledger:
     """
-    What the judges know after ``position`` entries; it never changes.
+    An immutable snapshot of the judges' state after ``position`` entries.
 
-    ``clock`` is the latest arrival, by which a sandbox lives. ``folds`` are the judges' states by service.
+    ``clock`` is the latest receive time, which is a sandbox's current time. ``folds`` holds the states by
+    service.
     """
 
     position: int
@@ -58,69 +59,76 @@ class Ledger:
 
     @property
     def founder(self) -> str:
-        """The authority that founded the log."""
+        """The authority that initialised the log."""
         return next(iter(self.folds.values())).founder
 
     @property
     def is_sandbox(self) -> bool:
-        """Whether the log plays a past year."""
+        """Whether the log is a sandbox, which runs on a simulated clock."""
         return self.registry(self.founder).sandbox
 
     @property
     def origin(self) -> str:
-        """The log's name, which every signature is made for."""
+        """The log's origin name, to which every signature is bound."""
         return self.registry(self.founder).origin
 
     @property
     def root_spki(self) -> str:
-        """The public half of the log's root key, its first; browsers file their keys under it."""
+        """The public key of the log's root (first) key; browsers use it to namespace their stored keys."""
         keys = self.registry(self.founder).keys.values()
-        return next((one.spki for one in keys), "")
+        return next((key.spki for key in keys), "")
 
     def frame(self, subject: str) -> Frame:
-        """What every judge knows of a cycle."""
+        """Return the cycle state that all judges share."""
         frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
         return frame
 
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
-        """The plan of a year's cross-checks, and by unit the team that has checked it."""
+        """Return a cycle's cross-check plan and a mapping from each checked unit to its team."""
         state = self.folds[units.JUDGE.service]
         return units.cross_check_plan(state, subject), units.checking_teams(state, subject)
 
     def registry(self, authority: str) -> Registry:
-        """The registry of an authority; it is the same for every judge."""
+        """Return an authority's registry, which is the same for every judge."""
         return next(iter(self.folds.values())).registry(authority)
 
     def authorities(self) -> tuple[str, ...]:
-        """Every authority of the log, the founder first."""
+        """Return all authorities, starting with the one that initialised the log."""
         founder = self.founder
-        known = dict.fromkeys((founder, *self.registry(founder).authorities))
-        return tuple(known) if founder else ()
+        codes = dict.fromkeys((founder, *self.registry(founder).authorities))
+        return tuple(codes) if founder else ()
 
     def cluster_of(self, unit: str | None) -> str | None:
-        """The cluster that a unit joined last, whose terms its people use; ``None`` for who is in none."""
+        """Return the cluster that a unit joined most recently, which determines its terminology, or ``None``."""
         registries = map(self.registry, self.authorities())
-        joined = [one.cluster for of in registries for one in of.memberships if one.unit == unit]
+        joined = [
+            membership.cluster
+            for registry in registries
+            for membership in registry.memberships
+            if membership.unit == unit
+        ]
         return joined[-1] if joined else None
 
     def now(self, real: datetime) -> datetime:
-        """What time it is for the judges: *real*, or the log's own time in a sandbox."""
+        """Return the judges' current time: *real*, or the log's simulated time in a sandbox."""
         if not self.is_sandbox:
             return real
-        moved = (self.registry(one).clock for one in self.authorities())
-        return max((self.clock, *(one for one in moved if one is not None)))
+        moved = (self.registry(value).clock for value in self.authorities())
+        return max((self.clock, *(value for value in moved if value is not None)))
 
     def after(self, events: Iterable[Event]) -> Ledger:
-        """The log as it would be after further recorded *events*."""
+        """Return a copy of this snapshot with *events* applied."""
         folds = {service: fold.copy() for service, fold in self.folds.items()}
         for event in events:
-            _take(folds.values(), event)
+            _apply_to_all(folds.values(), event)
         return Ledger(self.position, self.clock, folds)
 
 
 def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
-    """A log of which nothing was read."""
-    return Ledger(0, datetime.fromtimestamp(0, UTC), {one.service: Folded(one) for one in judges})
+    """Return the snapshot of an empty log."""
+    return Ledger(
+        0, datetime.fromtimestamp(0, UTC), {judge.service: Folded(judge) for judge in judges}
+    )
 
 
 def installed_judges() -> tuple[Judge[Any], ...]:
@@ -130,10 +138,10 @@ def installed_judges() -> tuple[Judge[Any], ...]:
 
 class LiveLedger:
     """
-    Follows the archive as it grows; each request gets the log as it is sealed by now.
+    A provider of up-to-date ``Ledger`` snapshots that follows the archive as it grows.
 
-    One thread reads at a time. Who comes meanwhile is given what was known before; only the first reading is waited for.
-    With the read models in *engine*, a reader that is *far* behind reads only the years that are asked for.
+    One thread reads at a time. Concurrent requests get the previous snapshot and wait only for the initial
+    load. If *engine* is given and the backlog reaches *far* entries, cycles are loaded on demand.
     """
 
     def __init__(
@@ -142,7 +150,7 @@ class LiveLedger:
         judges: Callable[[], Sequence[Judge[Any]]] = installed_judges,
         *,
         engine: Engine | None = None,
-        far: int = FAR,
+        far: int = SKIP_AHEAD_ENTRIES,
         wait: float = WAIT_SECONDS,
     ) -> None:
         self._engine = engine
@@ -150,81 +158,81 @@ class LiveLedger:
         self._archive = archive
         self._judges = judges
         self._wait = wait
-        self._known: Ledger | None = None
-        self._one = threading.Lock()
+        self._snapshot: Ledger | None = None
+        self._lock = threading.Lock()
 
     def begin(self) -> None:
-        """Read the log in the background, so that the first visitor need not wait for it."""
-        threading.Thread(target=self._read_alone, name="desk-ledger", daemon=True).start()
+        """Start loading the log in the background, so that the first visitor does not have to wait."""
+        threading.Thread(target=self._load_in_background, name="desk-ledger", daemon=True).start()
 
     def newest(self) -> Ledger:
-        """The log as it is sealed now; raises :class:`StillReadingError` while it is read for the first time."""
-        known = self._known
-        if known is not None and self._archive.position == known.position:
-            return known
-        if self._one.acquire(timeout=self._wait if known is None else 0):
+        """Return the latest snapshot; raise :class:`StillReadingError` if the initial load is still running."""
+        snapshot = self._snapshot
+        if snapshot is not None and self._archive.position == snapshot.position:
+            return snapshot
+        if self._lock.acquire(timeout=self._wait if snapshot is None else 0):
             try:
-                return self._read()
+                return self._catch_up()
             finally:
-                self._one.release()
-        known = self._known
-        if known is None:
+                self._lock.release()
+        snapshot = self._snapshot
+        if snapshot is None:
             raise StillReadingError
-        return known
+        return snapshot
 
-    def _read_alone(self) -> None:
+    def _load_in_background(self) -> None:
         try:
-            with self._one:
-                self._read()
+            with self._lock:
+                self._catch_up()
         except Exception:
-            # The next visitor reads anew and is told what is wrong.
+            # The next request retries the load and reports the error.
             log.exception("desk_ledger_unread")
 
-    def _read(self) -> Ledger:
-        """The log up to the newest checkpoint, on top of what is known."""
-        known = self._known or empty_ledger(self._judges())
+    def _catch_up(self) -> Ledger:
+        """Advance the cached snapshot to the latest checkpoint and return it."""
+        snapshot = self._snapshot or empty_ledger(self._judges())
         files = self._archive.files()
-        if files.size - known.position >= self._far:
-            known = self._skipped(known, files)
-        if files.size == known.position:
-            self._known = known
-            return known
-        folds = {service: fold.copy() for service, fold in known.folds.items()}
+        if files.size - snapshot.position >= self._far:
+            snapshot = self._skip_ahead(snapshot, files)
+        if files.size == snapshot.position:
+            self._snapshot = snapshot
+            return snapshot
+        folds = {service: fold.copy() for service, fold in snapshot.folds.items()}
         wanted = frozenset().union(*(fold.wanted for fold in folds.values()))
-        clock = known.clock
-        for position, raw in files.entries(known.position):
+        clock = snapshot.clock
+        for position, raw in files.entries(snapshot.position):
             entry = read_entry(position, raw)
             clock = max(clock, from_ms(entry.rx_ms))
             if not entry.is_recorded:
                 continue
             passed = outline(payload_of(entry.jws or b""), wanted)
             if passed is None:
-                _take(folds.values(), recorded_event(entry))
+                _apply_to_all(folds.values(), recorded_event(entry))
             else:
                 for fold in folds.values():
                     fold.pass_by(passed.subject)
-        self._known = Ledger(files.size, clock, folds)
-        return self._known
+        self._snapshot = Ledger(files.size, clock, folds)
+        return self._snapshot
 
-    def _skipped(self, known: Ledger, files: TileFolder) -> Ledger:
-        """The log as far as the read models are, if they are further than *known* and of this very log."""
+    def _skip_ahead(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+        """Return a snapshot at the read models' position, if they are ahead of *snapshot* and belong to this log."""
         if self._engine is None:
-            return known
+            return snapshot
         try:
             with reading(self._engine) as read:
                 index = subject_index(read, files.size)
         except NothingYetError:
-            return known
-        if index is None or index.position <= known.position:
-            return known
+            return snapshot
+        if index is None or index.position <= snapshot.position:
+            return snapshot
         [last] = files.entries(index.position - 1, index.position)
         if hash_in(read_entry(*last)) != index.hash:
-            return known
+            return snapshot
         years = EarlierYears(self._judges(), files, index)
         return Ledger(index.position, index.clock, years.folds())
 
 
-def _take(folds: Iterable[Folded[Any]], event: Event) -> None:
+def _apply_to_all(folds: Iterable[Folded[Any]], event: Event) -> None:
     name = event.data.TYPE.encode()
     for fold in folds:
         if name in fold.wanted:

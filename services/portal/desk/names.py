@@ -1,4 +1,4 @@
-"""What things are called on the desk: the names to choose from in a form, and each task in words."""
+"""Display names for the desk: the choices offered in forms and the titles of tasks."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.commendations import Commendation
     from services.reporting.reading import Reading
 
-_ABOUT_PLEDGE: Final = frozenset({"pledge-signed", "pledge-declined"})
+_PLEDGE_EVENTS: Final = frozenset({"pledge-signed", "pledge-declined"})
 NEW_NAMES: Final = {
     "conference-convened": "conference",
     "ballot-opened": "ballot",
@@ -47,16 +47,16 @@ NEW_NAMES: Final = {
     "inspection-planned": "inspection",
     "commendation-proposed": "commendation",
 }
-"""Events that name something new, and the member in which its code stands."""
-_TELLING: Final = (
+"""The event types that create an object, mapped to the field that holds the new object's code."""
+_DISTINGUISHING_FIELDS: Final = (
     "kind", "period", "about", "mode", "title", "award", "criterion", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
     "year", "for_year", "event",
 )  # fmt: skip
-"""Members that tell two tasks of one kind apart."""
+"""The fields that distinguish two tasks of the same event type."""
 
 
 class Names:
-    """The names of one year, or of an authority's registry."""
+    """A lookup of display names for one cycle or one authority's registry."""
 
     def __init__(
         self, ledger: Ledger, read: Reading, speech: Speech, subject: str, now: datetime
@@ -66,12 +66,12 @@ class Names:
         self.cycle = subject if "/" in subject else None
 
     def of(self, kind: str) -> Mapping[str, str]:  # noqa: PLR0911 - one line per kind
-        """The things of a kind that may be chosen, by code."""
+        """Return the choices of a kind, such as units or criteria, as names by code."""
         match kind:
             case "unit":
                 return self.units
             case "tied":
-                return {code: self._speech.name(code) for code in sorted(self._tied)}
+                return {code: self._speech.name(code) for code in sorted(self._tied_units)}
             case "title":
                 return self.titles
             case "about":
@@ -98,16 +98,16 @@ class Names:
                 return {}
 
     def own(self, ours: str) -> str:
-        """Our own words in the terms of the year's cluster."""
+        """Rewrite a Vietnamese label in the cluster's own terminology."""
         return self._speech.terms.say(ours)
 
     def word(self, kind: str, code: str) -> str:
-        """What a code of a kind is called."""
+        """Return the label of a code of the given kind."""
         return self._speech.word(kind, code) if kind in WORDS else code
 
     @cached_property
     def units(self) -> Mapping[str, str]:
-        """The members of the year's cluster, or every unit of the registry."""
+        """The names of the cluster's members, or of all units in the registry."""
         registry = self._ledger.registry(self._subject.partition("/")[0])
         codes = (
             registry.members(self.cycle.split("/")[1], self._day) if self.cycle else registry.units
@@ -115,56 +115,56 @@ class Names:
         return {code: self._speech.name(code) for code in codes}
 
     @cached_property
-    def _tied(self) -> frozenset[str]:
-        """Units that a ballot of the year left equal, and nobody has decided between."""
+    def _tied_units(self) -> frozenset[str]:
+        """The units in an unresolved tie in one of the cycle's ballots."""
         known = ties_of(self._read, self.cycle).values() if self.cycle else ()
         return frozenset(unit for tie in known if not tie.chosen for unit in tie.among)
 
     @cached_property
     def titles(self) -> Mapping[str, str]:
-        """Titles and commendations of the year."""
+        """The names of the year's titles and commendations, by code."""
         if self.cycle is None:
             regulations = self._ledger.registry(self._subject).regulations
             newest = regulations[max(regulations)].titles if regulations else ()
-            return {one.code: one.name_vi for one in newest}
+            return {title.code: title.name_vi for title in newest}
         return title_names(self._read, self.cycle, english=self._speech.english)
 
     @cached_property
     def papers(self) -> dict[str, str]:
-        """What the authority calls the papers of the year's dossiers."""
+        """The authority's names for the year's dossier documents, by kind."""
         if self.cycle is None:
             return {}
         authority, _, year = self.cycle.split("/")
-        known = self._ledger.registry(authority).papers.get(int(year))
-        return {one.kind: one.name_vi for one in known.papers} if known else {}
+        requirements = self._ledger.registry(authority).papers.get(int(year))
+        return {paper.kind: paper.name_vi for paper in requirements.papers} if requirements else {}
 
     @cached_property
     def criteria(self) -> Mapping[str, str]:
-        """The lines of the scoring table."""
+        """The names of the scoring criteria, by code."""
         rulebook = self._ledger.frame(self._subject).rulebook
         lines = rulebook.scoring.lines.values() if rulebook is not None else ()
-        return {one.code: f"{one.code} {one.name_vi}" for one in lines}
+        return {line.code: f"{line.code} {line.name_vi}" for line in lines}
 
     @cached_property
     def ballots(self) -> Mapping[str, str]:
-        """What each ballot of the year is about."""
+        """The title or office that each ballot of the cycle decides, by ballot code."""
         opened = ballots_of(self._read, self.cycle) if self.cycle else []
         about = self.of("about")
-        return {one.ballot: about.get(one.about, one.about) for one in opened}
+        return {ballot.ballot: about.get(ballot.about, ballot.about) for ballot in opened}
 
     @cached_property
     def idle(self) -> frozenset[str]:
-        """Members that no form of this year asks for: a measured value where no criterion is scored by one."""
+        """The fields hidden from this cycle's forms: the measured value, if no criterion is scored by one."""
         rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
         lines = rulebook.scoring.lines.values() if rulebook is not None else ()
         return (
             frozenset()
-            if any(one.bands for one in lines)
+            if any(line.bands for line in lines)
             else frozenset({"marks/value", "findings/value"})
         )
 
     def heading(self, kind: str, code: str) -> str:
-        """A thing's name where it heads a line; a criterion says how many points it can have."""
+        """Return the heading of a table row; a criterion's heading includes its maximum points."""
         name = self.of(kind).get(code, code)
         rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
         line = rulebook.scoring.lines.get(code) if rulebook is not None else None
@@ -176,69 +176,76 @@ class Names:
 
     @cached_property
     def targets(self) -> Mapping[str, str]:
-        """The targets of the pledge."""
-        known = pledge(self._read, self.cycle) if self.cycle else None
-        return {} if known is None else {one.target: one.name_vi for one in known.targets}
+        """The names of the pledge's targets, by code."""
+        cycle_pledge = pledge(self._read, self.cycle) if self.cycle else None
+        return (
+            {}
+            if cycle_pledge is None
+            else {target.target: target.name_vi for target in cycle_pledge.targets}
+        )
 
     @cached_property
     def examples(self) -> Mapping[str, str]:
-        """The good examples of the year."""
-        known = examples_of(self._read, self.cycle) if self.cycle else []
-        return {one.example: one.name_vi for one in known}
+        """The names of the cycle's reported good examples, by code."""
+        reported = examples_of(self._read, self.cycle) if self.cycle else []
+        return {example.example: example.name_vi for example in reported}
 
     @cached_property
     def classes(self) -> Mapping[str, str]:
-        """The classes of the year, which are known by their names alone."""
+        """The cycle's rating classes, which are identified by name only."""
         known = classes_of(self._read, self.cycle) if self.cycle else None
-        return {one["name_vi"]: one["name_vi"] for one in known.classes} if known else {}
+        return {item["name_vi"]: item["name_vi"] for item in known.classes} if known else {}
 
     @cached_property
     def commendations(self) -> Mapping[str, Commendation]:
-        """The sudden and thematic commendations that units proposed this year."""
-        known = commendations_of(self._read, self.cycle) if self.cycle else []
-        return {one.commendation: one for one in known}
+        """The ad hoc and thematic commendations proposed in the cycle, by code."""
+        proposals = commendations_of(self._read, self.cycle) if self.cycle else []
+        return {proposal.commendation: proposal for proposal in proposals}
 
     @cached_property
     def inspections(self) -> Mapping[tuple[str, str], str]:
-        """Where each inspection of the year went, and under it what was found wanting."""
+        """The place of each inspection and the text of each shortcoming, keyed by inspection and shortcoming code."""
         known = inspections_of(self._read, self.cycle) if self.cycle else []
-        went = {(one.inspection, ""): one.place for one in known}
-        return went | {
-            (one.inspection, lack.shortcoming): lack.found
-            for one in known
-            for lack in one.shortcomings
+        places = {(inspection.inspection, ""): inspection.place for inspection in known}
+        return places | {
+            (inspection.inspection, shortcoming.shortcoming): shortcoming.found
+            for inspection in known
+            for shortcoming in inspection.shortcomings
         }
 
     def called(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
-        """The names of every code that stands in the *data* of an *event*; a code that it makes itself tells nobody anything."""
+        """Return the display name of each code in an event's data; a code that the event creates is shown as "new"."""
         known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
         if self.cycle is not None:
-            for one in conferences_of(self._read, self.cycle):
-                known[one.conference] = self._speech.t(
+            for conference in conferences_of(self._read, self.cycle):
+                known[conference.conference] = self._speech.t(
                     "Hội nghị của cụm", "The cluster's conference"
                 )
                 known |= {
-                    member["member"]: self.units.get(member["unit"], "") for member in one.board
+                    member["member"]: self.units.get(member["unit"], "")
+                    for member in conference.board
                 }
         if event == "paper-attached":
             known[data["event"]] = self.event(data["event"])
-        told = {text: known[text] for text in _texts(data) if text in known}
-        fresh = str(data.get(NEW_NAMES.get(event, ""), ""))
-        return {fresh: self._speech.t("mới", "new"), **told} if fresh else told
+        display_names = {text: known[text] for text in _collect_strings(data) if text in known}
+        new_code = str(data.get(NEW_NAMES.get(event, ""), ""))
+        return (
+            {new_code: self._speech.t("mới", "new"), **display_names} if new_code else display_names
+        )
 
     def event(self, digest: str) -> str:
-        """What happened, by the hash of its event; the hash itself while the pages do not know it yet."""
-        found = happening(self._read, event=digest)
-        if found is None:
+        """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
+        record = happening(self._read, event=digest)
+        if record is None:
             return digest
-        return f"{self._speech.t(found.vi, found.en)} ({self._speech.moment(found.rx)})"
+        return f"{self._speech.t(record.vi, record.en)} ({self._speech.moment(record.rx)})"
 
     def context(self, task: Task) -> dict[str, Any]:
-        """What has to be read before a form is filled in."""
+        """Return the background information shown above a task's form."""
         if self.cycle is None:
             return {}
-        if task.event in _ABOUT_PLEDGE:
+        if task.event in _PLEDGE_EVENTS:
             return {"pledge": pledge(self._read, self.cycle)}
         if isinstance(task.offer.data, ScoreProtestedV2):
             data = task.offer.data
@@ -246,7 +253,9 @@ class Names:
             rulebook = self._ledger.frame(self._subject).rulebook
             line = rulebook.scoring.lines.get(data.criterion) if rulebook is not None else None
             return {
-                "score": next((one for one in lines if one.criterion == data.criterion), None),
+                "score": next(
+                    (score for score in lines if score.criterion == data.criterion), None
+                ),
                 "maximum": str(line.maximum) if line is not None else None,
             }
         match task.offer.data:
@@ -265,37 +274,41 @@ class Names:
         return {"most": self.most(task), "commendation": proposed, "titles": self.titles}
 
     def most(self, task: Task) -> int | None:
-        """How many names may be chosen in the ballot that a task is about; none where each has an answer of its own."""
+        """Return the maximum number of choices in a task's ballot; ``None`` if each nominee is voted on separately."""
         name = getattr(task.offer.data, "ballot", None)
         opened = ballots_of(self._read, self.cycle) if self.cycle and name else []
-        about = next((one for one in opened if one.ballot == name), None)
+        about = next((item for item in opened if item.ballot == name), None)
         rulebook = self._ledger.frame(self._subject).rulebook
         if about is None or rulebook is None:
             return None
         questions = rulebook.voting.questions
-        by_names = any(one.about == about.about and one.form == "choose" for one in questions)
+        by_names = any(item.about == about.about and item.form == "choose" for item in questions)
         return about.places if by_names else None
 
 
 def title_of(task: Task, names: Names) -> str:
-    """A task in words: what is done, and about what."""
+    """Return a task's title: the action and its object."""
     language = "en" if names._speech.english else "vi"
     data = task.offer.data
-    done = event_name(data.TYPE, language)
+    action = event_name(data.TYPE, language)
     if task.event in AGAIN and standing(names._read, task) is not None:
-        done = AGAIN[task.event][names._speech.english]
+        action = AGAIN[task.event][names._speech.english]
     if language == "vi":
-        done = names._speech.terms.say(done)
-    known = (_detail(task, names, member) for member in _TELLING if member not in task.offer.asked)
-    told = ", ".join(one for one in known if one)
+        action = names._speech.terms.say(action)
+    parts = (
+        _title_detail(task, names, member)
+        for member in _DISTINGUISHING_FIELDS
+        if member not in task.offer.asked
+    )
+    details = ", ".join(part for part in parts if part)
     if isinstance(data, CycleOpened):
-        # It is the year itself that is opened, and the page stands in another one.
-        told = names._speech.terms.year(int(task.offer.subject.rpartition("/")[2]))
-    return f"{done[:1].upper()}{done[1:]}" + (f": {told}" if told else "")
+        # Name the year being opened, because the page belongs to a different year.
+        details = names._speech.terms.year(int(task.offer.subject.rpartition("/")[2]))
+    return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 
 
-def _detail(task: Task, names: Names, member: str) -> str | None:
-    """What a member says of which task it is; nothing where it is the speaker itself."""
+def _title_detail(task: Task, names: Names, member: str) -> str | None:
+    """Return the part of a task's title that a field contributes; ``None`` if the field names the submitter."""
     code = getattr(task.offer.data, member, None)
     if member in {"year", "for_year"} and code is not None:
         return str(code)
@@ -308,21 +321,25 @@ def _detail(task: Task, names: Names, member: str) -> str | None:
     if member == "inspection":
         return names.inspections.get((code, getattr(task.offer.data, "shortcoming", "")))
     if member == "commendation":
-        known = names.commendations.get(code)
-        return known.name_vi if known else None
+        commendation = names.commendations.get(code)
+        return commendation.name_vi if commendation else None
     if member == "event":
         return names.event(code)
     if member == "ballot":
-        # One that is to be opened is told by what it is about.
+        # A ballot that is not open yet is identified by its ``about`` field instead.
         return names.ballots.get(code)
-    called = names.of("about").get(code) or names.of(member).get(code)
-    # What is told for the first time has no name yet, and its code tells nobody anything.
-    return called or (None if member == NEW_NAMES.get(task.event) else code)
+    display_name = names.of("about").get(code) or names.of(member).get(code)
+    # A new object has no name yet, and its code would mean nothing to the user.
+    return display_name or (None if member == NEW_NAMES.get(task.event) else code)
 
 
-def _texts(value: Any) -> set[str]:
+def _collect_strings(value: Any) -> set[str]:
     if isinstance(value, str):
         return {value}
     if isinstance(value, dict):
-        return {*value, *(text for one in value.values() for text in _texts(one))}
-    return {text for one in value for text in _texts(one)} if isinstance(value, list) else set()
+        return {*value, *(text for item in value.values() for text in _collect_strings(item))}
+    return (
+        {text for item in value for text in _collect_strings(item)}
+        if isinstance(value, list)
+        else set()
+    )

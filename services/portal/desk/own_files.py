@@ -1,4 +1,4 @@
-"""A unit's own files of a year: its dossier with what that still lacks, and the signed papers that came back."""
+"""A unit's files for a cycle: its dossier, the missing documents and the signed documents returned to it."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 class OwnFiles(NamedTuple):
     """
-    Those of one year; without *dossier* the unit was proposed for nothing.
+    A unit's files for one cycle; *dossier* is ``None`` if the unit was not proposed for an award.
 
-    *sent* are the names and hashes of the dossier's files as its archive has them; *signatures* say by a file's hash what the
-    digital signatures inside are worth.
+    *sent* lists the names and hashes of the files in the dossier's archive. *signatures* maps a file's hash
+    to the verification status of its digital signatures.
     """
 
     cycle: str
@@ -35,7 +35,7 @@ class OwnFiles(NamedTuple):
 
 
 def own_files(visit: Visit, years: Iterable[str]) -> Iterator[OwnFiles]:
-    """The files of the unit at its desk, the newest year first: of those *years* and the last in which it was proposed."""
+    """Yield the unit's files for *years* and for the last cycle in which it was proposed, newest first."""
     read, code = visit.read, visit.code
     proposed = {row["cycle"] for row in read.rows(proposals, unit=code)}
     last = max(proposed, key=_year, default=None)
@@ -43,12 +43,12 @@ def own_files(visit: Visit, years: Iterable[str]) -> Iterator[OwnFiles]:
         authority = cycle.partition("/")[0]
         required = visit.ledger.registry(authority).papers.get(int(_year(cycle)))
         files = files_of(read, cycle, visit.now, required) if cycle in proposed else ()
-        dossier = next((one for one in files if one.unit == code), None)
-        signed = [one for one in signed_papers_of(read, cycle) if one.unit == code]
+        dossier = next((item for item in files if item.unit == code), None)
+        signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
         if dossier or signed:
-            sent = [one._asdict() for one in sent_by(read, cycle, code)]
-            known = signatures_of(read, cycle)
-            yield OwnFiles(cycle, required is not None, dossier, sent, signed, known)
+            sent = [item._asdict() for item in sent_by(read, cycle, code)]
+            signatures = signatures_of(read, cycle)
+            yield OwnFiles(cycle, required is not None, dossier, sent, signed, signatures)
 
 
 def _year(cycle: str) -> str:

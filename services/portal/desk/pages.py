@@ -1,4 +1,4 @@
-"""The desk's pages: who are you, what is to be done, a form, and what will be signed; each in Vietnamese and in English."""
+"""The desk's main pages in both languages: unit selection, task list, task form and review before signing."""
 
 from __future__ import annotations
 
@@ -76,17 +76,17 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
-_PROSE: Final = 4
-"""So many words nobody wants to write again."""
-_SHOWN: Final = 20
-_NEXT: Final = 3
+_MIN_PROSE_WORDS: Final = 4
+"""The minimum number of words for input to be shown back to the user when its task has closed."""
+_RECENT_EVENTS_SHOWN: Final = 20
+_NEXT_TASKS_SHOWN: Final = 3
 
 TemplateName = Annotated[str | None, Query(max_length=40)]
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
 
 
 def add_desk(app: FastAPI, moments: Moments, renderer: Renderer, live: LiveLedger) -> None:
-    """The desk under ``/ban-lam-viec`` and ``/en/ban-lam-viec``, with its scripts."""
+    """Add the desk's pages and scripts under ``/ban-lam-viec`` and ``/en/ban-lam-viec``."""
     routes = APIRouter()
     parts = (
         desk_files(ROOT),
@@ -100,21 +100,21 @@ def add_desk(app: FastAPI, moments: Moments, renderer: Renderer, live: LiveLedge
     )
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _Pages(moments, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}", pages.everybody)
+        routes.add_api_route(f"{prefix}{ROOT}", pages.select_unit)
         routes.add_api_route(f"{prefix}{ROOT}/chu-ky", pages.signature)
         routes.add_api_route(f"{prefix}{ROOT}/giua-nam", pages.midyear)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.desk)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.form)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.sent, methods=["POST"])
-    for one in parts:
-        app.include_router(one, default_response_class=HTMLResponse, include_in_schema=False)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.submit, methods=["POST"])
+    for router in parts:
+        app.include_router(router, default_response_class=HTMLResponse, include_in_schema=False)
 
 
 class _Pages(DeskPages):
-    """The pages in one language."""
+    """The handlers of the desk's main pages for one language."""
 
-    def everybody(self) -> Response:
-        """Who are you: every unit of every cluster, and the authorities."""
+    def select_unit(self) -> Response:
+        """Render the page on which users select their unit or authority."""
         ledger = self.live.newest()
         with self.moments.reading() as read:
             day = ledger.now(self.clock.now()).date()
@@ -123,30 +123,30 @@ class _Pages(DeskPages):
                 for registry in map(ledger.registry, ledger.authorities())
                 for cluster in registry.clusters
             ]
-            given_here = {"clusters": clusters, "authorities": ledger.authorities()}
-            return self.page("everybody.html", ROOT, read, ledger, **given_here)
+            context = {"clusters": clusters, "authorities": ledger.authorities()}
+            return self.page("everybody.html", ROOT, read, ledger, **context)
 
     def signature(self) -> Response:
-        """How a signature made here relates to the signed paper."""
+        """Render the page that explains how an electronic signature relates to the signed paper document."""
         with self.moments.reading() as read:
             path = f"{ROOT}/chu-ky"
             return self.page("signature.html", path, read, self.live.newest())
 
     def midyear(self) -> Response:
-        """How a cluster begins here when its year has begun and the pledge is signed on paper."""
+        """Render the guide for a cluster that starts mid-year, with its pledge already signed on paper."""
         with self.moments.reading() as read:
             path = f"{ROOT}/giua-nam"
             return self.page("midyear.html", path, read, self.live.newest())
 
     def desk(self, code: given.Code) -> Response:
-        """What is to be done by one unit or authority."""
+        """Render the task list of a unit or authority."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             open_tasks = visit.tasks(visit.now)
-            titles = {one.name: title_of(one, visit.names(one)) for one in open_tasks}
+            titles = {item.name: title_of(item, visit.names(item)) for item in open_tasks}
             points = contestable(read, code, open_tasks)
-            shown = {one.task.name for one in points}
-            years = sorted({one.offer.subject for one in open_tasks if "/" in one.offer.subject})
+            shown = {item.task.name for item in points}
+            years = sorted({item.offer.subject for item in open_tasks if "/" in item.offer.subject})
             return self.page(
                 "desk.html",
                 f"{ROOT}/{code}",
@@ -155,7 +155,7 @@ class _Pages(DeskPages):
                 code=code,
                 speaker=visit.source,
                 now=visit.now,
-                tasks=[(one, titles[one.name]) for one in open_tasks if one.name not in shown],
+                tasks=[(item, titles[item.name]) for item in open_tasks if item.name not in shown],
                 titles=titles,
                 points=points,
                 adjusted=adjusted(read, code, points),
@@ -163,96 +163,104 @@ class _Pages(DeskPages):
                 meetings=sorted(
                     {
                         cycle
-                        for subject in {one.offer.subject for one in open_tasks}
+                        for subject in {item.offer.subject for item in open_tasks}
                         if (cycle := meeting_of(read, subject))
                     }
                 ),
                 awarding=sorted(
                     {
-                        one.offer.subject
-                        for one in open_tasks
-                        if one.event in STEPS and STEPS[one.event] != "rules"
+                        item.offer.subject
+                        for item in open_tasks
+                        if item.event in STEPS and STEPS[item.event] != "rules"
                     },
                     reverse=True,
                 ),
-                led=sorted({one.offer.subject for one in open_tasks if one.event in LEADERS}),
-                years=[one for one in years if visit.ledger.frame(one).opened],
-                together={one.tasks[0].event: one for one in reversed(groups(open_tasks))},
+                led=sorted({item.offer.subject for item in open_tasks if item.event in LEADERS}),
+                years=[item for item in years if visit.ledger.frame(item).opened],
+                together={item.tasks[0].event: item for item in reversed(groups(open_tasks))},
                 files=list(own_files(visit, years)),
                 most_bytes=MOST_BYTES,
                 waiting=list(waiting(read, code, open_tasks)),
                 unregistered=unregistered(read, open_tasks),
                 ahead=ahead(visit.ledger, code, open_tasks, local_day(visit.now)),
-                done=happenings(read, most=_SHOWN, source=visit.source),
+                done=happenings(read, most=_RECENT_EVENTS_SHOWN, source=visit.source),
             )
 
     def form(self, code: given.Code, task: TaskName, mau: TemplateName = None) -> Response:
-        """The form of one task; *mau* names the kind of cluster with whose names it starts."""
+        """Render a task's form; *mau* selects the cluster template that supplies the initial values."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            one = self._task(visit, task)
-            if one is None:
-                return self._over(visit, task)
-            # Where nothing is to be filled in there is nothing to look at before the review.
-            if not asked_shapes(one):
-                return self._tried(visit, one, {}, visit.now)
-            template = mau if mau in templates_for(one) else None
-            start = started(visit.ledger, one, visit.now, template)
+            selected = self._find_task(visit, task)
+            if selected is None:
+                return self._render_closed_task(visit, task)
+            # A task without fields goes straight to the review page.
+            if not asked_shapes(selected):
+                return self._validate_and_render(visit, selected, {}, visit.now)
+            template = mau if mau in templates_for(selected) else None
+            start = started(visit.ledger, selected, visit.now, template)
             if start is not None:
-                return self._form(visit, one, start.typed)
-            if one.event == DRAFTED:
-                known = visit.tasks(visit.now)
-                return self._form(visit, one, begun(read, one, known, visit.names(one).units))
-            typed = {**opened(visit.ledger, one), **closing(one, visit.now), **hands(read, one)}
-            return self._form(visit, one, typed)
+                return self._render_form(visit, selected, start.typed)
+            if selected.event == DRAFTED:
+                open_tasks = visit.tasks(visit.now)
+                return self._render_form(
+                    visit, selected, begun(read, selected, open_tasks, visit.names(selected).units)
+                )
+            typed = {
+                **opened(visit.ledger, selected),
+                **closing(selected, visit.now),
+                **hands(read, selected),
+            }
+            return self._render_form(visit, selected, typed)
 
-    async def sent(self, request: Request, code: given.Code, task: TaskName) -> Response:
-        """What was filled in: with its faults, or ready to be signed."""
+    async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
+        """Handle a submitted form: show it again with errors, or show the review page."""
         typed = await typed_in(request)
         if typed is None:
             return Response(status_code=413)
-        return await asyncio.to_thread(self._sent, code, task, typed)
+        return await asyncio.to_thread(self._handle_submission, code, task, typed)
 
-    def _sent(self, code: str, name: str, typed: Typed) -> Response:
+    def _handle_submission(self, code: str, name: str, typed: Typed) -> Response:
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            one = self._task(visit, name)
-            if one is None:
-                return self._over(visit, name, typed)
-            # On a slip with names to tick, who is not ticked is not chosen.
-            is_slip = one.event in VOTES and visit.names(one).most(one) is not None
-            typed = whole(visit.ledger, one, typed, "none" if is_slip else "")
-            typed = with_kept_keys(read, one, typed)
+            task = self._find_task(visit, name)
+            if task is None:
+                return self._render_closed_task(visit, name, typed)
+            # On a ballot with checkboxes, an unticked nominee counts as not chosen.
+            is_slip = task.event in VOTES and visit.names(task).most(task) is not None
+            typed = whole(visit.ledger, task, typed, "none" if is_slip else "")
+            typed = with_kept_keys(read, task, typed)
             at = time_of(visit, typed)
             if isinstance(at, FieldFault):
-                return self._form(visit, one, typed, (at,))
+                return self._render_form(visit, task, typed, (at,))
             if EDIT in typed:
-                return self._form(visit, one, typed)
-            return self._tried(visit, one, typed, at)
+                return self._render_form(visit, task, typed)
+            return self._validate_and_render(visit, task, typed, at)
 
-    def _tried(self, visit: Visit, task: Task, typed: Typed, at: datetime) -> Response:
+    def _validate_and_render(
+        self, visit: Visit, task: Task, typed: Typed, at: datetime
+    ) -> Response:
         filled = fill(visit.ledger, task, typed, at)
         if filled.faults:
-            return self._form(visit, task, typed, filled.faults)
+            return self._render_form(visit, task, typed, filled.faults)
         if filled.refused is not None:
-            return self._refused(visit, task, typed, filled)
-        return self._ready(visit, task, typed, filled, at)
+            return self._render_refusal(visit, task, typed, filled)
+        return self._render_review(visit, task, typed, filled, at)
 
-    def _refused(self, visit: Visit, task: Task, typed: Typed, filled: Filled) -> Response:
+    def _render_refusal(self, visit: Visit, task: Task, typed: Typed, filled: Filled) -> Response:
         refused, event = filled.refused, filled.event
         if refused is None or event is None:
-            return self._form(visit, task, typed)
+            return self._render_form(visit, task, typed)
         problem = visit.speech.reason({"code": refused.code, "facts": refused.facts})
         if voter := refused.facts.get("voter"):
-            # A show of hands holds many votes: the secretary has to know whose is wrong.
+            # A show of hands contains many votes, so tell the secretary which one is invalid.
             problem = {**problem, "detail": f"{visit.speech.name(str(voter))}: {problem['detail']}"}
-        place = field_of_refusal(refused, event.data)
-        if place is None:
-            return self._form(visit, task, typed, problem=problem)
-        said = problem["detail"]
-        return self._form(visit, task, typed, (FieldFault(place, said, said),))
+        field_name = field_of_refusal(refused, event.data)
+        if field_name is None:
+            return self._render_form(visit, task, typed, problem=problem)
+        detail = problem["detail"]
+        return self._render_form(visit, task, typed, (FieldFault(field_name, detail, detail),))
 
-    def _form(
+    def _render_form(
         self,
         visit: Visit,
         task: Task,
@@ -262,7 +270,7 @@ class _Pages(DeskPages):
     ) -> Response:
         names = visit.names(task)
         english = visit.speech.english
-        said = {fault.field: fault.en if english else fault.vi for fault in faults}
+        errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         start = started(visit.ledger, task, visit.now)
         notes = {name: word[english] for name, word in start.notes.items()} if start else {}
         more = typed.get(EDIT, ("",))[0]
@@ -272,16 +280,16 @@ class _Pages(DeskPages):
             word=names.word,
             heading=names.heading,
             typed=typed,
-            faults=said,
+            faults=errors,
             idle=names.idle,
             notes=notes,
             more=more,
             own=names.own,
         )
         fields = writer.fields(asked_shapes(task))
-        called = dict(labels(fields))
+        field_labels = dict(labels(fields))
         clock = typed.get(SANDBOX_TIME, (written("moment", format_instant(visit.now)),))[0]
-        made = self.page(
+        response = self.page(
             "form.html",
             f"{ROOT}/{visit.code}/{task.name}",
             visit.read,
@@ -293,8 +301,8 @@ class _Pages(DeskPages):
             fields=fields,
             more=more,
             is_again=EDIT in typed,
-            faults=said,
-            wrong=[(name, called.get(name, ""), text) for name, text in said.items()],
+            faults=errors,
+            wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
             mending=mending(task.event, english=english),
             clock=(SANDBOX_TIME, clock),
@@ -303,21 +311,21 @@ class _Pages(DeskPages):
             replaces=standing(visit.read, task),
             drafting=drafting(visit.read, task, typed),
             workbook=rules_for(visit.read, task, visit.code) is not None,
-            kept=start.untouched(typed, said) if start else (),
+            kept=start.untouched(typed, errors) if start else (),
             kept_year=start.year if start else None,
             templates={code: word[english] for code, word in templates_for(task).items()},
-            **_place(visit, task),
+            **_back_links(visit, task),
             **cluster_of(task),
         )
-        made.status_code = 422 if faults or problem else 200
-        return made
+        response.status_code = 422 if faults or problem else 200
+        return response
 
-    def _ready(
+    def _render_review(
         self, visit: Visit, task: Task, typed: Typed, filled: Filled, at: datetime
     ) -> Response:
         event, tried = filled.event, filled.tried
         if event is None or tried is None:
-            return self._form(visit, task, typed)
+            return self._render_form(visit, task, typed)
         names = visit.names(task)
         shapes = shapes_of(type(task.offer.data))
         writer = FormWriter(
@@ -330,15 +338,15 @@ class _Pages(DeskPages):
             spare=0,
             own=names.own,
         )
-        fields = [one for one in writer.fields(shapes) if one.name in event.data]
-        called = {**names.called(event.data, task.event), **dict(chosen(fields))}
+        fields = [item for item in writer.fields(shapes) if item.name in event.data]
+        display_names = {**names.called(event.data, task.event), **dict(chosen(fields))}
         context = names.context(task)
-        then = tasks(tried.ledger, visit.source, at)
-        after = [one for one in then if one.offer.owed]
-        fresh = opened_by(visit.tasks(at), after)
-        told = {"type": event.type, "subject": event.subject, "data": event.data}
+        later_tasks = tasks(tried.ledger, visit.source, at)
+        required = [item for item in later_tasks if item.offer.owed]
+        new_tasks = opened_by(visit.tasks(at), required)
+        envelope = {"type": event.type, "subject": event.subject, "data": event.data}
         if visit.ledger.is_sandbox:
-            told["time"] = format_instant(at)
+            envelope["time"] = format_instant(at)
         return self.page(
             "review.html",
             f"{ROOT}/{visit.code}/{task.name}",
@@ -347,50 +355,55 @@ class _Pages(DeskPages):
             code=visit.code,
             task=task,
             title=title_of(task, names),
-            event=json.dumps(told, ensure_ascii=False),
-            time=told.get("time"),
+            event=json.dumps(envelope, ensure_ascii=False),
+            time=envelope.get("time"),
             fields=fields,
-            costs=costs(visit.ledger, task, then),
+            costs=costs(visit.ledger, task, later_tasks),
             typed=typed,
-            called=json.dumps({**called, **file_names(typed)}, ensure_ascii=False),
+            called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
             persons=persons_in(fields),
-            changes=changes(asked_shapes(task), typed, fields, called),
-            next=[(one, title_of(one, visit.names(one))) for one in (fresh or after)[:_NEXT]],
+            changes=changes(asked_shapes(task), typed, fields, display_names),
+            next=[
+                (item, title_of(item, visit.names(item)))
+                for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
+            ],
             doubts=list(doubts(event, typed, dict(labels(fields)), context, visit.speech, at)),
             total=total_of(event.data),
             ranking=ranking_in(tried.follows) or context.get("ranking"),
-            **_place(visit, task),
+            **_back_links(visit, task),
             late=task.is_late(at),
             mending=mending(task.event, english=visit.speech.english),
             **cluster_of(task),
         )
 
-    def _over(self, visit: Visit, name: str, typed: Typed | None = None) -> Response:
-        """The page of a task that is no longer open, or never was; what somebody wrote for it stands there to be copied."""
+    def _render_closed_task(self, visit: Visit, name: str, typed: Typed | None = None) -> Response:
+        """Render a 404 page for a closed or unknown task, showing any submitted text so that it can be copied."""
         path = f"{ROOT}/{visit.code}/{name}"
         texts = [text for all_ in (typed or {}).values() for text in all_]
-        prose = [text for text in texts if len(text.split()) >= _PROSE and text[0] != "{"]
-        made = self.page("over.html", path, visit.read, visit.ledger, code=visit.code, prose=prose)
-        made.status_code = 404
-        return made
+        prose = [text for text in texts if len(text.split()) >= _MIN_PROSE_WORDS and text[0] != "{"]
+        response = self.page(
+            "over.html", path, visit.read, visit.ledger, code=visit.code, prose=prose
+        )
+        response.status_code = 404
+        return response
 
-    def _task(self, visit: Visit, name: str) -> Task | None:
-        known = visit.tasks(visit.now)
-        return next((one for one in known if one.name == name), None)
+    def _find_task(self, visit: Visit, name: str) -> Task | None:
+        open_tasks = visit.tasks(visit.now)
+        return next((task for task in open_tasks if task.name == name), None)
 
 
-def _place(visit: Visit, task: Task) -> dict[str, str | None]:
-    """The year whose conference, or whose dossiers, a task was opened from and leads back to."""
+def _back_links(visit: Visit, task: Task) -> dict[str, str | None]:
+    """Return the cycle whose conference page or dossier page the task's form links back to."""
     subject = task.offer.subject
     meeting = meeting_of(visit.read, subject) if said_at(task) else None
     return {
-        # How far a secret ballot has come is seen there, called or not.
+        # The conference page shows a secret ballot's progress even if no conference is convened.
         "meeting": meeting or (subject if task.event == DRAFTED else None),
         "awards": subject if task.event in STEPS else None,
     }
 
 
 def cluster_of(task: Task) -> dict[str, str]:
-    """Whose terms the page of a task speaks in: those of the cluster that it is about."""
+    """Return the template context that selects the terminology of the task's cluster."""
     subject = task.offer.subject
     return {"cluster": subject.split("/")[1]} if "/" in subject else {}

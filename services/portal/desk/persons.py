@@ -1,7 +1,7 @@
 """
-Texts that look as if they held a person's name, telephone or identity number; the log is public for ever.
+Detection of likely personal names, phone numbers and ID numbers, because the log is permanently public.
 
-It is a question to whoever signs and refuses nothing: a street may bear a person's name, an office has a telephone.
+A match only warns the signer: a street may be named after a person, and an office has a phone number.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _NAME: Final = f"[{_UPPER}][{_UPPER.lower()}]*"
 _SURNAMES: Final = "Nguyễn|Trần|Lê|Phạm|Hoàng|Huỳnh|Phan|Vũ|Võ|Đặng|Bùi|Đỗ|Hồ|Ngô|Dương|Lý|Lò|Giàng|Vàng|Hà|Đinh|Trịnh|Mai|Đào|Nông"
 PATTERN: Final = "|".join(
     (
-        # Addressed as a person, then at least two names: "đồng chí Giám đốc" is an office.
+        # An honorific followed by at least two names; "đồng chí Giám đốc" is a job title.
         rf"(?:^|[\s,.:;(])(?:[Ôô]ng|[Bb]à|[Aa]nh|[Cc]hị|[Đđ]ồng chí|[Đđ]/[Cc])\s+{_NAME}(?:\s+{_NAME})+",
         rf"(?:{_SURNAMES})\s+(?:Văn|Thị)\s+{_NAME}",
         r"(?:^|[^\d.,])(?:0|\+84[\s.]?)\d(?:[\s.-]?\d){8,9}(?!\d)",
@@ -33,33 +33,33 @@ PATTERN: Final = "|".join(
         r"(?:CCCD|CMND|[Cc]ăn cước|[Đđ]ịnh danh|[Cc]hứng minh)\D{0,25}\d{9}",
     )
 )
-"""Read alike by Python and by the browsers' own expressions, the old ones too: nothing looks behind."""
+"""The pattern for personal data, shared with JavaScript. It avoids lookbehind, which old browsers lack."""
 _PERSON: Final = re.compile(PATTERN)
-_WRITTEN: Final = frozenset({"line", "text", "lines"})
+_FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
 
 
 class Person(NamedTuple):
-    """What looks like a person's data, and the label of its field."""
+    """A text that looks like personal data, and the label of its field."""
 
     label: str
     text: str
 
 
 def persons_in(fields: Iterable[Field]) -> tuple[Person, ...]:
-    """Whatever in the written *fields* of a form looks like a person's data."""
-    known = tuple(fields)
-    called = dict(labels(known))
+    """Return the texts in a form's free-text fields that look like personal data."""
+    all_fields = tuple(fields)
+    field_labels = dict(labels(all_fields))
     return tuple(
-        Person(called[field.name], found[0].strip(" ,.:;(\n"))
-        for field in _written(known)
-        for found in _PERSON.finditer(field.text)
+        Person(field_labels[field.name], match[0].strip(" ,.:;(\n"))
+        for field in _free_text_fields(all_fields)
+        for match in _PERSON.finditer(field.text)
     )
 
 
-def _written(fields: Iterable[Field]) -> Iterator[Field]:
-    for one in fields:
-        if one.kind in _WRITTEN:
-            yield one
-        yield from _written(one.parts)
-        for _, cells in one.rows:
-            yield from _written(cells)
+def _free_text_fields(fields: Iterable[Field]) -> Iterator[Field]:
+    for field in fields:
+        if field.kind in _FREE_TEXT_KINDS:
+            yield field
+        yield from _free_text_fields(field.parts)
+        for _, cells in field.rows:
+            yield from _free_text_fields(cells)

@@ -1,4 +1,4 @@
-"""A unit's points while it may protest: what it gave itself, what holds now and why, each with its form."""
+"""A unit's scores during the protest period: self-assessed and current points, each with its protest task."""
 
 from __future__ import annotations
 
@@ -18,47 +18,49 @@ if TYPE_CHECKING:
 
 
 class Contestable(NamedTuple):
-    """One criterion of a unit's score, and the task in which it protests against it."""
+    """A scored criterion and the task for protesting against it."""
 
     task: Task
     score: ScoredCriterion
 
     @property
     def is_changed(self) -> bool:
-        """Whether others gave the unit other points than it gave itself."""
+        """Whether the current points differ from the unit's self-assessment."""
         return self.score.points != self.score.self_points
 
 
 def contestable(read: Reading, unit: str, tasks: Iterable[Task]) -> list[Contestable]:
-    """What *unit* may protest against, in the order of *tasks*."""
-    found = []
-    known: dict[str, dict[str, ScoredCriterion]] = {}
+    """Return the criteria that *unit* may protest against, in the order of *tasks*."""
+    result = []
+    scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
     for task in tasks:
         data, cycle = task.offer.data, task.offer.subject
         if not isinstance(data, ScoreProtestedV2):
             continue
-        if cycle not in known:
-            known[cycle] = {one.criterion: one for one in scores(read, cycle, unit).criteria}
-        if data.criterion in known[cycle]:
-            found.append(Contestable(task, known[cycle][data.criterion]))
-    return found
+        if cycle not in scores_by_cycle:
+            scores_by_cycle[cycle] = {
+                score.criterion: score for score in scores(read, cycle, unit).criteria
+            }
+        if data.criterion in scores_by_cycle[cycle]:
+            result.append(Contestable(task, scores_by_cycle[cycle][data.criterion]))
+    return result
 
 
 def unanswered(read: Reading, unit: str, cycles: Iterable[str]) -> list[dict[str, Any]]:
-    """The protests of *unit* that wait for an answer."""
+    """Return the unanswered protests of *unit*."""
     sent = (row for cycle in cycles for row in read.rows(protests, cycle=cycle, unit=unit))
     return [dict(row) for row in sent if row["outcome"] is None]
 
 
 def adjusted(read: Reading, unit: str, points: Iterable[Contestable]) -> list[dict[str, Any]]:
-    """The bonus and minus points of *unit* in the years of *points*."""
-    cycles = sorted({one.task.offer.subject for one in points})
-    return [one for cycle in cycles for one in scores(read, cycle, unit).adjustments]
+    """Return the bonus and penalty points of *unit* in the cycles that *points* covers."""
+    cycles = sorted({item.task.offer.subject for item in points})
+    return [item for cycle in cycles for item in scores(read, cycle, unit).adjustments]
 
 
 def total_of(data: Mapping[str, Any]) -> str | None:
-    """What the marks of a score sheet add up to; none for any other event."""
+    """Return the total points of a score sheet, or ``None`` for any other event."""
     marks = data.get("marks")
-    if not isinstance(marks, list) or not all("criterion" in one for one in marks):
+    if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):
         return None
-    return format_points(sum((Decimal(one["points"]) for one in marks), Decimal(0)))
+    return format_points(sum((Decimal(mark["points"]) for mark in marks), Decimal(0)))

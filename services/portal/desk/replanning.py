@@ -1,4 +1,4 @@
-"""The cross-checks after a merger: where a team has nobody left, its plan is owed anew, with the units that took over."""
+"""Replanning of cross-checks when a merger leaves a team without members."""
 
 from __future__ import annotations
 
@@ -21,37 +21,39 @@ def with_plans_anew(
     ledger: Ledger, source: str, offers: Sequence[Offer], at: datetime
 ) -> Iterator[Offer]:
     """
-    *offers*, before them a duty to plan again for each year in which a unit waits for a team that is gone.
+    Yield *offers*, preceded by a required replanning task for each cycle in which a unit's team no longer exists.
 
-    The judge's own offer is the plan that stands, which it refuses after a merger, or two new teams, which it refuses once
-    one of the former has checked anybody.
+    The judge proposes either the existing plan, which it refuses after a merger, or two new teams, which it
+    refuses once an existing team has checked a unit.
     """
-    anew = {}
-    for subject in dict.fromkeys(one.subject for one in offers if "/" in one.subject):
-        plan = _planned(ledger, subject, at)
+    revised = {}
+    for subject in dict.fromkeys(offer.subject for offer in offers if "/" in offer.subject):
+        plan = _revised_plan(ledger, subject, at)
         if plan is not None and try_event(ledger, source, subject, plan, at).refused is None:
             asked = frozenset(u.CrossCheckPlanned.model_fields)
-            anew[subject] = Offer(plan, subject, asked, owed=True)
-    yield from anew.values()
-    for one in offers:
-        if one.subject not in anew or not isinstance(one.data, u.CrossCheckPlanned):
-            yield one
+            revised[subject] = Offer(plan, subject, asked, owed=True)
+    yield from revised.values()
+    for offer in offers:
+        if offer.subject not in revised or not isinstance(offer.data, u.CrossCheckPlanned):
+            yield offer
 
 
-def _planned(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPlanned | None:
-    """The plan of a year with heirs in their units' places; ``None`` while every unit has a team that can check it."""
+def _revised_plan(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPlanned | None:
+    """Return the plan with merged units replaced by their successors, or ``None`` if no replanning is needed."""
     plan, checked = ledger.cross_checks(subject)
     authority, cluster, _ = subject.split("/")
     registry, day = ledger.registry(authority), local_day(at)
     members = registry.members(cluster, day)
     if plan is None or not any(_is_stuck(team, members, checked) for team in plan.teams):
         return None
-    took_over = {}
-    for unit in {one for team in plan.teams for one in (*team.members, *team.checks)}:
-        found = [heir for heir in heirs(registry, unit, day) if heir in members]
-        if len(found) == 1:
-            took_over[unit] = found[0]
-    return plan.model_copy(update={"teams": _teams(plan.teams, checked, members, took_over)})
+    successors = {}
+    for unit in {code for team in plan.teams for code in (*team.members, *team.checks)}:
+        candidates = [heir for heir in heirs(registry, unit, day) if heir in members]
+        if len(candidates) == 1:
+            successors[unit] = candidates[0]
+    return plan.model_copy(
+        update={"teams": _rebuild_teams(plan.teams, checked, members, successors)}
+    )
 
 
 def _is_stuck(team: u.Team, members: Collection[str], checked: Mapping[str, str]) -> bool:
@@ -59,29 +61,34 @@ def _is_stuck(team: u.Team, members: Collection[str], checked: Mapping[str, str]
     return not any(unit in members for unit in team.members) and any(waiting)
 
 
-def _teams(
+def _rebuild_teams(
     teams: Sequence[u.Team],
     checked: Mapping[str, str],
     members: Collection[str],
-    took_over: Mapping[str, str],
+    successors: Mapping[str, str],
 ) -> tuple[u.Team, ...]:
-    """Whoever is in a team stays there, an heir comes to its unit's; each unit is checked by its team, else by another."""
+    """Rebuild the teams: members stay, successors join their predecessor's team, and each unit keeps its team if possible."""
     crews = {team.team: [unit for unit in team.members if unit in members] for team in teams}
     placed = {unit for crew in crews.values() for unit in crew}
     for team in teams:
         for unit in team.members:
-            heir = took_over.get(unit)
+            heir = successors.get(unit)
             if heir is not None and heir not in placed:
                 crews[team.team].append(heir)
                 placed.add(heir)
     checks: dict[str, list[str]] = {team.team: [] for team in teams}
     wanted = [
-        (took_over[unit], team.team) for team in teams for unit in team.checks if unit in took_over
+        (successors[unit], team.team)
+        for team in teams
+        for unit in team.checks
+        if unit in successors
     ]
     for unit in dict.fromkeys(unit for unit, _ in wanted):
-        own = [team for one, team in wanted if one == unit]
-        able = [name for name in (*own, *crews) if crews[name] and unit not in crews[name]]
-        if name := checked.get(unit, next(iter(able), "")):
+        previous_teams = [team for code, team in wanted if code == unit]
+        eligible = [
+            name for name in (*previous_teams, *crews) if crews[name] and unit not in crews[name]
+        ]
+        if name := checked.get(unit, next(iter(eligible), "")):
             checks[name].append(unit)
     return tuple(
         team.model_copy(

@@ -1,4 +1,4 @@
-"""A secret ballot prepared on the desk: one draft for each matter of the year, begun with what the log knows of it."""
+"""The forms for drafting secret ballots: one per title or office, prefilled from the log."""
 
 from __future__ import annotations
 
@@ -32,15 +32,16 @@ if TYPE_CHECKING:
 
 DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14
-_AT_TABLE: Final = timedelta(minutes=30)
+_CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
 
 
 def by_matter(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     """
-    *offer* itself; where it is the draft of a secret ballot, one for each matter that the rulebook has voted on.
+    Yield *offer*, or for a secret ballot draft, one copy per voting question in the rulebook.
 
-    The judge offers one draft and leaves its matter open; each matter is a form of its own, so that nobody's nominees
-    for a title are restored into the election of an officer. A draft beside a conference may be for one that is called.
+    The judge proposes a single draft with the question left open. Each question gets its own form, so that
+    saved nominees for a title are never restored into an officer election. A draft without a conference may
+    be assigned to a convened one.
     """
     drafted = offer.data
     rulebook = ledger.frame(offer.subject).rulebook if "/" in offer.subject else None
@@ -51,7 +52,7 @@ def by_matter(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     next_year = int(offer.subject.rpartition("/")[2]) + 1
     for question in rulebook.voting.questions:
         by_names, is_office = question.form == "choose", question.about in get_args(b.Office)
-        said = drafted.model_copy(
+        draft = drafted.model_copy(
             update={
                 "about": question.about,
                 "for_year": next_year if is_office else None,
@@ -59,18 +60,18 @@ def by_matter(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
             }
         )
         settled = {
-            name for name, is_so in (("form", by_names), ("for_year", not is_office)) if is_so
+            name for name, is_fixed in (("form", by_names), ("for_year", not is_office)) if is_fixed
         }
-        yield replace(offer, data=said, asked=asked - settled)
+        yield replace(offer, data=draft, asked=asked - settled)
 
 
 @dataclass(frozen=True, slots=True)
 class Drafting:
     """
-    What the form of a draft is made of beside its fields.
+    Extra context for the form that drafts a secret ballot.
 
-    ``called`` is the conference that the ballot can be held at, ``kept`` the keys that can be used again, ``holders`` the
-    sources that keep a key by what was filled in, and ``needed`` how many of the units must come.
+    ``called`` is the conference at which the ballot can be held, ``kept`` the reusable keys, ``holders`` the
+    trustees selected in the form, and ``needed`` the decryption threshold among the units.
     """
 
     called: Conference | None
@@ -80,64 +81,64 @@ class Drafting:
 
 
 def drafting(read: Reading, task: Task, typed: Typed) -> Drafting | None:
-    """What the page of *task* shows beside its fields; ``None`` for what is no draft of a secret ballot."""
+    """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
     if task.event != DRAFTED:
         return None
     sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
     return Drafting(
-        _called(read, task) if "conference" in task.offer.asked else None,
+        _convened_conference(read, task) if "conference" in task.offer.asked else None,
         keys_at_hand(read, task.offer.subject),
         frozenset(text for name in sources for text in typed[name]),
         " ".join(typed.get("trustees/1/threshold", ())),
     )
 
 
-def begun(read: Reading, task: Task, known: Iterable[Task], members: Iterable[str]) -> Typed:
+def begun(read: Reading, task: Task, open_tasks: Iterable[Task], members: Iterable[str]) -> Typed:
     """
-    The form of a draft as nobody has touched it yet.
+    Return the initial input of a secret ballot draft.
 
-    Who stands for it is whom a ballot opened now would have, by the judge's own offer among the tasks in *known*; before the
-    conference it is who was named for it and may be considered.
+    The nominees are those of the judge's proposal to open a ballot, if *open_tasks* contains one. Before the
+    conference, they are the eligible nominated units.
     """
     offered = task.offer.data
-    told = offered.model_dump(mode="json", exclude_none=True)
-    about, subject = told["about"], task.offer.subject
-    openings = (one.offer.data for one in known if one.offer.subject == subject)
+    data = offered.model_dump(mode="json", exclude_none=True)
+    about, subject = data["about"], task.offer.subject
+    openings = (item.offer.data for item in open_tasks if item.offer.subject == subject)
     opening = next(
         (
-            one
-            for one in openings
-            if isinstance(one, b.BallotOpened) and one.about == about and one.mode != "secret"
+            item
+            for item in openings
+            if isinstance(item, b.BallotOpened) and item.about == about and item.mode != "secret"
         ),
         None,
     )
     if opening is not None:
-        standing = opening.model_dump(mode="json", exclude_none=True)
-        told |= {name: standing[name] for name in _STANDING if name in standing}
+        proposed = opening.model_dump(mode="json", exclude_none=True)
+        data |= {name: proposed[name] for name in _NOMINATION_FIELDS if name in proposed}
     else:
-        told["nominees"] = _able(read, subject, about, members)
-    called, kept = _called(read, task), keys_at_hand(read, subject)
-    if called is not None:
-        told["conference"] = called.conference
+        data["nominees"] = _eligible_nominees(read, subject, about, members)
+    conference, kept = _convened_conference(read, task), keys_at_hand(read, subject)
+    if conference is not None:
+        data["conference"] = conference.conference
     if kept is not None:
-        told |= {"keys_of": kept.ballot, "trustees": kept.groups}
-    told["uuid"] = draw_base58(_UUID_LENGTH, secrets.randbelow)
-    return as_typed(asked_shapes(task), told)
+        data |= {"keys_of": kept.ballot, "trustees": kept.groups}
+    data["uuid"] = draw_base58(_UUID_LENGTH, secrets.randbelow)
+    return as_typed(asked_shapes(task), data)
 
 
-_STANDING: Final = ("nominees", "for_year", "previous")
+_NOMINATION_FIELDS: Final = ("nominees", "for_year", "previous")
 
 
 def closing(task: Task, now: datetime) -> Typed:
-    """When the box of a secret ballot closes for those who sit at a conference: they wait for it, and not for a day."""
+    """Return the default closing time of a secret ballot held at a conference, where attendees wait for the result."""
     data = task.offer.data
     if not isinstance(data, b.BallotOpened) or data.mode != "secret" or data.conference is None:
         return {}
-    return {"closes": (written("moment", format_instant(now + _AT_TABLE)),)}
+    return {"closes": (written("moment", format_instant(now + _CONFERENCE_VOTING_PERIOD)),)}
 
 
 def with_kept_keys(read: Reading, task: Task, typed: Typed) -> Typed:
-    """What was sent, with the trustees whose keys are used again in place of those who were ticked."""
+    """Return the submitted input, with the selected trustees replaced by those whose keys are reused."""
     kept = keys_at_hand(read, task.offer.subject) if task.event == DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed
@@ -145,16 +146,18 @@ def with_kept_keys(read: Reading, task: Task, typed: Typed) -> Typed:
     return {**rest, **as_typed(asked_shapes(task), {"trustees": kept.groups})}
 
 
-def _called(read: Reading, task: Task) -> Conference | None:
-    """The conference that is called and not over."""
-    known = conferences_of(read, task.offer.subject)
-    return next((one for one in reversed(known) if one.state != "closed"), None)
+def _convened_conference(read: Reading, task: Task) -> Conference | None:
+    """Return the latest conference that is convened and not closed."""
+    conferences = conferences_of(read, task.offer.subject)
+    return next(
+        (conference for conference in reversed(conferences) if conference.state != "closed"), None
+    )
 
 
-def _able(read: Reading, cycle: str, about: str, members: Iterable[str]) -> list[str]:
+def _eligible_nominees(read: Reading, cycle: str, about: str, members: Iterable[str]) -> list[str]:
     barred = {
-        one.unit for one in eligibility(read, cycle) if one.title == about and not one.eligible
+        item.unit for item in eligibility(read, cycle) if item.title == about and not item.eligible
     }
-    named = {one["nominee"] for one in nominations_of(read, cycle) if one["about"] == about}
-    able = [unit for unit in members if unit not in barred]
-    return [unit for unit in able if unit in named] or able
+    nominated = {item["nominee"] for item in nominations_of(read, cycle) if item["about"] == about}
+    eligible = [unit for unit in members if unit not in barred]
+    return [unit for unit in eligible if unit in nominated] or eligible

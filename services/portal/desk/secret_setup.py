@@ -1,4 +1,4 @@
-"""A secret ballot before its box opens: what each trustee has still to do, and who has not registered to vote."""
+"""The setup progress of a secret ballot: each trustee's next step and the members not yet registered to vote."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ if TYPE_CHECKING:
     from services.reporting.reading import Reading
 
 Step = Literal["makes", "waits", "tries", "ready"]
-"""A trustee makes its key, waits for the others' part of a round, compares and tries its share, or is done."""
+"""A trustee's next step: generate its key, wait for the other trustees, verify and test its share, or nothing."""
 _ROUNDS: Final = ("committed", "published", "sealed", "confirmed")
 
 
 class Trustee(NamedTuple):
-    """One who keeps a key; ``office`` tells several of one source apart."""
+    """A holder of a key share; ``office`` distinguishes several trustees of the same source."""
 
     source: str
     office: str
@@ -26,7 +26,7 @@ class Trustee(NamedTuple):
 
 
 class SetUp(NamedTuple):
-    """A ballot that is prepared; ``missing`` are the members that have not registered, ``least`` is how many must."""
+    """A secret ballot in preparation; ``missing`` lists unregistered members, ``least`` is the minimum turnout."""
 
     ballot: str
     about: str
@@ -38,35 +38,37 @@ class SetUp(NamedTuple):
 
     @property
     def tried(self) -> int:
-        """How many trustees have nothing more to do before the opening."""
-        return sum(one.step == "ready" for one in self.trustees)
+        """The number of trustees that are ready for the ballot to open."""
+        return sum(trustee.step == "ready" for trustee in self.trustees)
 
 
 def set_ups(read: Reading, cycle: str, members: Sequence[str]) -> dict[str, SetUp]:
-    """By what it is about, the secret ballot drafted last that is not open yet."""
-    found = {}
-    for row in sorted(elections_ahead(read, cycle), key=lambda one: one["position"]):
+    """Return the latest drafted but unopened secret ballot for each title or office."""
+    setups = {}
+    for row in sorted(elections_ahead(read, cycle), key=lambda item: item["position"]):
         shares = key_generation(read, cycle, row["ballot"]) or []
         has_keys, registered = row["fingerprint"] is not None, row["registered"]
-        found[row["about"]] = SetUp(
+        setups[row["about"]] = SetUp(
             row["ballot"],
             row["about"],
             has_keys,
             tuple(
-                Trustee(one.source, one.office, _step(one, shares, has_keys=has_keys))
-                for one in shares
+                Trustee(item.source, item.office, _trustee_step(item, shares, has_keys=has_keys))
+                for item in shares
             ),
             len(registered),
             tuple(unit for unit in members if unit not in registered),
             row["min_ballots"],
         )
-    return found
+    return setups
 
 
-def _step(share: TrusteeShare, shares: Sequence[TrusteeShare], *, has_keys: bool) -> Step:
+def _trustee_step(share: TrusteeShare, shares: Sequence[TrusteeShare], *, has_keys: bool) -> Step:
     if share.drilled:
         return "ready"
     if has_keys:
         return "tries"
-    now = next(name for name in _ROUNDS if any(getattr(one, name) is None for one in shares))
-    return "makes" if getattr(share, now) is None else "waits"
+    current_round = next(
+        name for name in _ROUNDS if any(getattr(other, name) is None for other in shares)
+    )
+    return "makes" if getattr(share, current_round) is None else "waits"

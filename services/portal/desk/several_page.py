@@ -1,4 +1,4 @@
-"""The pages of what is done together: one form for all, and one review of everything that will be signed."""
+"""The batch pages: one form for several tasks, and one review of all the events to sign."""
 
 from __future__ import annotations
 
@@ -38,62 +38,66 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/cung-luc/{group}"
-PICKED: Final = "viec"
+SELECTION_FIELD: Final = "viec"
 GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}$")]
 
 
 def several_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """What can be done together, under the desk of each code."""
+    """Return the routes of the batch pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _Pages(moments, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.form)
-        routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.sent, methods=["POST"])
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.submit, methods=["POST"])
     return routes
 
 
 class _Pages(DeskPages):
-    """The pages in one language."""
+    """The batch pages' handlers for one language."""
 
     def form(self, code: given.Code, group: GroupName) -> Response:
-        """What all have in common, and which of them are meant."""
+        """Render the shared fields and the list of tasks to select from."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            one = _group(visit, group)
-            picked = acceptable(visit.ledger, one, visit.now)
-            return self._form(visit, one, opened(visit.ledger, one.tasks[0]), picked)
+            selected = _find_batch(visit, group)
+            picked = acceptable(visit.ledger, selected, visit.now)
+            return self._render_form(
+                visit, selected, opened(visit.ledger, selected.tasks[0]), picked
+            )
 
-    async def sent(self, request: Request, code: given.Code, group: GroupName) -> Response:
-        """What was filled in: with its faults, or everything that will be signed."""
+    async def submit(self, request: Request, code: given.Code, group: GroupName) -> Response:
+        """Handle a submitted batch form: show it again with errors, or show the review page."""
         typed = await typed_in(request)
         if typed is None:
             return Response(status_code=413)
-        return await asyncio.to_thread(self._sent, code, group, typed)
+        return await asyncio.to_thread(self._handle_submission, code, group, typed)
 
-    def _sent(self, code: str, name: str, typed: Typed) -> Response:
+    def _handle_submission(self, code: str, name: str, typed: Typed) -> Response:
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            group, picked = _group(visit, name), typed.get(PICKED, ())
+            group, picked = _find_batch(visit, name), typed.get(SELECTION_FIELD, ())
             at = time_of(visit, typed)
             if isinstance(at, FieldFault):
-                return self._form(visit, group, typed, picked, (at,))
+                return self._render_form(visit, group, typed, picked, (at,))
             if EDIT in typed:
-                return self._form(visit, group, typed, picked)
+                return self._render_form(visit, group, typed, picked)
             if not picked:
-                nothing = FieldFault(PICKED, "Hãy chọn ít nhất một việc.", "Choose at least one.")
-                return self._form(visit, group, typed, picked, (nothing,))
-            made = fill_together(visit.ledger, group, picked, typed, at)
-            if made.faults:
-                return self._form(visit, group, typed, picked, made.faults)
-            if made.of is not None and made.refused is not None:
-                refused = {"code": made.refused.code, "facts": made.refused.facts}
-                said = visit.speech.reason(refused)["detail"]
-                called = title_of(made.of, visit.names(made.of))
-                fault = FieldFault(PICKED, f"{called}: {said}", f"{called}: {said}")
-                return self._form(visit, group, typed, picked, (fault,))
-            return self.review(visit, f"cung-luc/{name}", made.events, typed, at)
+                empty_selection = FieldFault(
+                    SELECTION_FIELD, "Hãy chọn ít nhất một việc.", "Choose at least one."
+                )
+                return self._render_form(visit, group, typed, picked, (empty_selection,))
+            result = fill_together(visit.ledger, group, picked, typed, at)
+            if result.faults:
+                return self._render_form(visit, group, typed, picked, result.faults)
+            if result.refused_task is not None and result.refused is not None:
+                refused = {"code": result.refused.code, "facts": result.refused.facts}
+                detail = visit.speech.reason(refused)["detail"]
+                title = title_of(result.refused_task, visit.names(result.refused_task))
+                fault = FieldFault(SELECTION_FIELD, f"{title}: {detail}", f"{title}: {detail}")
+                return self._render_form(visit, group, typed, picked, (fault,))
+            return self.review(visit, f"cung-luc/{name}", result.events, typed, at)
 
-    def _form(
+    def _render_form(
         self,
         visit: Visit,
         group: Group,
@@ -102,49 +106,51 @@ class _Pages(DeskPages):
         faults: tuple[FieldFault, ...] = (),
     ) -> Response:
         english = visit.speech.english
-        said = {fault.field: fault.en if english else fault.vi for fault in faults}
+        errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         names = visit.names(group.tasks[0])
         writer = FormWriter(
-            english, names.of, names.word, names.heading, typed, said, names.idle, own=names.own
+            english, names.of, names.word, names.heading, typed, errors, names.idle, own=names.own
         )
         fields = writer.fields(asked_shapes(group.tasks[0]))
-        called = dict(labels(fields))
-        made = self.page(
+        field_labels = dict(labels(fields))
+        response = self.page(
             "together.html",
             f"{ROOT}/{visit.code}/cung-luc/{group.name}",
             visit.read,
             visit.ledger,
             code=visit.code,
-            title=_called(group.tasks[0].offer.data.TYPE, self.language),
+            title=_event_title(group.tasks[0].offer.data.TYPE, self.language),
             group=group,
             tasks=[
-                (one, title_of(one, visit.names(one)).partition(": ")[2], one.name in picked)
-                for one in group.tasks
+                (task, title_of(task, visit.names(task)).partition(": ")[2], task.name in picked)
+                for task in group.tasks
             ],
             now=visit.now,
             fields=fields,
-            faults=said,
-            wrong=[(name, called.get(name, ""), text) for name, text in said.items()],
+            faults=errors,
+            wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             clock=(
                 SANDBOX_TIME,
                 typed.get(SANDBOX_TIME, (written("moment", format_instant(visit.now)),))[0],
             ),
         )
-        made.status_code = 422 if faults else 200
-        return made
+        response.status_code = 422 if faults else 200
+        return response
 
     def review(
         self, visit: Visit, path: str, events: Sequence[Ready], typed: Typed, at: datetime
     ) -> Response:
-        """Everything that will be signed, read from what is signed."""
+        """Render the review page, whose summary is built from the exact events to be signed."""
         time = {"time": format_instant(at)} if visit.ledger.is_sandbox else {}
-        told = [{"type": one.type, "subject": one.subject, "data": one.data} for one in events]
-        types = dict.fromkeys(one.type for one in events)
+        envelopes = [
+            {"type": item.type, "subject": item.subject, "data": item.data} for item in events
+        ]
+        types = dict.fromkeys(item.type for item in events)
         names: dict[str, str] = {}
         persons: dict[Person, None] = {}
         for event in events:
-            known, fields = _shown(visit, event)
-            names |= known.called(event.data) | dict(chosen(fields))
+            lookup, fields = _names_and_fields(visit, event)
+            names |= lookup.called(event.data) | dict(chosen(fields))
             persons |= dict.fromkeys(persons_in(fields))
         return self.page(
             "several.html",
@@ -155,33 +161,35 @@ class _Pages(DeskPages):
             speaker=visit.source,
             back=path,
             typed=typed,
-            many=len(told),
-            events=json.dumps([{**one, **time} for one in told], ensure_ascii=False),
-            called=json.dumps({one: _called(one, self.language) for one in types}),
-            labels=json.dumps({one: _labels(one, english=visit.speech.english) for one in types}),
+            many=len(envelopes),
+            events=json.dumps([{**item, **time} for item in envelopes], ensure_ascii=False),
+            called=json.dumps({item: _event_title(item, self.language) for item in types}),
+            labels=json.dumps(
+                {item: _labels(item, english=visit.speech.english) for item in types}
+            ),
             names=json.dumps(names, ensure_ascii=False),
             persons=tuple(persons),
         )
 
 
-def _group(visit: Visit, name: str) -> Group:
-    known = groups(visit.tasks(visit.now))
-    group: Group = found(next((one for one in known if one.name == name), None), name)
+def _find_batch(visit: Visit, name: str) -> Group:
+    batches = groups(visit.tasks(visit.now))
+    group: Group = found(next((batch for batch in batches if batch.name == name), None), name)
     return group
 
 
-def _called(wire_type: str, language: str) -> str:
+def _event_title(wire_type: str, language: str) -> str:
     name = event_name(wire_type, language)
     return f"{name[:1].upper()}{name[1:]}"
 
 
 def _labels(wire_type: str, *, english: bool) -> Mapping[str, str]:
     shapes = shapes_of(CONTRACTS[wire_type].data)
-    return {one.name: one.words.en if english else one.words.vi for one in shapes}
+    return {shape.name: shape.words.en if english else shape.words.vi for shape in shapes}
 
 
-def _shown(visit: Visit, event: Ready) -> tuple[Names, tuple[Field, ...]]:
-    """An event's fields as they would be typed, and the names of its year."""
+def _names_and_fields(visit: Visit, event: Ready) -> tuple[Names, tuple[Field, ...]]:
+    """Return the name lookup for an event's cycle and the event's data as form fields."""
     names = Names(visit.ledger, visit.read, visit.speech, event.subject, visit.now)
     shapes = shapes_of(CONTRACTS[event.type].data)
     typed = as_typed(shapes, event.data)

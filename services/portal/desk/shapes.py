@@ -1,4 +1,4 @@
-"""What a form must ask for an event, read off its contract: no form is written by hand that the contract already describes."""
+"""Form field specifications derived from event contracts, so that no form is written by hand."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ Kind = Literal[
     "line", "text", "whole", "number", "day", "moment", "yes", "choice",
     "lines", "picks", "share", "file", "files", "group", "rows", "keyed", "secret",
 ]  # fmt: skip
-"""How a member is asked for; ``secret`` ones need what only a program of the unit holds, and are not asked."""
+"""The input type of a field. ``secret`` fields need data that only a unit's own software has, and are not shown."""
 
-_LONG: Final = (base.Text, base.Reason)
-_SIMPLE: Final[dict[object, Kind]] = {
+_MULTILINE_TYPES: Final = (base.Text, base.Reason)
+_KIND_BY_TYPE: Final[dict[object, Kind]] = {
     bool: "yes",
     int: "whole",
     Decimal: "number",
@@ -40,11 +40,10 @@ COMMITMENTS: Final = frozenset({"signer", "commitment", "person"})
 @dataclass(frozen=True, slots=True)
 class Shape:
     """
-    One member of an event or of a part of it.
+    The form specification of one event field, possibly nested.
 
-    ``parts`` are the members of a group or of each row, and of a file that the event says more of than its hash;
-    ``item`` is what each entry of a list or of a ``keyed`` member holds; ``options`` are the values, or the keys, that
-    the contract itself names.
+    ``parts`` are the subfields of a group, a row or a file with metadata. ``item`` describes each entry of a
+    list or ``keyed`` field. ``options`` are the values or keys that the contract enumerates.
     """
 
     name: str
@@ -58,11 +57,11 @@ class Shape:
 
 @cache
 def shapes_of(data: type[EventData]) -> tuple[Shape, ...]:
-    """The members of an event in the order of its contract."""
-    return _members(data, data.word(), ())
+    """Return the specifications of an event's fields, in contract order."""
+    return _model_shapes(data, data.word(), ())
 
 
-def _members(model: type[base.Value], event: str, path: tuple[str, ...]) -> tuple[Shape, ...]:
+def _model_shapes(model: type[base.Value], event: str, path: tuple[str, ...]) -> tuple[Shape, ...]:
     hints = get_type_hints(model, include_extras=True)
     return tuple(
         _shape(name, hints[name], event, (*path, name), required=field.is_required())
@@ -73,18 +72,18 @@ def _members(model: type[base.Value], event: str, path: tuple[str, ...]) -> tupl
 def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> Shape:
     words = field_words(event, path)
     if get_origin(hint) in {Union, types.UnionType}:
-        hint = next(one for one in get_args(hint) if one is not types.NoneType)
+        hint = next(argument for argument in get_args(hint) if argument is not types.NoneType)
         required = False
     if name in COMMITMENTS:
         return Shape(name, "secret", words, required=required)
     if hint == base.Sha256:
         return Shape(name, "file", words, required=required)
-    if hint in _LONG:
+    if hint in _MULTILINE_TYPES:
         return Shape(name, "text", words, required=required)
     if get_origin(hint) is Annotated:
         hint = get_args(hint)[0]
     if get_origin(hint) is tuple:
-        return _listed(name, get_args(hint)[0], event, path, required=required)
+        return _list_shape(name, get_args(hint)[0], event, path, required=required)
     if get_origin(hint) is dict:
         key, value = get_args(hint)
         keys = get_args(key) if get_origin(key) is Literal else ()
@@ -95,16 +94,20 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
     if hint is base.Share:
         return Shape(name, "share", words, required=required)
     if isinstance(hint, type) and issubclass(hint, base.Evidence):
-        return Shape(name, "file", words, required=required, parts=_members(hint, event, path))
+        return Shape(name, "file", words, required=required, parts=_model_shapes(hint, event, path))
     if isinstance(hint, type) and issubclass(hint, base.Value):
-        return Shape(name, "group", words, required=required, parts=_members(hint, event, path))
-    # What is counted for each unit is a number: the names are its keys.
-    kind = "choice" if words.known and hint is str and not words.made else _SIMPLE[hint]
+        return Shape(
+            name, "group", words, required=required, parts=_model_shapes(hint, event, path)
+        )
+    # A per-unit count stays a number: the unit names are its keys, not its choices.
+    kind = "choice" if words.known and hint is str and not words.made else _KIND_BY_TYPE[hint]
     return Shape(name, kind, words, required=required)
 
 
-def _listed(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> Shape:
-    """A list: files, names to tick, lines of text, or rows of a table."""
+def _list_shape(
+    name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool
+) -> Shape:
+    """Return the specification of a list field: files, checkboxes, lines of text or table rows."""
     words, item = field_words(event, path), _shape(name, hint, event, path, required=True)
     if item.kind == "group":
         return Shape(name, "rows", words, required=required, parts=item.parts)

@@ -1,4 +1,4 @@
-"""A share as rulebooks say it, ``từ 2/3`` or ``trên 50 %``, and as an event holds it."""
+"""Parsing and formatting of thresholds as rulebooks write them, such as ``từ 2/3`` or ``trên 50 %``."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _SHARE: Final = re.compile(
 
 
 def share_of(text: str) -> dict[str, Any] | None:
-    """The members of a share; ``None`` where *text* is none."""
-    found = _SHARE.fullmatch(" ".join(text.casefold().split()))
-    if found is None:
+    """Parse a threshold into numerator, denominator and operator; return ``None`` if *text* is not one."""
+    match = _SHARE.fullmatch(" ".join(text.casefold().split()))
+    if match is None:
         return None
     return {
-        "num": int(found["num"]),
-        "den": int(found["den"] or _PERCENT),
-        "op": "more-than" if found["more"] else "at-least",
+        "num": int(match["num"]),
+        "den": int(match["den"] or _PERCENT),
+        "op": "more-than" if match["more"] else "at-least",
     }
 
 
 def written_share(share: Mapping[str, Any], *, english: bool = False) -> str:
-    """A share as it is read by :func:`share_of`."""
+    """Format a threshold as text that :func:`parse_share` accepts."""
     more, least = ("more than", "at least") if english else ("trên", "từ")
     words = more if share.get("op") == "more-than" else least
     number, whole = share["num"], share["den"]

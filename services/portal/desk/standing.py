@@ -1,4 +1,4 @@
-"""What a unit has sent already and may send again: by which entry it stands, and that the task is to do it anew."""
+"""Resubmissions: tasks that replace an earlier submission, and the log entry that they replace."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ AGAIN: Final = {
 
 
 def standing(read: Reading, task: Task) -> int | None:
-    """The entry that a task would replace; none where nothing of its kind stands."""
+    """Return the position of the entry that a task would replace, or ``None`` if there is none."""
     row: Any = None
     match task.offer.data:
         case ScoreSheetSubmittedV2(unit=unit):
@@ -40,7 +40,7 @@ def standing(read: Reading, task: Task) -> int | None:
 
 
 def hands(read: Reading, task: Task) -> Typed:
-    """Who took part in the show of hands that a task would replace: its offer names all who may."""
+    """Return the voters of the show of hands that a task would replace, instead of the default of all eligible voters."""
     data = task.offer.data
     if not isinstance(data, HandsRecorded):
         return {}

@@ -1,4 +1,4 @@
-"""Where the rules of a new year start: from those of the year before, else from what is known of the law; the rest is asked."""
+"""Initial values for a new year's rules, taken from the previous year or else from the bundled legal data."""
 
 from __future__ import annotations
 
@@ -25,19 +25,19 @@ if TYPE_CHECKING:
     from services.portal.desk.typed import Typed
     from thidua.law.in_force import DayOff
 
-_OPEN: Final = frozenset({"basis", "adopted_on", "deadlines"})
-"""What differs in every year; the rest is folded away while it is as it was."""
-_BY_LAW: Final = {"titles/multiple": "titles", "reward_step": "reward_step"}
-"""Members whose figure is the law's, and where the form says so."""
+_YEARLY_FIELDS: Final = frozenset({"basis", "adopted_on", "deadlines"})
+"""The fields that change every year; other fields are collapsed while they are unchanged."""
+_STATUTORY_FIELDS: Final = {"titles/multiple": "titles", "reward_step": "reward_step"}
+"""The values that the law sets, mapped to the form field that shows a note about them."""
 _WEEKDAYS: Final = (Word("thứ Bảy", "a Saturday"), Word("Chủ nhật", "a Sunday"))
 
 
 class Start(NamedTuple):
     """
-    A form before anybody touched it.
+    The initial state of a form for a year's rules.
 
-    ``year`` is the one whose rules it holds, and ``kept`` what is taken over from them as it was. ``notes`` say at a
-    field what is known of it.
+    ``year`` is the year that the rules were copied from, ``kept`` lists the copied fields, and ``notes``
+    holds extra help by field.
     """
 
     typed: Typed
@@ -46,54 +46,60 @@ class Start(NamedTuple):
     notes: Mapping[str, Word] = {}
 
     def untouched(self, typed: Typed, faults: Iterable[str]) -> frozenset[str]:
-        """What of ``kept`` nobody has changed since and nothing is wrong with."""
+        """Return the copied fields that are unchanged and have no errors."""
         changed = {
             name
             for name in {*self.typed, *typed}
-            if _written(self.typed, name) != _written(typed, name)
+            if _nonblank_input(self.typed, name) != _nonblank_input(typed, name)
         }
         return self.kept - {name.partition("/")[0] for name in (*changed, *faults)}
 
 
-def _written(typed: Typed, name: str) -> list[str]:
+def _nonblank_input(typed: Typed, name: str) -> list[str]:
     return [text for text in typed.get(name, ()) if text]
 
 
 def started(ledger: Ledger, task: Task, now: datetime, template: str | None = None) -> Start | None:
     """
-    Where the form of *task* starts; ``None`` for what is no rule of a year.
+    Return the initial state of a task's form, or ``None`` if the task does not set a year's rules.
 
-    With a *template* it starts as clusters of that kind do, whatever stood before.
+    With *template*, use that cluster template and ignore earlier years.
     """
     registry = ledger.registry(task.offer.subject.partition("/")[0])
     match upcast(task.offer.data):
         case u.CalendarPublishedV2(year=year):
-            stands = registry.calendars.get(year)
-            if stands is not None:
+            published = registry.calendars.get(year)
+            if published is not None:
                 worked = registry.worked.get(year, ())
-                return _start(task, {"holidays": _days(stands), "worked": _days(worked)})
-            return _calendar(task, year)
+                return _initial_state(
+                    task, {"holidays": _iso_dates(published), "worked": _iso_dates(worked)}
+                )
+            return _initial_calendar(task, year)
         case u.BaseSalarySet():
-            return _salary(task, registry.salary(local_day(now)), local_day(now))
+            return _initial_salary(task, registry.salary(local_day(now)), local_day(now))
         case u.RegulationIssuedV2(year=year) as offered:
             known = (year, year - 1) if template is None else ()
-            before = next((one for one in known if one in registry.regulations), None)
-            return _regulation(task, offered, before, local_day(now), template or law.USUAL)
+            before = next(
+                (candidate for candidate in known if candidate in registry.regulations), None
+            )
+            return _initial_regulation(task, offered, before, local_day(now), template or law.USUAL)
         case u.ClusterOrganised() as offered:
             data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
             if template is not None:
                 data["organisation"] = law.starting_point("organisation", template)
-            return _start(task, data)
+            return _initial_state(task, data)
         case u.DossierRequirementsSet(year=year) as offered:
-            before = next((one for one in (year, year - 1) if one in registry.papers), None)
-            return _papers(task, offered, before)
+            before = next(
+                (candidate for candidate in (year, year - 1) if candidate in registry.papers), None
+            )
+            return _initial_dossier_checklist(task, offered, before)
         case u.RulebookAdoptedV2() as offered:
-            return _rulebook(ledger, task, offered)
+            return _initial_rulebook(ledger, task, offered)
         case _:
             return None
 
 
-def _start(
+def _initial_state(
     task: Task,
     data: Mapping[str, Any],
     year: int | None = None,
@@ -104,92 +110,102 @@ def _start(
     return Start(as_typed(asked_shapes(task), data), year, kept, notes or {})
 
 
-def _calendar(task: Task, year: int) -> Start:
-    known = law.calendar(year)
-    if known is None:
-        return _start(task, {})
-    notes = {"holidays": _told(known.holidays)}
-    if not known.worked:
+def _initial_calendar(task: Task, year: int) -> Start:
+    official = law.calendar(year)
+    if official is None:
+        return _initial_state(task, {})
+    notes = {"holidays": _days_note(official.holidays)}
+    if not official.worked:
         as_of = display_date(law.calendars_as_of())
         notes["worked"] = Word(
             f"Đến {as_of} chưa có thông báo ngày làm bù năm {year}. Khi có, hãy công bố lại lịch này.",
             f"None were announced for {year} by {law.calendars_as_of()}. Publish this calendar again once there are.",
         )
     else:
-        notes["worked"] = _told(known.worked)
-    holidays, worked = (_days(one.day for one in days) for days in (known.holidays, known.worked))
-    return _start(task, {"holidays": holidays, "worked": worked, "basis": known.basis}, notes=notes)
-
-
-def _told(days: Iterable[DayOff]) -> Word:
-    said = "; ".join(f"{one.day:%d/%m} {one.why}" for one in days)
-    return Word(
-        f"{said}. Hãy đối chiếu với thông báo trước khi ký.",
-        f"{said}. Compare it with the announcement before you sign.",
+        notes["worked"] = _days_note(official.worked)
+    holidays, worked = (
+        _iso_dates(day_off.day for day_off in days) for days in (official.holidays, official.worked)
+    )
+    return _initial_state(
+        task, {"holidays": holidays, "worked": worked, "basis": official.basis}, notes=notes
     )
 
 
-def _days(days: Iterable[date]) -> list[str]:
+def _days_note(days: Iterable[DayOff]) -> Word:
+    listing = "; ".join(f"{day_off.day:%d/%m} {day_off.why}" for day_off in days)
+    return Word(
+        f"{listing}. Hãy đối chiếu với thông báo trước khi ký.",
+        f"{listing}. Compare it with the announcement before you sign.",
+    )
+
+
+def _iso_dates(days: Iterable[date]) -> list[str]:
     return [day.isoformat() for day in sorted(days)]
 
 
-def _salary(task: Task, stands: int | None, today: date) -> Start:
-    known = law.salary(today)
-    if known is None or known.amount == stands:
-        return _start(task, {"valid_from": today.isoformat()})
-    data = {"amount": known.amount, "valid_from": known.since.isoformat(), "basis": known.basis}
-    return _start(task, data, notes={"basis": _CHECKED})
+def _initial_salary(task: Task, current: int | None, today: date) -> Start:
+    statutory = law.salary(today)
+    if statutory is None or statutory.amount == current:
+        return _initial_state(task, {"valid_from": today.isoformat()})
+    data = {
+        "amount": statutory.amount,
+        "valid_from": statutory.since.isoformat(),
+        "basis": statutory.basis,
+    }
+    return _initial_state(task, data, notes={"basis": _VERIFY_FIGURES_NOTE})
 
 
-_CHECKED: Final = Word(
+_VERIFY_FIGURES_NOTE: Final = Word(
     "Hãy đối chiếu số liệu với văn bản trước khi ký.",
     "Compare the figures with the document before you sign.",
 )
 
 
 def templates_for(task: Task) -> Mapping[str, Word]:
-    """The kinds of clusters with whose names a form may start, by code; none where it says nothing of a kind."""
+    """Return the names of the cluster templates that apply to a task's form, by code."""
     if not isinstance(task.offer.data, u.RegulationIssuedV2 | u.ClusterOrganised):
         return {}
-    return {code: Word(one.name_vi, one.name_en) for code, one in law.templates().items()}
+    return {
+        code: Word(template.name_vi, template.name_en) for code, template in law.templates().items()
+    }
 
 
-def _regulation(
+def _initial_regulation(
     task: Task, offered: u.RegulationIssuedV2, before: int | None, today: date, template: str
 ) -> Start:
     year = offered.year
     if before is None:
         data = law.starting_point("regulation", template)
-        limits = _NO_DATES if today.year < year else _BEGUN
-        return _start(task, data, notes={**_figures(year), "deadlines": limits})
+        limits = _DEADLINES_NOTE if today.year < year else _YEAR_STARTED_NOTE
+        return _initial_state(task, data, notes={**_statutory_notes(year), "deadlines": limits})
     data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
     changed = before != year and _regime(before) != _regime(year)
-    notes = dict(_figures(year)) if changed else {}
+    notes = dict(_statutory_notes(year)) if changed else {}
     if changed:
-        # What the former law set is asked anew: nobody signs last year's figure as this year's law.
+        # Clear the values set by the previous law, so that nobody signs outdated figures.
         for title in data["titles"]:
             title.pop("factor", None)
             del title["multiple"]
         del data["reward_step"]
-    if off := [*_days_off(offered)]:
+    if off := [*_weekend_deadlines(offered)]:
         notes["deadlines"] = Word(
-            f"Rơi vào ngày nghỉ cuối tuần: {', '.join(one.vi for one in off)}.",
-            f"On a weekend: {', '.join(one.en for one in off)}.",
+            f"Rơi vào ngày nghỉ cuối tuần: {', '.join(item.vi for item in off)}.",
+            f"On a weekend: {', '.join(item.en for item in off)}.",
         )
     due = offered.deadlines
-    if any(one is not None and one.date <= today for one in (due.registration, due.pledge_sent)):
-        notes["deadlines"] = _BEGUN
-    kept = data.keys() - _OPEN - notes.keys()
-    return _start(task, data, before, kept, notes)
+    if any(item is not None and item.date <= today for item in (due.registration, due.pledge_sent)):
+        notes["deadlines"] = _YEAR_STARTED_NOTE
+    kept = data.keys() - _YEARLY_FIELDS - notes.keys()
+    return _initial_state(task, data, before, kept, notes)
 
 
-_NO_DATES: Final = Word(
+_DEADLINES_NOTE: Final = Word(
     "Theo hướng dẫn công tác thi đua của năm này. Thời hạn để trống là không đặt.",
-    "By the guidance for the year. What is left empty sets no limit.",
+    "Follow the year's guidance. A blank field sets no deadline.",
 )
-_BEGUN: Final = Word(
+_YEAR_STARTED_NOTE: Final = Word(
     "Năm này đã bắt đầu. Hạn đăng ký và hạn gửi giao ước nào đã qua thì để trống hoặc đặt sau hôm nay: quá hạn thì sổ không nhận nữa.",
-    "This year has begun. Leave limits for registering and for the pledge empty where they have passed, or set them after today: nothing is recorded after them.",
+    "This year has begun. If the registration or pledge deadline has passed, leave it blank or set it after today: late submissions are refused.",
 )
 
 
@@ -197,38 +213,42 @@ def _regime(year: int) -> law.Regime | None:
     return law.regime(date(year, 1, 1))
 
 
-def _figures(year: int) -> Mapping[str, Word]:
-    """What is known of the figures that the law sets for a year, by the field that asks for them."""
+def _statutory_notes(year: int) -> Mapping[str, Word]:
+    """Return notes on the figures that the law sets for a year, by form field."""
     now, former = _regime(year), law.figures_before(date(year, 1, 1))
     if now is None:
         return {}
-    known = {one.of: one for one in now.figures}
-    once = {one.of: one for one in former.figures} if former else {}
+    current_figures = {item.of: item for item in now.figures}
+    former_figures = {item.of: item for item in former.figures} if former else {}
     notes = {}
-    for member, place in _BY_LAW.items():
-        vi, en = f"Ghi theo {now.basis}.", f"As {now.basis} has it."
-        if (figure := known.get(member)) is not None:
+    for member, place in _STATUTORY_FIELDS.items():
+        vi, en = f"Ghi theo {now.basis}.", f"Enter the figure from {now.basis}."
+        if (figure := current_figures.get(member)) is not None:
             vi, en = f"{figure.vi} ({figure.basis}).", f"{figure.en} ({figure.basis})."
-        elif former is not None and former.last is not None and member in once:
-            figure, last = once[member], former.last
+        elif former is not None and former.last is not None and member in former_figures:
+            figure, last = former_figures[member], former.last
             vi += f" Đến hết {display_date(last)}: {figure.vi} ({figure.basis})."
             en += f" Until {last}: {figure.en} ({figure.basis})."
         notes[place] = Word(vi, en)
     return notes
 
 
-def _days_off(regulation: u.RegulationIssuedV2) -> Iterator[Word]:
+def _weekend_deadlines(regulation: u.RegulationIssuedV2) -> Iterator[Word]:
     for _, deadline in regulation.deadlines:
         if deadline is not None and is_weekend(deadline.date):
             name = _WEEKDAYS[deadline.date.weekday() - 5]
             yield Word(f"{display_date(deadline.date)} ({name.vi})", f"{deadline.date} ({name.en})")
 
 
-def _papers(task: Task, offered: u.DossierRequirementsSet, before: int | None) -> Start:
+def _initial_dossier_checklist(
+    task: Task, offered: u.DossierRequirementsSet, before: int | None
+) -> Start:
     if before is not None:
-        return _start(task, offered.model_dump(mode="json", exclude={"basis"}), before, {"papers"})
+        return _initial_state(
+            task, offered.model_dump(mode="json", exclude={"basis"}), before, {"papers"}
+        )
     usual = [{"kind": kind, "name_vi": name.vi} for kind, name in PAPERS.items()]
-    return _start(task, {"papers": usual[:-1]}, notes={"papers": _BY_ARTICLE_84})
+    return _initial_state(task, {"papers": usual[:-1]}, notes={"papers": _BY_ARTICLE_84})
 
 
 _BY_ARTICLE_84: Final = Word(
@@ -237,35 +257,37 @@ _BY_ARTICLE_84: Final = Word(
 )
 
 
-def _rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) -> Start:
+def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) -> Start:
     frame = ledger.frame(task.offer.subject)
     rulebooks = {frame.year: frame.rulebook, frame.year - 1: ledger.frame(frame.before).rulebook}
-    known = next((year for year, one in rulebooks.items() if one is not None), None)
+    known = next((year for year, item in rulebooks.items() if item is not None), None)
     if known is not None:
         data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
-        return _start(task, data, known, data.keys() - _OPEN)
+        return _initial_state(task, data, known, data.keys() - _YEARLY_FIELDS)
     registry = ledger.registry(frame.authority)
     regulation = registry.regulations.get(frame.year)
     organised = registry.organised(frame.cluster, frame.year)
     titles = regulation.titles if regulation else ()
-    data = law.starting_point("rulebook", law.template_with([one.code for one in titles]))
+    data = law.starting_point("rulebook", law.template_with([item.code for item in titles]))
     questions: list[dict[str, Any]] = [
-        {"about": one.code}
-        for one in titles
-        if not one.state_level and one.code not in organised.by_consent
+        {"about": item.code}
+        for item in titles
+        if not item.state_level and item.code not in organised.by_consent
     ]
     if organised.leadership == "vote":
         more = {"places": organised.deputies} if organised.deputies > 1 else {}
         questions += [{"about": "chair"}, {"about": "deputy", **more}]
     data |= {"adopted_on": offered.adopted_on.isoformat(), "voting": {"questions": questions}}
-    return _start(task, data, notes={"voting": _OWN_RULES, "scoring": _OWN_POINTS})
+    return _initial_state(
+        task, data, notes={"voting": _VOTING_RULES_NOTE, "scoring": _SCORING_NOTE}
+    )
 
 
-_OWN_RULES: Final = Word(
+_VOTING_RULES_NOTE: Final = Word(
     "Pháp luật không quy định số thành viên tối thiểu và tỷ lệ phiếu của hội nghị cụm: ghi như cụm đã thống nhất.",
     "The law sets no quorum and no share of votes for a cluster's conference: write what its members agreed.",
 )
-_OWN_POINTS: Final = Word(
+_SCORING_NOTE: Final = Word(
     "Tên các tiêu chí là gợi ý. Ghi tiêu chí và điểm tối đa như cụm đã thống nhất.",
     "The names are suggestions. Write the criteria and maxima that the members agreed.",
 )

@@ -1,4 +1,4 @@
-"""Several tasks of one kind done at once: what they have in common is asked once, and all are signed after one review."""
+"""Batches of tasks of one type, whose shared fields are entered once and which are signed after one review."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
     from services.portal.desk.typed import FieldFault, Typed
     from thidua.deciding import Refused
 
-_SHARING: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
-"""Events whose every asked member is of one document about all of them."""
+_BATCHABLE_EVENTS: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
+"""The event types whose input fields all describe a single document that covers the whole batch."""
 
 
 class Group(NamedTuple):
-    """Tasks of one kind and year; ``name`` is their address."""
+    """A batch of tasks of the same type and year; ``name`` identifies it in URLs."""
 
     name: str
     tasks: tuple[Task, ...]
@@ -32,49 +32,52 @@ class Group(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Together:
     """
-    What came of the tasks that were picked: their events in order, or what to mend.
+    The result of validating a batch: its events in order, or the errors.
 
-    ``faults`` are of the fields that all share; ``refused`` is why the judge would not take ``of`` after those before it.
+    ``faults`` are errors in the shared fields. ``refused`` is the judge's refusal of ``refused_task``, given
+    the tasks before it.
     """
 
     events: tuple[Ready, ...] = ()
     faults: tuple[FieldFault, ...] = ()
     refused: Refused | None = None
-    of: Task | None = None
+    refused_task: Task | None = None
 
 
 def groups(tasks: Iterable[Task]) -> tuple[Group, ...]:
-    """What can be done together, of all open *tasks*."""
-    found: dict[str, list[Task]] = {}
-    for one in tasks:
-        if one.event in _SHARING:
-            year = one.offer.subject.rpartition("/")[2]
-            found.setdefault(f"{one.event}.{year}", []).append(one)
-    return tuple(Group(name, tuple(some)) for name, some in found.items() if len(some) > 1)
+    """Return the batches that can be formed from the open *tasks*."""
+    batches: dict[str, list[Task]] = {}
+    for task in tasks:
+        if task.event in _BATCHABLE_EVENTS:
+            year = task.offer.subject.rpartition("/")[2]
+            batches.setdefault(f"{task.event}.{year}", []).append(task)
+    return tuple(
+        Group(name, tuple(members)) for name, members in batches.items() if len(members) > 1
+    )
 
 
 def acceptable(ledger: Ledger, group: Group, at: datetime) -> frozenset[str]:
-    """The names of those that the judge takes one after the other, first come first served."""
-    taken = set()
+    """Return the names of the tasks that the judge would accept if they were submitted in order."""
+    accepted = set()
     for task in group.tasks:
         tried = try_event(ledger, task.source, task.offer.subject, task.offer.data, at)
         if tried.refused is None:
-            taken.add(task.name)
+            accepted.add(task.name)
             ledger = tried.ledger
-    return frozenset(taken)
+    return frozenset(accepted)
 
 
 def fill_together(
     ledger: Ledger, group: Group, picked: Collection[str], typed: Typed, at: datetime
 ) -> Together:
-    """Fill in every picked task of *group* with what was typed once, each tried after those before it."""
+    """Validate each selected task with the shared input, dry-running each after the previous ones."""
     events = []
-    for task in (one for one in group.tasks if one.name in picked):
+    for task in (candidate for candidate in group.tasks if candidate.name in picked):
         filled = fill(ledger, task, typed, at)
         if filled.faults:
             return Together(faults=filled.faults)
         if filled.event is None or filled.tried is None or filled.refused is not None:
-            return Together(refused=filled.refused, of=task)
+            return Together(refused=filled.refused, refused_task=task)
         events.append(filled.event)
         ledger = filled.tried.ledger
     return Together(tuple(events))

@@ -1,4 +1,4 @@
-"""What would come of an event if it were signed now: judged by the judges themselves on a branch, and nothing is written."""
+"""Dry runs: the real judges decide an unsigned event on a copy of their state, and nothing is written."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
     from thidua.deciding import Own
 
-MOST_FOLLOWING: Final = 2000
-"""More than any year's services say after one event; a judge that owes on and on has a fault."""
+MAX_DERIVED_EVENTS: Final = 2000
+"""The limit on derived events per dry run. No real cycle reaches it, so exceeding it indicates a loop in a judge."""
 
 
 @dataclass(frozen=True, slots=True)
 class Tried:
     """
-    What the judge would say, and the log as it would be then, with all that follows.
+    The result of a dry run: the resulting state and derived events.
 
-    ``refused`` is there when it would be refused; then the log is as it was.
+    If the event would be refused, ``refused`` is set and the state is unchanged.
     """
 
     ledger: Ledger
@@ -38,59 +38,63 @@ class Tried:
 
 
 def try_event(ledger: Ledger, source: str, subject: str, data: EventData, at: datetime) -> Tried:
-    """Judge *data* as *source* would say it *at* a moment; it may be of a former version of its type."""
+    """Dry-run *data* as if *source* submitted it at the given time; *data* may be an older version of its type."""
     service = service_of(data.TYPE) or ""
     before = ledger.after(())
-    due = _settle(before, service, subject, at, "before")
-    event = _event(source, subject, data, at, "tried")
+    due = _apply_due_events(before, service, subject, at, "before")
+    event = _unsigned_event(source, subject, data, at, "tried")
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):
         return Tried(ledger, refused=judgement)
-    told = [event, *_own(service, judgement.follows, at, event.hash)]
-    after = before.after(told)
-    open_subjects = deque(dict.fromkeys(name for one in (*due, *told) for name in touched(one)))
+    events = [event, *_derived_events(service, judgement.follows, at, event.hash)]
+    after = before.after(events)
+    open_subjects = deque(dict.fromkeys(name for item in (*due, *events) for name in touched(item)))
     seen = 0
     while open_subjects:
         name = open_subjects.popleft()
         for other in after.folds:
-            more = _settle(after, other, name, at, f"after {seen}")
+            more = _apply_due_events(after, other, name, at, f"after {seen}")
             seen += len(more)
-            told += more
+            events += more
             open_subjects += (
-                one for event in more for one in touched(event) if one not in open_subjects
+                item for event in more for item in touched(event) if item not in open_subjects
             )
-        if seen > MOST_FOLLOWING:
-            msg = f"the judges owe more than {MOST_FOLLOWING} events after {data.TYPE}"
+        if seen > MAX_DERIVED_EVENTS:
+            msg = f"the judges owe more than {MAX_DERIVED_EVENTS} events after {data.TYPE}"
             raise RuntimeError(msg)
-    return Tried(after, tuple(told[1:]))
+    return Tried(after, tuple(events[1:]))
 
 
-def _settle(ledger: Ledger, service: str, subject: str, at: datetime, seed: str) -> list[Event]:
-    """Record on *ledger*, a branch, what a service owes for *subject*; those events."""
+def _apply_due_events(
+    ledger: Ledger, service: str, subject: str, at: datetime, seed: str
+) -> list[Event]:
+    """Apply a service's due derived events for *subject* to *ledger*, which must be a copy, and return them."""
     fold = ledger.folds[service]
-    said: list[Event] = []
+    applied: list[Event] = []
     while owed := fold.judge.due(fold.view(), subject, at):
-        events = _own(service, owed, at, f"{seed} {len(said)}")
+        events = _derived_events(service, owed, at, f"{seed} {len(applied)}")
         for event in events:
-            for one in ledger.folds.values():
-                one.apply(event)
-        said += events
-        if len(said) > MOST_FOLLOWING:
-            msg = f"{service} owes more than {MOST_FOLLOWING} events for {subject}"
+            for other_fold in ledger.folds.values():
+                other_fold.apply(event)
+        applied += events
+        if len(applied) > MAX_DERIVED_EVENTS:
+            msg = f"{service} owes more than {MAX_DERIVED_EVENTS} events for {subject}"
             raise RuntimeError(msg)
-    return said
+    return applied
 
 
-def _own(service: str, owned: tuple[Own, ...], at: datetime, cause: str) -> list[Event]:
+def _derived_events(service: str, owned: tuple[Own, ...], at: datetime, cause: str) -> list[Event]:
     return [
-        _event(own_source(service), own.subject, own.data, at, f"{own.cause or cause} {place}")
+        _unsigned_event(
+            own_source(service), own.subject, own.data, at, f"{own.cause or cause} {place}"
+        )
         for place, own in enumerate(owned)
     ]
 
 
-def _event(source: str, subject: str, data: EventData, at: datetime, seed: str) -> Event:
-    """An event that nobody signed: its hash is made up of what it says."""
+def _unsigned_event(source: str, subject: str, data: EventData, at: datetime, seed: str) -> Event:
+    """Build an unsigned event with a synthetic hash derived from the seed, source, subject and type."""
     name = f"{seed} {source} {subject} {data.TYPE}".encode()
     digest = encode_base64url(hashlib.sha256(name).digest())
     return Event(digest, digest, source, subject, at, at, "", upcast(data), None, data.TYPE)

@@ -1,4 +1,4 @@
-"""What people typed, read once into the members of an event; and an event's members as people would type them."""
+"""Conversion between form input and event data, in both directions."""
 
 from __future__ import annotations
 
@@ -24,28 +24,28 @@ if TYPE_CHECKING:
     from services.portal.desk.shapes import Shape
 
 Typed = Mapping[str, tuple[str, ...]]
-"""Texts by the name of their field: the member's place in the event, such as ``marks/3/points``."""
+"""Form input by field name, which is the field's path in the event, such as ``marks/3/points``."""
 
-_MOMENT: Final = re.compile(
+_DATETIME_PATTERN: Final = re.compile(
     r"(\d{1,2})[:hg](\d{2})?\s+(?:ngày\s+)?(\S+)|(\S+)\s+(\d{1,2})[:hg](\d{2})?"
 )
 _NO_FILE: Final = ("Hãy chọn lại tệp này.", "Choose this file again.")
 NAMED: Final = "can-tep/"
-"""Before a field's name: what a file is called that was named for it, and is still to be chosen."""
-_ROWS: Final = 500
-"""More lines than any table of a year has."""
+"""The prefix of the hidden fields that list files named in a workbook but not yet attached."""
+_MAX_ROWS: Final = 500
+"""The maximum number of rows read from a table; no real table is this long."""
 
 
 class ChosenFile(base.Value):
-    """A file as the form keeps it: ``name`` is what its owner calls it, which stays out of the log."""
+    """An uploaded file as stored in a form; ``name`` is the original file name, which is kept out of the log."""
 
     sha256: base.Sha256
     bytes: Annotated[int, Field(ge=1)] = 1
     name: base.Name = ""
 
     @property
-    def neutral(self) -> str:
-        """A name that tells the kind of file and nobody's."""
+    def anonymous_name(self) -> str:
+        """A file name made from the hash and extension, which reveals no personal data."""
         ending = self.name.rpartition(".")[2].lower()
         return f"{self.sha256[:8]}.{ending}" if ending.isalnum() else self.sha256[:8]
 
@@ -54,7 +54,7 @@ FILE: Final[TypeAdapter[ChosenFile]] = TypeAdapter(ChosenFile)
 
 
 class FieldFault(NamedTuple):
-    """What is wrong at a field, in both languages."""
+    """An error on a form field, in Vietnamese and English."""
 
     field: str
     vi: str
@@ -62,14 +62,14 @@ class FieldFault(NamedTuple):
 
 
 class Read(NamedTuple):
-    """An event's members as JSON has them, where each stands in the form, and what could not be read."""
+    """Parsed form input: the event data as JSON values, the form field of each JSON path, and the parse errors."""
 
     data: dict[str, Any]
     places: Mapping[str, str]
     faults: tuple[FieldFault, ...]
 
     def field(self, path: str) -> str:
-        """The field of a JSON path such as ``/marks/0/points``, or of what it is a part of."""
+        """Return the form field for a JSON path such as ``/marks/0/points``, using its longest known prefix."""
         parts = path.strip("/").split("/")
         for length in range(len(parts), 0, -1):
             if (place := self.places.get("/".join(parts[:length]))) is not None:
@@ -78,24 +78,26 @@ class Read(NamedTuple):
 
 
 def read_typed(shapes: Sequence[Shape], typed: Typed) -> Read:
-    """The members that *shapes* ask for, as far as they were filled in."""
-    reader = _Reader(typed)
+    """Parse the input for *shapes* into event data, omitting blank fields."""
+    reader = _FormParser(typed)
     data = reader.members(shapes, "", "")
     return Read(data, reader.places, tuple(reader.faults))
 
 
-class _Reader:
+class _FormParser:
     def __init__(self, typed: Typed) -> None:
         self.typed = typed
         self.places: dict[str, str] = {}
         self.faults: list[FieldFault] = []
 
     def members(self, shapes: Sequence[Shape], at: str, to: str) -> dict[str, Any]:
-        read = {one.name: self.member(one, at + one.name, to + one.name) for one in shapes}
+        read = {
+            shape.name: self.member(shape, at + shape.name, to + shape.name) for shape in shapes
+        }
         return {name: value for name, value in read.items() if value is not None}
 
     def member(self, shape: Shape, at: str, to: str) -> Any:
-        """The value of a field, ``None`` when it was left empty; *to* is its place in the event."""
+        """Return a field's parsed value, or ``None`` if it is blank; *at* is its form name and *to* its path in the event."""
         self.places[to] = at
         match shape.kind:
             case "secret":
@@ -105,10 +107,10 @@ class _Reader:
                 files = [self._file(items, at, text) for text in self.typed.get(at, ()) if text]
                 if shape.kind == "file":
                     return files[0] if files else None
-                return [one for one in files if one is not None] or None
+                return [file_value for file_value in files if file_value is not None] or None
             case "group":
                 members = self.members(shape.parts, f"{at}/", f"{to}/")
-                return None if _is_left_out(shape, members) else members or None
+                return None if _is_group_omitted(shape, members) else members or None
             case "rows":
                 return self._rows(shape, at, to) or None
             case "keyed":
@@ -120,31 +122,31 @@ class _Reader:
             case "lines":
                 lines = [line for text in self.typed.get(at, ()) for line in text.splitlines()]
                 item = shape.item.kind if shape.item else "line"
-                return [self._plain(item, at, line) for line in lines if line.strip()] or None
+                return [self._scalar(item, at, line) for line in lines if line.strip()] or None
             case kind:
-                return self._plain(kind, at, "\n".join(self.typed.get(at, ())))
+                return self._scalar(kind, at, "\n".join(self.typed.get(at, ())))
 
     def _rows(self, shape: Shape, at: str, to: str) -> list[dict[str, Any]]:
         rows: list[dict[str, Any]] = []
-        for row in self._under(at):
+        for row in self._row_keys(at):
             place, target = f"{at}/{row}", f"{to}/{len(rows)}"
             if is_written(shape, place, self.typed):
                 self.places[target] = place
                 rows.append(self.members(shape.parts, f"{place}/", f"{target}/"))
-        for one in (one for one in shape.parts if one.words.made):
-            _name_anew(rows, one.name, one.words.made)
+        for part in (part for part in shape.parts if part.words.made):
+            _assign_codes(rows, part.name, part.words.made)
         return rows
 
     def _file(self, shape: Shape, at: str, text: str) -> Any:
-        """A file that the browser has sent to the store: its hash, and what else the event says of it."""
+        """Parse the reference to an uploaded file into its hash, with size and name if the event has those fields."""
         try:
-            said = FILE.validate_json(text)
+            upload = FILE.validate_json(text)
         except ValidationError:
             self.faults.append(FieldFault(at, *_NO_FILE))
             return None
         if not shape.parts:
-            return said.sha256
-        return {"sha256": said.sha256, "bytes": said.bytes, "name": said.neutral}
+            return upload.sha256
+        return {"sha256": upload.sha256, "bytes": upload.bytes, "name": upload.anonymous_name}
 
     def _share(self, at: str, text: str) -> dict[str, Any] | None:
         share = share_of(text)
@@ -155,21 +157,21 @@ class _Reader:
     def _keyed(self, shape: Shape, at: str, to: str) -> dict[str, Any]:
         if shape.item is None:
             return {}
-        found = {
-            key: self.member(shape.item, f"{at}/{key}", f"{to}/{key}") for key in self._under(at)
+        values = {
+            key: self.member(shape.item, f"{at}/{key}", f"{to}/{key}") for key in self._row_keys(at)
         }
-        return {key: value for key, value in found.items() if value is not None}
+        return {key: value for key, value in values.items() if value is not None}
 
-    def _under(self, at: str) -> list[str]:
-        """The places or keys that were typed under a field, in their order."""
+    def _row_keys(self, at: str) -> list[str]:
+        """Return the row indexes or keys submitted under a field, in order."""
         names = (name[len(at) + 1 :] for name in self.typed if name.startswith(f"{at}/"))
-        return list(dict.fromkeys(name.partition("/")[0] for name in names))[:_ROWS]
+        return list(dict.fromkeys(name.partition("/")[0] for name in names))[:_MAX_ROWS]
 
-    def _plain(self, kind: str, at: str, text: str) -> Any:
+    def _scalar(self, kind: str, at: str, text: str) -> Any:
         if not text.strip():
             return None
         try:
-            return _value(kind, text)
+            return _parse_scalar(kind, text)
         except CellFaultError as error:
             fault = Fault(error.code, error.expected, error.given)
             vi, en = fault.title_vi, fault.title_en
@@ -180,35 +182,37 @@ class _Reader:
             return None
 
 
-def _is_left_out(group: Shape, members: Mapping[str, Any]) -> bool:
-    """Whether a group that may be missing has nothing but choices, which stand there before anybody writes."""
-    written = [one for one in group.parts if one.required and one.kind != "choice"]
-    return not group.required and bool(written) and all(one.name not in members for one in written)
+def _is_group_omitted(group: Shape, members: Mapping[str, Any]) -> bool:
+    """Return whether an optional group contains only choices, which have defaults and so do not count as input."""
+    written = [part for part in group.parts if part.required and part.kind != "choice"]
+    return (
+        not group.required and bool(written) and all(part.name not in members for part in written)
+    )
 
 
 def is_written(shape: Shape, place: str, typed: Typed) -> bool:
-    """Whether somebody filled in a line; one that is about a file is nothing without it."""
-    files = [one.name for one in shape.parts if one.kind == "file" and one.required]
-    made = {f"{place}/{one.name}" for one in shape.parts if one.words.made}
+    """Return whether a table row has input; a row with a required file counts only if the file is attached."""
+    files = [part.name for part in shape.parts if part.kind == "file" and part.required]
+    generated = {f"{place}/{part.name}" for part in shape.parts if part.words.made}
     names = [f"{place}/{name}" for name in files] or [
-        name for name in typed if name.startswith(f"{place}/") and name not in made
+        name for name in typed if name.startswith(f"{place}/") and name not in generated
     ]
     return any(text.strip() for name in names for text in typed.get(name, ()))
 
 
-def _name_anew(rows: list[dict[str, Any]], member: str, stem: str) -> None:
-    """Give each new line a name of its own; those that stand keep theirs."""
+def _assign_codes(rows: list[dict[str, Any]], member: str, stem: str) -> None:
+    """Assign a unique code to each row that has none."""
     free = free_names({row.get(member) for row in rows}, stem)
     for row in rows:
         row.setdefault(member, next(free))
 
 
 def free_names(taken: Collection[str | None], stem: str) -> Iterator[str]:
-    """Names for new things: the stem and a number."""
+    """Yield unused codes of the form ``stem-1``, ``stem-2`` and so on."""
     return (name for number in count(1) if (name := f"{stem}-{number}") not in taken)
 
 
-def _value(kind: str, text: str) -> Any:
+def _parse_scalar(kind: str, text: str) -> Any:
     match kind:
         case "number":
             return f"{number_of(text):f}"
@@ -225,57 +229,68 @@ def _value(kind: str, text: str) -> Any:
 
 
 def moment_of(text: str) -> datetime:
-    """A moment as people write it, ``08:00 21/11/2020`` or the day first; raises ``CellFaultError``."""
-    found = _MOMENT.fullmatch(" ".join(text.split()))
+    """Parse a time and date such as ``08:00 21/11/2020``, in either order; raise ``CellFaultError`` if invalid."""
+    match = _DATETIME_PATTERN.fullmatch(" ".join(text.split()))
     expected = "08:00 21/11/2020"
-    if found is None:
+    if match is None:
         raise CellFaultError(SheetCode.DATE_INVALID, expected, text)
     hour, minute, day = (
-        (found[1], found[2], found[3]) if found[3] else (found[5], found[6], found[4])
+        (match[1], match[2], match[3]) if match[3] else (match[5], match[6], match[4])
     )
-    on = day_of(day)
+    parsed_day = day_of(day)
     try:
-        return datetime(on.year, on.month, on.day, int(hour), int(minute or 0), tzinfo=LOCAL)
+        return datetime(
+            parsed_day.year,
+            parsed_day.month,
+            parsed_day.day,
+            int(hour),
+            int(minute or 0),
+            tzinfo=LOCAL,
+        )
     except ValueError:
         raise CellFaultError(SheetCode.DATE_INVALID, expected, text) from None
 
 
 def file_names(typed: Typed) -> dict[str, str]:
-    """What the files of a form are called by whom they belong to, by hash; the log does not say it."""
+    """Return the original names of a form's files by hash; the log does not store them."""
     names: dict[str, str] = {}
     for text in (text for texts in typed.values() for text in texts if '"sha256"' in text):
         with suppress(ValidationError):
-            said = FILE.validate_json(text)
-            names[said.sha256] = said.name
+            upload = FILE.validate_json(text)
+            names[upload.sha256] = upload.name
     return names
 
 
 def files_to_choose(typed: Typed, field: str) -> tuple[str, ...]:
-    """What was named for a field and is not chosen yet; a file may have another name by now."""
+    """Return the files named for a field but not yet attached, allowing for files that were renamed."""
     named = tuple(dict.fromkeys(typed.get(NAMED + field, ())))
     chosen = file_names({field: typed.get(field, ())}).values()
-    return tuple(one for one in named if one not in chosen) if len(chosen) < len(named) else ()
+    return (
+        tuple(file_value for file_value in named if file_value not in chosen)
+        if len(chosen) < len(named)
+        else ()
+    )
 
 
 def as_typed(
     shapes: Sequence[Shape], data: Mapping[str, Any], at: str = ""
 ) -> dict[str, tuple[str, ...]]:
-    """The members in *data*, as JSON has them, as somebody would have typed them."""
+    """Convert event data, given as JSON values, to form input."""
     typed: dict[str, tuple[str, ...]] = {}
     for shape in shapes:
         value, name = data.get(shape.name), at + shape.name
         if value is not None:
-            typed |= _typed(shape, value, name)
+            typed |= _format_field(shape, value, name)
     return typed
 
 
-def _typed(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...]]:
+def _format_field(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...]]:
     match shape.kind:
         case "secret":
             return {}
         case "file" | "files":
             files = value if isinstance(value, list) else [value]
-            return {at: tuple(_chosen(one) for one in files)}
+            return {at: tuple(_format_file(entry) for entry in files)}
         case "group":
             return as_typed(shape.parts, value, f"{at}/")
         case "rows":
@@ -285,8 +300,8 @@ def _typed(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...]]:
             return typed
         case "keyed" if shape.item is not None:
             typed = {}
-            for key, one in value.items():
-                typed |= _typed(shape.item, one, f"{at}/{key}")
+            for key, entry in value.items():
+                typed |= _format_field(shape.item, entry, f"{at}/{key}")
             return typed
         case "picks":
             return {at: tuple(value)}
@@ -294,21 +309,21 @@ def _typed(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...]]:
             return {at: (written_share(value),)}
         case "lines":
             item = shape.item.kind if shape.item else "line"
-            return {at: ("\n".join(written(item, one) for one in value),)}
+            return {at: ("\n".join(written(item, entry) for entry in value),)}
         case kind:
             return {at: (written(kind, value),)}
 
 
-def _chosen(file: Any) -> str:
-    """A file of an event as its form keeps it."""
-    said = file if isinstance(file, dict) else {"sha256": file, "name": file[:8]}
+def _format_file(file: Any) -> str:
+    """Serialise an event's file reference as a form value."""
+    upload = file if isinstance(file, dict) else {"sha256": file, "name": file[:8]}
     return ChosenFile.model_validate(
-        {name: value for name, value in said.items() if name in ChosenFile.model_fields}
+        {name: value for name, value in upload.items() if name in ChosenFile.model_fields}
     ).model_dump_json()
 
 
 def written(kind: str, value: Any) -> str:
-    """A value of an event as Vietnamese write it."""
+    """Format an event value as form input, using Vietnamese conventions."""
     match kind:
         case "number" | "whole":
             return display_number(number_of(str(value))).replace(".", "")

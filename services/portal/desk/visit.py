@@ -1,4 +1,4 @@
-"""What every page of the desk rests on: whose desk it is, what the log says now, what a browser sent, and the answer's headers."""
+"""Request handling shared by the desk's pages: the request context, form decoding and response headers."""
 
 from __future__ import annotations
 
@@ -32,24 +32,24 @@ if TYPE_CHECKING:
     from services.reporting.reading import Reading
 
 ROOT: Final = "/ban-lam-viec"
-_LOADING: Final = Path(__file__).parent / "templates" / "loading.js"
-"""The one script that stands in the pages themselves, and so is named by its hash."""
-_HASH: Final = b64encode(sha256(_LOADING.read_bytes().rstrip(b"\n")).digest()).decode()
+_LOADER_SCRIPT: Final = Path(__file__).parent / "templates" / "loading.js"
+"""The only inline script, which the content security policy allows by its hash."""
+_HASH: Final = b64encode(sha256(_LOADER_SCRIPT.read_bytes().rstrip(b"\n")).digest()).decode()
 POLICY: Final = (
     f"default-src 'none'; script-src 'self' 'sha256-{_HASH}'; style-src 'self'; img-src 'self'; connect-src 'self'; "
     "base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 )
 SANDBOX_TIME: Final = "gio-cua-so"
 EDIT: Final = "sua"
-"""Sent with a form that is to be shown again and not tried; names the table that is to have more lines."""
+"""The form field that requests redisplay instead of validation; its value names the table to add rows to."""
 MOST_BODY: Final = 400_000
-"""Many times what an event may hold."""
+"""The maximum request body in bytes, many times the maximum size of an event."""
 MOST_FIELDS: Final = 5000
 
 
 @dataclass(frozen=True, slots=True)
 class Visit:
-    """One request: whose desk it is, what the log says now, and the page's language."""
+    """The context of one desk request: the unit or authority, the current state and the language."""
 
     code: str
     source: str
@@ -57,28 +57,30 @@ class Visit:
     now: datetime
     read: Reading
     speech: Speech
-    _known: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
+    _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
     _tasks: dict[datetime, tuple[Task, ...]] = field(
         default_factory=dict, repr=False, compare=False
     )
 
     def tasks(self, at: datetime) -> tuple[Task, ...]:
-        """Everything that may be said here *at* a moment; the judges are asked once."""
+        """Return the tasks available at the given time, cached for this request."""
         if at not in self._tasks:
             self._tasks[at] = tasks(self.ledger, self.source, at)
         return self._tasks[at]
 
     def names(self, task: Task) -> Names:
-        """What things are called in the year of *task*; asked once for all tasks of a year."""
+        """Return the name lookup for the task's cycle, cached for this request."""
         subject = task.offer.subject
-        if subject not in self._known:
+        if subject not in self._names_by_subject:
             speech = self.speech.of(subject)
-            self._known[subject] = Names(self.ledger, self.read, speech, subject, self.now)
-        return self._known[subject]
+            self._names_by_subject[subject] = Names(
+                self.ledger, self.read, speech, subject, self.now
+            )
+        return self._names_by_subject[subject]
 
 
 class DeskPages:
-    """What the pages of one language have in common."""
+    """The base class of the desk's page handlers for one language."""
 
     def __init__(
         self, moments: Moments, renderer: Renderer, live: LiveLedger, language: str
@@ -87,7 +89,7 @@ class DeskPages:
         self.clock = WallClock()
 
     def visit(self, code: str, read: Reading) -> Visit:
-        """The desk of *code*; a code that nobody has is answered with 404."""
+        """Return the request context for a unit or authority code; an unknown code results in a 404."""
         ledger = self.live.newest()
         source = found(source_of(ledger, code), code)
         now = ledger.now(self.clock.now())
@@ -95,23 +97,23 @@ class DeskPages:
         return Visit(code, source, ledger, now, read, speech)
 
     def page(
-        self, template: str, path: str, read: Reading, ledger: Ledger, **given_here: Any
+        self, template: str, path: str, read: Reading, ledger: Ledger, **extra: Any
     ) -> HTMLResponse:
-        """A page that scripts of this site may run on, and that nobody keeps."""
+        """Render an uncacheable page with a content security policy that allows the site's own scripts."""
         log = {"origin": ledger.origin, "root": ledger.root_spki}
         wall = format_instant(self.clock.now())
-        always = {"desk": ROOT, "log": log, "code": None, "instant": format_instant, "wall": wall}
-        here: dict[str, Any] = {**always, "looks": PATTERN, **given_here}
-        if "cycle" not in here:
-            here.setdefault("cluster", ledger.cluster_of(here["code"]))
-        made = self.renderer.page(template, self.language, path, read, **here)
-        made.headers["content-security-policy"] = POLICY
-        made.headers["cache-control"] = "no-store"
-        return made
+        defaults = {"desk": ROOT, "log": log, "code": None, "instant": format_instant, "wall": wall}
+        context: dict[str, Any] = {**defaults, "looks": PATTERN, **extra}
+        if "cycle" not in context:
+            context.setdefault("cluster", ledger.cluster_of(context["code"]))
+        response = self.renderer.page(template, self.language, path, read, **context)
+        response.headers["content-security-policy"] = POLICY
+        response.headers["cache-control"] = "no-store"
+        return response
 
 
 async def typed_in(request: Request) -> Typed | None:
-    """What was filled in; ``None`` when it is more than any form holds."""
+    """Decode the submitted form, or return ``None`` if the body is too large."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
@@ -125,11 +127,11 @@ async def typed_in(request: Request) -> Typed | None:
 
 
 def time_of(visit: Visit, typed: Typed) -> datetime | FieldFault:
-    """When what was filled in is said: now, or the time that was written for a sandbox."""
+    """Return the time of submission: now, or the time entered in a sandbox."""
     if not visit.ledger.is_sandbox or not typed.get(SANDBOX_TIME):
         return visit.now
     try:
         return moment_of(typed[SANDBOX_TIME][0])
     except CellFaultError:
-        wrong = ("Cần giờ và ngày, ví dụ 08:00 21/11/2020.", "Such as 08:00 21/11/2020.")
-        return FieldFault(SANDBOX_TIME, *wrong)
+        messages = ("Cần giờ và ngày, ví dụ 08:00 21/11/2020.", "Such as 08:00 21/11/2020.")
+        return FieldFault(SANDBOX_TIME, *messages)

@@ -1,4 +1,4 @@
-"""What a unit cannot do now: the steps of its year that wait for others, and those whose time is over."""
+"""The steps that a unit cannot take now, because they depend on others or their deadline has passed."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.board import Cell
     from services.reporting.reading import Reading
 
-_SAID_BY: Final = {
+_EVENT_BY_STEP: Final = {
     "registration": "participation-registered",
     "pledge": "pledge-signed",
     "half-year-report": "report-submitted",
@@ -22,23 +22,26 @@ _SAID_BY: Final = {
     "cross-check": "cross-check-recorded",
     "dossier": "dossier-submitted",
 }
-"""The event that ends each step of the board."""
+"""The event type that completes each step on the progress board."""
 
 
 def waiting(read: Reading, code: str, open_tasks: Collection[Task]) -> Iterator[tuple[str, Cell]]:
-    """The steps that a unit has not done and that are none of its tasks, with the cycle of each."""
-    cycles = {one.offer.subject for one in open_tasks if "/" in one.offer.subject}
-    may_say = {(one.offer.subject, one.event) for one in open_tasks}
+    """Yield the cycle and board cell of each step that a unit has not completed and has no task for."""
+    cycles = {task.offer.subject for task in open_tasks if "/" in task.offer.subject}
+    available = {(task.offer.subject, task.event) for task in open_tasks}
     for cycle in sorted(cycles):
         for row in board(read, cycle).rows:
             for cell in row.cells if row.unit == code else ():
-                if cell.state in {"open", "missed"} and (cycle, _SAID_BY[cell.step]) not in may_say:
+                if (
+                    cell.state in {"open", "missed"}
+                    and (cycle, _EVENT_BY_STEP[cell.step]) not in available
+                ):
                     yield cycle, cell
 
 
 def unregistered(read: Reading, open_tasks: Collection[Task]) -> dict[str, list[str]]:
-    """By cycle of an authority, the members that have not registered although the time for it is over."""
-    cycles = {one.offer.subject for one in open_tasks if one.event == "exception-granted"}
+    """Return the members that missed the registration deadline, by cycle of the authority."""
+    cycles = {task.offer.subject for task in open_tasks if task.event == "exception-granted"}
     missed = {
         cycle: [row.unit for row in board(read, cycle).rows if row.cells[0].state == "missed"]
         for cycle in sorted(cycles)

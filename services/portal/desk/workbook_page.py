@@ -1,4 +1,4 @@
-"""A form filled in by a workbook: its template, what was read of it in words, and on to the same review and signature."""
+"""The pages for filling in a task from Excel: template download, upload and a preview that leads to the review."""
 
 from __future__ import annotations
 
@@ -36,25 +36,25 @@ if TYPE_CHECKING:
 
 PAGE: Final = "/{code}/{task}/excel"
 TEMPLATE: Final = "/{code}/{task}/mau.xlsx"
-_SHOWN: Final = 200
+_MAX_ERRORS_SHOWN: Final = 200
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
 
 
 def workbook_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """A page for each task of the desk that has an Excel form."""
+    """Return the routes of the Excel pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     reader = WorkbookReader()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _Pages(moments, renderer, live, language)
         pages.reader = reader
-        routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.empty)
-        routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.sent, methods=["POST"])
+        routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.upload_form)
+        routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.submit, methods=["POST"])
         routes.add_api_route(f"{prefix}{ROOT}{TEMPLATE}", pages.template)
     return routes
 
 
-class _At(NamedTuple):
-    """The task that a page is about, what the year's rules make of its form, and all open tasks, this one first."""
+class _TaskContext(NamedTuple):
+    """The context of an Excel page: its task, the form's rules and all open tasks, with this task first."""
 
     visit: Visit
     task: Task
@@ -62,8 +62,8 @@ class _At(NamedTuple):
     open_tasks: tuple[Task, ...]
 
 
-class _Chosen:
-    """Finds every file that a workbook names: people choose it in the form, where it is sent to the store."""
+class _FileNameCollector:
+    """A file resolver that only collects the names in a workbook; users attach the files later in the form."""
 
     def __init__(self) -> None:
         self.names: dict[str, None] = {}
@@ -74,28 +74,28 @@ class _Chosen:
 
 
 class _Pages(DeskPages):
-    """The pages in one language."""
+    """The Excel pages' handlers for one language."""
 
     reader: WorkbookReader
 
-    def empty(self, code: given.Code, task: TaskName) -> Response:
-        """Where the workbook is fetched and dropped."""
+    def upload_form(self, code: given.Code, task: TaskName) -> Response:
+        """Render the page for downloading the template and uploading a workbook."""
         with self.moments.reading() as read:
-            return self._page(self._at(read, code, task))
+            return self._page(self._task_context(read, code, task))
 
     def template(self, code: given.Code, task: TaskName) -> Response:
-        """The unit's own workbook to fill in."""
-        from thidua.excel.template import template  # noqa: PLC0415 - a start needs no Excel
+        """Return the unit's blank workbook as a download."""
+        from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         with self.moments.reading() as read:
-            rules = self._at(read, code, task).rules
+            rules = self._task_context(read, code, task).rules
         name = f"{rules.kind}-{code}-{rules.subject.rpartition('/')[2]}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
         return Response(template(rules), media_type=XLSX, headers=headers)
 
-    async def sent(self, request: Request, code: given.Code, task: TaskName) -> Response:
-        """What a workbook says, or every fault in it."""
-        files = _Chosen()
+    async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
+        """Handle an uploaded workbook: show its events or all its errors."""
+        files = _FileNameCollector()
         rules, unit = await asyncio.to_thread(self._rules, code, task)
         reading = partial(check, rules=rules, unit=unit, files=files)
         try:
@@ -104,35 +104,37 @@ class _Pages(DeskPages):
         except WorkbookError as error:
             report = Report((error.fault,))
             status = STATUS.get(error.fault.code, 408)
-        return await asyncio.to_thread(self._answer, code, task, report, files, status)
+        return await asyncio.to_thread(self._render_report, code, task, report, files, status)
 
     def _rules(self, code: str, name: str) -> tuple[Rules, str | None]:
         with self.moments.reading() as read:
-            at = self._at(read, code, name)
-        return at.rules, code if at.visit.source.startswith("/units/") else None
+            context = self._task_context(read, code, name)
+        return context.rules, code if context.visit.source.startswith("/units/") else None
 
-    def _answer(
-        self, code: str, name: str, report: Report, files: _Chosen, status: int
+    def _render_report(
+        self, code: str, name: str, report: Report, files: _FileNameCollector, status: int
     ) -> Response:
         marked = marked_file(report) if report.faults else None
         with self.moments.reading() as read:
-            made = self._page(self._at(read, code, name), report, tuple(files.names), marked)
-        made.status_code = status
-        return made
+            response = self._page(
+                self._task_context(read, code, name), report, tuple(files.names), marked
+            )
+        response.status_code = status
+        return response
 
     def _page(
         self,
-        at: _At,
+        context: _TaskContext,
         report: Report | None = None,
         files: tuple[str, ...] = (),
         marked: str | None = None,
     ) -> Response:
-        visit, task = at.visit, at.task
+        visit, task = context.visit, context.task
 
-        def title(one: Task) -> str:
-            return title_of(one, visit.names(one))
+        def title(item: Task) -> str:
+            return title_of(item, visit.names(item))
 
-        said = brought(report, at.open_tasks) if report else []
+        matches = brought(report, context.open_tasks) if report else []
         return self.page(
             "workbook.html",
             f"{ROOT}/{visit.code}/{task.name}/excel",
@@ -143,17 +145,24 @@ class _Pages(DeskPages):
             title=title(task),
             report=report,
             marked=marked,
-            shown=_SHOWN,
-            events=[(one, title(one.task) if one.task else None) for one in said],
+            shown=_MAX_ERRORS_SHOWN,
+            events=[(item, title(item.task) if item.task else None) for item in matches],
             files=files,
             accept=ACCEPTED,
             most=MAX_FILE // 1_000_000,
         )
 
-    def _at(self, read: Reading, code: str, name: str) -> _At:
-        """The task called *name*; one that is over or has no Excel form is answered with 404."""
+    def _task_context(self, read: Reading, code: str, name: str) -> _TaskContext:
+        """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
         visit = self.visit(code, read)
-        known = visit.tasks(visit.now)
-        task = found(next((one for one in known if one.name == name), None), name)
+        open_tasks = visit.tasks(visit.now)
+        task = found(
+            next((candidate for candidate in open_tasks if candidate.name == name), None), name
+        )
         rules = found(rules_for(read, task, code), name)
-        return _At(visit, task, rules, (task, *(one for one in known if one is not task)))
+        return _TaskContext(
+            visit,
+            task,
+            rules,
+            (task, *(candidate for candidate in open_tasks if candidate is not task)),
+        )

@@ -1,4 +1,4 @@
-"""What a workbook says, brought to the tasks that it does: each of its events fills in the form of one task."""
+"""Matching of a workbook's events to open tasks, so that each event fills in one task's form."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class FromWorkbook(NamedTuple):
-    """An event of a workbook; ``task`` is what it does, ``None`` while nobody may say it or another line does it first."""
+    """An event read from a workbook; ``task`` is ``None`` if no open task matches or an earlier row used it."""
 
     draft: Draft
     task: Task | None
@@ -31,42 +31,42 @@ class FromWorkbook(NamedTuple):
 
 
 def form_for(task: Task) -> Form | None:
-    """The Excel form of a task, if there is one."""
+    """Return the Excel form of a task, if there is one."""
     event = type(task.offer.data)
-    return next((one for one in FORMS.values() if event_of(one.wire_type) is event), None)
+    return next((form for form in FORMS.values() if event_of(form.wire_type) is event), None)
 
 
 def rules_for(read: Reading, task: Task, code: str) -> Rules | None:
-    """What the unit's own workbook is made from: its rows alone."""
+    """Return the rules for a unit's workbook, restricted to that unit's rows."""
     form = form_for(task)
     rules = form_rules(read, form.kind, task.offer.subject) if form else None
-    if rules is None or form is None or all(one.key != "unit" for one in form.columns):
+    if rules is None or form is None or all(item.key != "unit" for item in form.columns):
         return rules
-    own = tuple(one for one in rules.units if one.code == code)
+    own = tuple(item for item in rules.units if item.code == code)
     return rules.model_copy(update={"units": own})
 
 
 def brought(report: Report, tasks: Iterable[Task]) -> list[FromWorkbook]:
-    """Every event of a workbook with the task it does."""
-    free = list(tasks)
-    found = []
+    """Match each event in a workbook to an open task."""
+    unmatched = list(tasks)
+    matches = []
     for draft in report.drafts:
-        task = next((one for one in free if _does(draft, one)), None)
+        task = next((candidate for candidate in unmatched if _matches_task(draft, candidate)), None)
         typed: Typed = {}
         if task is not None:
-            free.remove(task)
-            said = draft.data.model_dump(mode="json", exclude_none=True)
+            unmatched.remove(task)
+            data = draft.data.model_dump(mode="json", exclude_none=True)
             shapes = asked_shapes(task)
-            typed = {**as_typed(shapes, said), **_named(shapes, draft)}
-        found.append(FromWorkbook(draft, task, typed))
-    return found
+            typed = {**as_typed(shapes, data), **_pending_files(shapes, draft)}
+        matches.append(FromWorkbook(draft, task, typed))
+    return matches
 
 
-def _named(shapes: Iterable[Shape], draft: Draft) -> Typed:
-    """The files that a workbook names, each at the field in which it is to be chosen."""
+def _pending_files(shapes: Iterable[Shape], draft: Draft) -> Typed:
+    """Return the file names listed in a workbook, keyed by the form field to attach them to."""
     named: dict[str, tuple[str, ...]] = {}
     for shape in shapes:
-        inner = next((one.name for one in shape.parts if one.kind == "files"), None)
+        inner = next((item.name for item in shape.parts if item.kind == "files"), None)
         for place, names in enumerate(draft.named):
             if shape.kind == "files":
                 at = shape.name
@@ -79,8 +79,8 @@ def _named(shapes: Iterable[Shape], draft: Draft) -> Typed:
     return named
 
 
-def _does(draft: Draft, task: Task) -> bool:
-    """Whether an event says what a task leaves open, and agrees in all the rest."""
+def _matches_task(draft: Draft, task: Task) -> bool:
+    """Return whether a workbook event has the task's type, subject and fixed field values."""
     offer = task.offer
     return (
         type(offer.data) is type(draft.data)

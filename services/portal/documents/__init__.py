@@ -1,1 +1,1 @@
-"""Official documents as drafts: what the read models can say for them, put together once for page and API."""
+"""Drafts of official documents, built from the read models and shared by the pages, the API and the downloads."""

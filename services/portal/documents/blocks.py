@@ -1,4 +1,4 @@
-"""What an official paper consists of, whoever draws it: Word and the page to print are made from the same blocks."""
+"""The format-independent building blocks of an official document, shared by the Word, Excel and HTML renderers."""
 
 from __future__ import annotations
 
@@ -10,32 +10,34 @@ if TYPE_CHECKING:
     from datetime import datetime
 
 FEW: Final = "…" * 2
-"""A blank for a figure or a day."""
+"""A short blank for a number or a date."""
 DOTS: Final = "…" * 10
-"""A blank for people to fill."""
+"""A long blank to be filled in by hand."""
 PERSON: Final = f"Ông (bà) {DOTS}"
 STATE: Final = "Cộng hòa xã hội chủ nghĩa Việt Nam"
 MOTTO: Final = "Độc lập - Tự do - Hạnh phúc"
 RECIPIENTS: Final = "Nơi nhận:"
 
 
-def _ended(texts: Iterable[str]) -> tuple[str, ...]:
-    """Each text with the sign that ends it in a list: a semicolon, after the last one a full stop."""
+def _punctuate(texts: Iterable[str]) -> tuple[str, ...]:
+    """Punctuate list items: a semicolon after each, and a full stop after the last."""
     listed = tuple(texts)
-    return tuple(f"{text}{'.' if at == len(listed) else ';'}" for at, text in enumerate(listed, 1))
+    return tuple(
+        f"{text}{'.' if number == len(listed) else ';'}" for number, text in enumerate(listed, 1)
+    )
 
 
 def dated(place: str | None) -> str:
-    """Where a paper is issued, and a blank for the day on which it is signed."""
+    """Return the place-and-date line of a document, with blanks for the signing date."""
     return f"{place or FEW * 3}, ngày {FEW} tháng {FEW} năm {FEW}"
 
 
 @dataclass(frozen=True, slots=True)
 class Head:
     """
-    The issuer under its parent body and the number on the left; the state, its motto, place and day on the right.
+    A letterhead: parent body, issuer and number on the left; state name, motto, place and date on the right.
 
-    *about* is what a letter is about: letters have no title.
+    *about* is the subject line of a letter, which has no title.
     """
 
     shape: ClassVar[str] = "head"
@@ -48,7 +50,7 @@ class Head:
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """What is to be done with the draft; deleted when the paper is complete."""
+    """An instruction on completing the draft, to be deleted from the final document."""
 
     shape: ClassVar[str] = "notice"
     text: str
@@ -56,7 +58,7 @@ class Notice:
 
 @dataclass(frozen=True, slots=True)
 class Title:
-    """The kind of paper and what it is about."""
+    """A document's title: its type and subject."""
 
     shape: ClassVar[str] = "title"
     kind: str
@@ -65,14 +67,14 @@ class Title:
 
 @dataclass(frozen=True, slots=True)
 class To:
-    """To whom a letter, a report or a submission speaks."""
+    """The addressees of a letter, report or submission."""
 
     shape: ClassVar[str] = "to"
     names: tuple[str, ...]
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """One addressee beside the words, several under them."""
+        """The salutation lines: a single addressee on the same line, or several listed below."""
         if len(self.names) == 1:
             return (f"Kính gửi: {self.names[0]}",)
         return ("Kính gửi:", *(f"- {name};" for name in self.names))
@@ -80,20 +82,20 @@ class To:
 
 @dataclass(frozen=True, slots=True)
 class Bases:
-    """The grounds, one a line, each without its “Căn cứ”."""
+    """A document's legal bases, each without the leading “Căn cứ” (pursuant to)."""
 
     shape: ClassVar[str] = "bases"
     texts: tuple[str, ...]
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """Each ground as a paragraph."""
-        return _ended(f"Căn cứ {text}" for text in self.texts)
+        """One paragraph per legal basis."""
+        return _punctuate(f"Căn cứ {text}" for text in self.texts)
 
 
 @dataclass(frozen=True, slots=True)
 class Heading:
-    """A numbered part; *centred* is the word that opens the articles of a decision."""
+    """A section heading; *centred* is used for the heading that introduces a decision's articles."""
 
     shape: ClassVar[str] = "heading"
     text: str
@@ -110,20 +112,20 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Items:
-    """A list, one item a paragraph."""
+    """A list with one paragraph per item."""
 
     shape: ClassVar[str] = "items"
     texts: tuple[str, ...]
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """Each item as a paragraph."""
-        return _ended(f"- {text}" for text in self.texts)
+        """The items as dash-prefixed, punctuated paragraphs."""
+        return _punctuate(f"- {text}" for text in self.texts)
 
 
 @dataclass(frozen=True, slots=True)
 class Signs:
-    """Long rows of signs such as hashes after their label, set small; they break where they must."""
+    """A label followed by long strings such as hashes, set in small type and broken wherever necessary."""
 
     shape: ClassVar[str] = "signs"
     label: str
@@ -132,7 +134,7 @@ class Signs:
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """A column of a table: its heading, its width in millimetres, whether figures stand in it."""
+    """A table column: its heading, its width in millimetres and whether it holds numbers."""
 
     heading: str
     width: int
@@ -141,7 +143,7 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table whose heading is repeated on every sheet; the widths of its columns fill the 160 mm between the margins."""
+    """A table whose header repeats on every page; its column widths total the 160 mm between the margins."""
 
     shape: ClassVar[str] = "table"
     caption: str
@@ -151,7 +153,7 @@ class Table:
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """Who signs at a place: the lines over the hand, for how many names there is room, and what *hand* has to do."""
+    """A signature field: the signer's roles, the number of name lines and the signing instruction (*hand*)."""
 
     roles: tuple[str, ...]
     names: int = 1
@@ -161,11 +163,11 @@ class Signature:
 @dataclass(frozen=True, slots=True)
 class Signatures:
     """
-    Places to sign, two beside each other; the sheet they stand on holds the end of the text, too.
+    Signature fields, two per row, kept on the same page as the end of the text.
 
-    That end is a paragraph: LibreOffice does not keep the last row of a table with what follows.
-
-    *recipients* are the lines that say to whom the paper goes: on the left, level with who signs alone, else under the others.
+    The text must end with a paragraph, because LibreOffice does not keep a table's last row with what
+    follows. *recipients* is the distribution list, placed on the left beside a single signer or else below
+    the others.
     """
 
     shape: ClassVar[str] = "signatures"
@@ -175,7 +177,7 @@ class Signatures:
 
 @dataclass(frozen=True, slots=True)
 class Annex:
-    """A new sheet with a title of its own, which belongs to a paper of the kind *of*."""
+    """An annex that starts on a new page with its own title; *of* is the type of the main document."""
 
     shape: ClassVar[str] = "annex"
     title: str
@@ -184,7 +186,7 @@ class Annex:
 
     @property
     def reference(self) -> str:
-        """The line that ties the sheet to its paper."""
+        """The line that refers to the main document."""
         return f"(Kèm theo {self.of} số {FEW} ngày {FEW} tháng {FEW} năm {FEW})"
 
 
@@ -196,9 +198,9 @@ Block: TypeAlias = (
 @dataclass(frozen=True, slots=True)
 class Paper:
     """
-    One paper: its content alone, without a look.
+    The content of an official document, independent of its output format.
 
-    *title* and *made* are properties of the file; *source* says which entries of the log its figures come from.
+    *title* and *made* are file metadata. *source* names the log entries that its figures come from.
     """
 
     title: str

@@ -1,4 +1,4 @@
-"""The ``.bel`` archive of a counted secret ballot: its hash, made anew from the sealed entries that tell of it."""
+"""The hash of a counted secret ballot's ``.bel`` archive, recomputed from the sealed log entries."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 
     from services.reporting.reading import Reading
 
-MOST_KEPT: Final = 64
-_TYPES: Final = wire_names(
+MAX_CACHED: Final = 64
+_ELECTION_EVENT_TYPES: Final = wire_names(
     s.ElectionDrafted,
     s.TrusteePublished,
     s.TrusteeSharesSealed,
@@ -43,7 +43,7 @@ _TYPES: Final = wire_names(
 
 @dataclass(frozen=True, slots=True)
 class Box:
-    """SHA-256 and size in bytes of the archive that ``thidua ballot export`` writes."""
+    """The SHA-256 hash and size in bytes of the archive that ``thidua ballot export`` writes."""
 
     sha256: str
     bytes: int
@@ -51,9 +51,10 @@ class Box:
 
 class Boxes:
     """
-    The boxes of one sealed log; what was counted does not change, so the last few are kept.
+    A cache of ballot archive hashes for one sealed log; a counted ballot never changes.
 
-    *size* says how many entries are sealed, *entries* gives positions and bytes of those after a position up to another.
+    *size* returns the number of sealed entries. *entries* yields the position and bytes of each entry after
+    one position up to another.
     """
 
     def __init__(
@@ -62,33 +63,33 @@ class Boxes:
         entries: Callable[[int, int], Iterator[tuple[int, bytes]]],
     ) -> None:
         self._size, self._sealed = size, entries
-        self._kept: OrderedDict[tuple[str, str], Box] = OrderedDict()
+        self._cache: OrderedDict[tuple[str, str], Box] = OrderedDict()
 
     def of(self, read: Reading, cycle: str, ballot: str) -> Box | None:
-        """The box of a ballot whose outcome *read* knows; None while an entry of it is not sealed, and for no secret ballot."""
-        known = self._kept.get((cycle, ballot))
-        if known is None:
-            known = self._made(read, cycle, ballot)
-            if known is not None:
-                self._kept[cycle, ballot] = known
-                if len(self._kept) > MOST_KEPT:
-                    self._kept.popitem(last=False)
-        return known
+        """Return a decided ballot's archive hash, or ``None`` if the ballot is not secret or not fully sealed."""
+        box = self._cache.get((cycle, ballot))
+        if box is None:
+            box = self._compute(read, cycle, ballot)
+            if box is not None:
+                self._cache[cycle, ballot] = box
+                if len(self._cache) > MAX_CACHED:
+                    self._cache.popitem(last=False)
+        return box
 
-    def _made(self, read: Reading, cycle: str, ballot: str) -> Box | None:
+    def _compute(self, read: Reading, cycle: str, ballot: str) -> Box | None:
         positions = _positions(read, cycle, ballot)
         if not positions or positions[-1] > self._size():
             return None
         archives = Archives()
         for position, raw in self._entries(positions):
             archives.take(recorded_event(read_entry(position, raw)))
-        found = archives.get(cycle, ballot)
-        if found is None or found.result is None:
+        archive = archives.get(cycle, ballot)
+        if archive is None or archive.result is None:
             return None
-        return Box(sha256(found.bel).hexdigest(), len(found.bel))
+        return Box(sha256(archive.bel).hexdigest(), len(archive.bel))
 
     def _entries(self, positions: list[int]) -> Iterator[tuple[int, bytes]]:
-        """The entries at *positions*, each bundle of the archive read once."""
+        """Yield the entries at *positions*, reading each archive bundle once."""
         for _, bundle in groupby(positions, key=lambda position: (position - 1) // WIDTH):
             wanted = list(bundle)
             for position, raw in self._sealed(wanted[0] - 1, wanted[-1]):
@@ -97,12 +98,14 @@ class Boxes:
 
 
 def _positions(read: Reading, cycle: str, ballot: str) -> list[int]:
-    """Where the year tells of elections, and where the ballot's own votes stand."""
+    """Return the positions of the cycle's election events and of the ballot's votes."""
     votes = [row["position"] for row in read.rows(secret_votes, cycle=cycle, ballot=ballot)]
     if not votes:
         return []
-    here = read.table(timeline)
-    told = select(here.c.position).where(
-        here.c.subject == cycle, here.c.outcome == "recorded", here.c.type.in_(_TYPES)
+    table = read.table(timeline)
+    query = select(table.c.position).where(
+        table.c.subject == cycle,
+        table.c.outcome == "recorded",
+        table.c.type.in_(_ELECTION_EVENT_TYPES),
     )
-    return sorted([*votes, *read.connection.execute(told).scalars()])
+    return sorted([*votes, *read.connection.execute(query).scalars()])

@@ -1,8 +1,9 @@
 """
-The counting minutes (*biên bản kiểm phiếu*) of one ballot as a draft; the same form for all three modes.
+The data of a ballot's draft counting minutes (*biên bản kiểm phiếu*), for all three voting modes.
 
-What a mode has nothing of is empty: a roll call has no slips and no board, a secret ballot no box to unseal. Names of
-persons, the number and the date of the paper are for people to write in: nothing of it stands in the log.
+Fields that do not apply to a mode are empty: a roll call has no ballot papers or counting board, and a secret
+ballot has no box to unseal. Personal names and the document's number and date are not in the log and are
+filled in by hand.
 """
 
 from __future__ import annotations
@@ -32,10 +33,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class NomineeLine:
     """
-    What came back for one nominee.
+    The votes for one nominee.
 
-    ``percent`` is of the outcome's base, in two places, half a hundredth up; ``no`` and ``none`` are empty where names
-    are marked in a list, for there no mark says no.
+    ``percent`` is relative to the outcome's base, rounded half up to two places. ``no`` and ``none`` are null
+    when voters mark names in a list, which has no explicit "no".
     """
 
     unit: str
@@ -48,7 +49,7 @@ class NomineeLine:
 
 @dataclass(frozen=True, slots=True)
 class KeyHolder:
-    """A trustee of a secret ballot, and whether it took part in opening the sum."""
+    """A trustee of a secret ballot, and whether the trustee took part in decrypting the tally."""
 
     owner: int
     source: str
@@ -59,11 +60,11 @@ class KeyHolder:
 @dataclass(frozen=True, slots=True)
 class SecretBox:
     """
-    What lets anybody check the count of a secret ballot.
+    The data that anyone needs to verify the count of a secret ballot.
 
-    ``trackers`` are those of the votes that count, sorted; ``replaced`` how many votes a later one replaced; ``checked``
-    how many of those that count their members have looked for, by their own signed word.
-    ``bel_sha256`` is empty while the last entry of the ballot is not sealed.
+    ``trackers`` lists the sorted trackers of the counted votes. ``replaced`` is the number of votes
+    superseded by a later one. ``checked`` reports how many counted votes their voters confirmed, by signed
+    statement, to have looked up. ``bel_sha256`` is null until the ballot's last entry is sealed.
     """
 
     fingerprint: str
@@ -77,7 +78,7 @@ class SecretBox:
 
 @dataclass(frozen=True, slots=True)
 class WrittenOpinion:
-    """A member's opinion on paper, by the hash of its scan; it is signed, hence not secret."""
+    """A member's written vote, identified by the hash of its scan; it is signed and therefore not secret."""
 
     unit: str
     document: str | None
@@ -87,10 +88,11 @@ class WrittenOpinion:
 @dataclass(frozen=True, slots=True)
 class CountingMinutes:
     """
-    The draft: figures, outcome against the threshold, and what they rest on.
+    The draft counting minutes: the figures, the outcome against the threshold and the legal bases.
 
-    ``ballot`` has times, quorum, threshold and outcome; ``counts`` are those of the counting board; ``names`` are the
-    units' names on the day of the count, by code. ``by_hand`` are the units whose vote counts as the secretary recorded it.
+    ``ballot`` holds the times, quorum, threshold and outcome. ``counts`` are the counting board's counts.
+    ``names`` maps unit codes to their names on the day of the count. ``by_hand`` lists the units whose show
+    of hands the secretary recorded.
     """
 
     cycle: str
@@ -109,99 +111,103 @@ class CountingMinutes:
 def counting_minutes(
     read: Reading, boxes: Boxes, cycle: str, ballot: str
 ) -> CountingMinutes | None:
-    """The minutes of a ballot that was counted or voided; None before that, and for an unknown ballot."""
+    """Return the minutes of a counted or voided ballot, or ``None`` for an unfinished or unknown one."""
     full = ballot_in_full(read, cycle, ballot)
     if full is None or full.ballot.state not in ("decided", "void"):
         return None
-    one = full.ballot
-    held = [each for each in conferences_of(read, cycle) if each.conference == one.conference]
+    summary = full.ballot
+    conferences = [
+        each for each in conferences_of(read, cycle) if each.conference == summary.conference
+    ]
     authority, _, year = cycle.split("/")
-    rules = rulebook(read, cycle, one.rulebook)
+    rules = rulebook(read, cycle, summary.rulebook)
     issued = regulation(read, authority, int(year))
     bases = [each.basis for each in (issued, rules and rules.rules) if each]
     return CountingMinutes(
         cycle=cycle,
-        ballot=one,
+        ballot=summary,
         bases=bases,
         rulebook=rules.version if rules else None,
-        conference=held[0] if held else None,
-        lines=_lines(one, listed=_is_list(read, full, cycle)),
+        conference=conferences[0] if conferences else None,
+        lines=_nominee_lines(summary, listed=_is_list(read, full, cycle)),
         counts=full.counts,
         written=[
             WrittenOpinion(vote["unit"], vote["document"], not vote["after_opening"])
             for vote in full.votes
             if vote["kind"] == "written"
         ],
-        secret=_secret(read, boxes, one, cycle),
-        names=_names(read, one, held, cycle),
+        secret=_secret_box(read, boxes, summary, cycle),
+        names=_names_on_count_day(read, summary, conferences, cycle),
         by_hand=sorted(full.hands),
     )
 
 
 def percent_of(votes: int, base: int) -> str:
-    """*votes* as a percentage of *base* in two places, half a hundredth up: ``85.71``."""
+    """Format *votes* as a percentage of *base*, rounded half up to two places, such as ``85.71``."""
     hundredths = (votes * 20_000 + base) // (2 * base)
     return f"{hundredths // 100}.{hundredths % 100:02}"
 
 
-def _lines(one: Ballot, *, listed: bool) -> list[NomineeLine]:
-    if one.valid is None:
+def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
+    if ballot.valid is None:
         return []
-    found = []
-    for code in one.nominees:
-        marks = one.marks.get(code, {})
+    lines = []
+    for code in ballot.nominees:
+        marks = ballot.marks.get(code, {})
         yes = marks.get("yes", 0)
-        found.append(
+        lines.append(
             NomineeLine(
                 unit=code,
                 yes=yes,
                 no=None if listed else marks.get("no", 0),
                 none=None if listed else marks.get("none", 0),
-                percent=percent_of(yes, one.base) if one.base else None,
-                outcome=one.outcome_of(code),
+                percent=percent_of(yes, ballot.base) if ballot.base else None,
+                outcome=ballot.outcome_of(code),
             )
         )
-    return found
+    return lines
 
 
 def _is_list(read: Reading, full: BallotInFull, cycle: str) -> bool:
-    """Whether names were marked in a list, rather than each nominee answered."""
-    one = full.ballot
-    secret = secret_election(read, cycle, one.ballot)
+    """Return whether voters marked names in a list instead of answering for each nominee."""
+    ballot = full.ballot
+    secret = secret_election(read, cycle, ballot.ballot)
     if secret is not None:
         return secret.form == "list"
-    rules = rulebook(read, cycle, one.rulebook)
+    rules = rulebook(read, cycle, ballot.rulebook)
     questions = rules.rules.voting.questions if rules else ()
-    return any(each.form == "choose" for each in questions if each.about == one.about)
+    return any(each.form == "choose" for each in questions if each.about == ballot.about)
 
 
-def _secret(read: Reading, boxes: Boxes, one: Ballot, cycle: str) -> SecretBox | None:
-    election = secret_election(read, cycle, one.ballot)
+def _secret_box(read: Reading, boxes: Boxes, ballot: Ballot, cycle: str) -> SecretBox | None:
+    election = secret_election(read, cycle, ballot.ballot)
     if election is None or election.fingerprint is None:
         return None
-    votes = trackers_of(read, cycle, one.ballot) or []
-    box = boxes.of(read, cycle, one.ballot) if one.state == "decided" else None
+    votes = trackers_of(read, cycle, ballot.ballot) or []
+    box = boxes.of(read, cycle, ballot.ballot) if ballot.state == "decided" else None
     return SecretBox(
         fingerprint=election.fingerprint,
         holders=[
             KeyHolder(each.owner, each.source, each.office, each.decrypted)
-            for each in key_generation(read, cycle, one.ballot) or []
+            for each in key_generation(read, cycle, ballot.ballot) or []
         ],
         bel_sha256=box.sha256 if box else None,
         bel_bytes=box.bytes if box else None,
         trackers=sorted(vote.tracker for vote in votes if vote.counts),
         replaced=sum(not vote.counts for vote in votes),
-        checked=checked_trackers(read, cycle, one.ballot),
+        checked=checked_trackers(read, cycle, ballot.ballot),
     )
 
 
-def _names(read: Reading, one: Ballot, held: list[Conference], cycle: str) -> dict[str, str]:
-    moment = one.decided or one.closed or one.opened
+def _names_on_count_day(
+    read: Reading, ballot: Ballot, conferences: list[Conference], cycle: str
+) -> dict[str, str]:
+    moment = ballot.decided or ballot.closed or ballot.opened
     day: date = parse_instant(moment).astimezone(LOCAL).date()
-    called = names(read)
-    codes = {*one.nominees, *one.roll}
-    for each in held:
+    unit_names = names(read)
+    codes = {*ballot.nominees, *ballot.roll}
+    for each in conferences:
         codes |= {*each.present, *each.remote, *each.absent}
         codes |= {member["unit"] for member in each.board} | {each.presiding or cycle}
     codes -= {cycle}
-    return {code: called.full(code, day) for code in sorted(codes)}
+    return {code: unit_names.full(code, day) for code in sorted(codes)}

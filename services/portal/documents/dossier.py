@@ -1,4 +1,4 @@
-"""A unit's dossier as one file: the files it sent, the year's papers, and a list of both with fingerprints and what is missing."""
+"""A unit's dossier as a ZIP archive: its uploads, the generated documents and an index with hashes and missing items."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ if TYPE_CHECKING:
     from services.reporting.reading import Reading
 
 MOST_BYTES: Final = 200_000_000
-"""What the files of one dossier may hold together: more than a document system takes."""
-_OF_UNIT: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
-_OF_CLUSTER: Final = ("xep-hang", "bien-ban-kiem-phieu", "bien-ban-hoi-nghi", "to-trinh")
+"""The maximum total size of a dossier's files, which exceeds what document management systems accept."""
+_UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
+_CLUSTER_DOCUMENTS: Final = ("xep-hang", "bien-ban-kiem-phieu", "bien-ban-hoi-nghi", "to-trinh")
 Draft = tuple[str, File]
-"""What a paper is called, and its file."""
+"""A generated document's display name and file."""
 
 
 class Attached(NamedTuple):
-    """A file that the unit sent with its dossier: its name in the archive, what it is, and its hash."""
+    """A file uploaded with a dossier: its path in the archive, its display name and its hash."""
 
     name: str
     called: str
@@ -43,9 +43,10 @@ class Attached(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Dossier:
     """
-    What the archive holds: *files* are made here, *attached* lie in the evidence store.
+    The contents of a dossier archive: *files* are generated, *attached* are in the evidence store.
 
-    *missing* names the papers that the authority asks for and the unit has not sent; it is ``None`` without such a list.
+    *missing* names the required documents that the unit has not sent; it is ``None`` if the authority has no
+    checklist.
     """
 
     name: str
@@ -54,42 +55,42 @@ class Dossier:
     missing: tuple[str, ...] | None
 
     def archive(self, contents: Iterable[bytes] = ()) -> bytes:
-        """The ZIP with the *contents* of the attached files in their order; without them, what can be made from the log."""
-        files = [(one.name, one.content) for one in self.files]
-        sent = zip((one.name for one in self.attached), contents, strict=False)
+        """Return the ZIP archive; *contents* are the attached files' bytes in order, and may be omitted."""
+        files = [(item.name, item.content) for item in self.files]
+        sent = zip((item.name for item in self.attached), contents, strict=False)
         return packed([*files, *sent])
 
 
 def sent_by(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]:
-    """The files of a unit's dossier, those added later last."""
-    found = next((one for one in dossiers_of(read, cycle) if one.unit == unit), None)
-    told = [*found.documents, *found.added] if found else []
+    """Return the files uploaded with a unit's dossier, with later additions last."""
+    dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
+    documents = [*dossier.documents, *dossier.added] if dossier else []
     attached = []
-    for place, one in enumerate(told, 1):
-        stored = read.rows(evidence, sha256=one["sha256"])
-        # The store's own name for a file ends with what it found it to be.
-        known = [row["name"].rpartition(".")[2] for row in stored if row["position"]]
-        ending = known[0] if known and known[0].isalnum() else "bin"
-        name = f"da-gui/{place:02}-{one['kind']}.{ending}"
-        attached.append(Attached(name, one["name"], one["sha256"]))
+    for place, item in enumerate(documents, 1):
+        stored = read.rows(evidence, sha256=item["sha256"])
+        # The extension of the stored name is the file type that the evidence store detected.
+        extensions = [row["name"].rpartition(".")[2] for row in stored if row["position"]]
+        extension = extensions[0] if extensions and extensions[0].isalnum() else "bin"
+        name = f"da-gui/{place:02}-{item['kind']}.{extension}"
+        attached.append(Attached(name, item["name"], item["sha256"]))
     return tuple(attached)
 
 
 def missing_of(read: Reading, cycle: str, unit: str) -> tuple[str, ...] | None:
-    """The names of the papers that the unit's dossier still needs; ``None`` while the authority has set no list."""
-    asked = required_papers(read, cycle)
-    if asked is None:
+    """Return the names of the documents missing from a unit's dossier, or ``None`` if the authority has no checklist."""
+    required = required_papers(read, cycle)
+    if required is None:
         return None
-    found = next((one for one in dossiers_of(read, cycle) if one.unit == unit), None)
-    proposed = [one.award for one in awards_of(read, cycle).rows if one.unit == unit]
-    kinds = {one["kind"] for one in (*found.documents, *found.added)} if found else set()
-    titles = found.titles if found and found.titles else proposed
-    return tuple(one.name_vi for one in lacking(asked, titles, kinds))
+    dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
+    proposed = [item.award for item in awards_of(read, cycle).rows if item.unit == unit]
+    kinds = {item["kind"] for item in (*dossier.documents, *dossier.added)} if dossier else set()
+    titles = dossier.titles if dossier and dossier.titles else proposed
+    return tuple(item.name_vi for item in lacking(required, titles, kinds))
 
 
 def common_drafts(read: Reading, boxes: Boxes, cycle: str, footing: Footing) -> list[Draft]:
-    """The papers about the whole cluster, which are the same in every unit's dossier."""
-    return _drafts(read, boxes, cycle, footing, _OF_CLUSTER)
+    """Generate the cluster-wide documents that every unit's dossier includes."""
+    return _drafts(read, boxes, cycle, footing, _CLUSTER_DOCUMENTS)
 
 
 def dossier_of(
@@ -101,33 +102,33 @@ def dossier_of(
     common: Sequence[Draft] | None = None,
 ) -> Dossier | None:
     """
-    The dossier of a unit that was proposed for something; ``None`` for any other.
+    Build a unit's dossier, or return ``None`` if the unit was not proposed for an award.
 
-    Who makes several dossiers makes what is *common* to them once.
+    Pass *common* to generate the cluster-wide documents only once for several dossiers.
     """
-    if unit not in {one.unit for one in awards_of(read, cycle).rows}:
+    if unit not in {item.unit for item in awards_of(read, cycle).rows}:
         return None
     if common is None:
         common = common_drafts(read, boxes, cycle, footing)
-    drafts = [*_drafts(read, boxes, cycle, footing, _OF_UNIT, unit), *common]
-    from services.portal.documents.word import to_word  # noqa: PLC0415 - a start needs no Word
+    drafts = [*_drafts(read, boxes, cycle, footing, _UNIT_DOCUMENTS, unit), *common]
+    from services.portal.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
     attached, missing = sent_by(read, cycle, unit), missing_of(read, cycle, unit)
     papers = [file for _, file in drafts]
-    prints = [(one.name, sha256(one.content).hexdigest()) for one in papers]
-    called = [
+    hashes = [(item.name, sha256(item.content).hexdigest()) for item in papers]
+    labelled_hashes = [
         (f"{name} ({file.name})", digest)
-        for (name, file), (_, digest) in zip(drafts, prints, strict=True)
+        for (name, file), (_, digest) in zip(drafts, hashes, strict=True)
     ]
-    listed = _list(read, cycle, unit, attached, called, missing)
-    told = File("danh-muc.docx", to_word(listed, footing))
-    prints = [(told.name, sha256(told.content).hexdigest()), *prints]
-    sums = [*prints, *((one.name, one.sha256) for one in attached)]
+    index = _build_index(read, cycle, unit, attached, labelled_hashes, missing)
+    index_file = File("danh-muc.docx", to_word(index, footing))
+    hashes = [(index_file.name, sha256(index_file.content).hexdigest()), *hashes]
+    sums = [*hashes, *((item.name, item.sha256) for item in attached)]
     text = "".join(f"{digest}  {name}\n" for name, digest in sums)
     _, cluster, year = cycle.split("/")
     return Dossier(
         f"ho-so-{cluster}-{year}-{unit}-{footing.position}.zip",
-        (told, File("SHA256SUMS", text.encode()), *papers),
+        (index_file, File("SHA256SUMS", text.encode()), *papers),
         attached,
         missing,
     )
@@ -148,16 +149,16 @@ def _drafts(
     ]
 
 
-def _list(
+def _build_index(
     read: Reading,
     cycle: str,
     unit: str,
     attached: Iterable[Attached],
-    prints: Iterable[tuple[str, str]],
+    hashes: Iterable[tuple[str, str]],
     missing: tuple[str, ...] | None,
 ) -> Paper:
-    """The list that lies on top: what was sent, what is missing, what was made from the log."""
-    sent = [(f"{one.called} ({one.name})", one.sha256) for one in attached]
+    """Build the dossier's index of uploaded, missing and generated documents."""
+    sent = [(f"{upload.called} ({upload.name})", upload.sha256) for upload in attached]
     state: tuple[Line | Items, ...]
     if missing is None:
         state = (Line("Cơ quan chủ trì chưa quy định thành phần hồ sơ của năm nay."),)
@@ -178,13 +179,13 @@ def _list(
             Heading("I. Thành phần hồ sơ"),
             *state,
             Heading("II. Văn bản đơn vị đã gửi"),
-            _prints("Văn bản đã gửi", sent) if sent else Line("Đơn vị chưa gửi văn bản nào."),
+            _hash_table("Văn bản đã gửi", sent) if sent else Line("Đơn vị chưa gửi văn bản nào."),
             Heading("III. Bản nháp lập từ sổ thi đua, để đối chiếu hoặc để điền và ký"),
-            _prints("Bản nháp", prints),
+            _hash_table("Bản nháp", hashes),
         ),
     )
 
 
-def _prints(caption: str, files: Iterable[tuple[str, str]]) -> Table:
+def _hash_table(caption: str, files: Iterable[tuple[str, str]]) -> Table:
     columns = (Column("TT", 12, figures=True), Column("Văn bản", 68), Column("Mã băm SHA-256", 80))
-    return Table(caption, columns, tuple((f"{at}", *one) for at, one in enumerate(files, 1)))
+    return Table(caption, columns, tuple((f"{at}", *item) for at, item in enumerate(files, 1)))

@@ -1,4 +1,4 @@
-"""A paper as the files that people complete, sign and send: each as a Word file, lists also as workbooks."""
+"""Export of documents as editable files: Word for all of them, and Excel as well for lists."""
 
 from __future__ import annotations
 
@@ -20,30 +20,30 @@ MEDIA: Final = {
     "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
     "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 }
-"""The media type of each kind of file, by the ending of its name."""
+"""The media type of each file extension."""
 
 
 @dataclass(frozen=True, slots=True)
 class File:
-    """One file by its name."""
+    """A file's name and content."""
 
     name: str
     content: bytes
 
 
 def endings(kind: Kind) -> tuple[str, ...]:
-    """The kinds of file that there are of a paper."""
+    """Return the file extensions in which a kind of document is available."""
     return tuple(MEDIA) if kind.is_list else ("docx",)
 
 
 def file_of(
     paper: Paper, kind: Kind, cycle: str, about: str, footing: Footing, ending: str
 ) -> File:
-    """The paper as a file of one kind; its name says what it is about and up to which position."""
+    """Render a document as a file, named after its kind, subject and log position."""
     if ending == "docx":
-        from services.portal.documents.word import to_word as write  # noqa: PLC0415 - a start needs neither Word nor Excel
+        from services.portal.documents.word import to_word as write  # noqa: PLC0415 - keeps office libraries out of startup
     else:
-        from services.portal.documents.workbook import to_workbook as write  # noqa: PLC0415 - a start needs neither Word nor Excel
+        from services.portal.documents.workbook import to_workbook as write  # noqa: PLC0415 - keeps office libraries out of startup
     _, cluster, year = cycle.split("/")
     name = f"{kind.code}-{cluster}-{year}-{about}-{footing.position}.{ending}"
     return File(name, write(paper, footing))
@@ -57,7 +57,7 @@ def files_of(
     code: str | None = None,
     only: str | None = None,
 ) -> Iterator[File]:
-    """Every file of every paper that the log has the facts for, or of those of one kind, or about one thing *only*."""
+    """Yield the files of all available documents, optionally limited to one kind (*code*) or subject (*only*)."""
     for kind, abouts in papers_of(read, boxes, cycle):
         for about in abouts if code in (None, kind.code) else ():
             paper = paper_of(read, boxes, kind, cycle, about) if only in (None, about) else None

@@ -1,4 +1,4 @@
-"""What a paper made from the log rests on: the position of its figures, the checkpoint there, and whether the log only plays."""
+"""The provenance printed in a document's footer: log position, checkpoint and sandbox mark."""
 
 from __future__ import annotations
 
@@ -16,9 +16,10 @@ SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ / SANDBOX, không có giá 
 @dataclass(frozen=True, slots=True)
 class Footing:
     """
-    ``checkpoint`` is the tree of exactly ``position`` entries; empty while they are not all sealed.
+    The provenance of a generated document: log position, checkpoint and whether the log is a sandbox.
 
-    So a paper made again from a log that has grown says the same.
+    ``checkpoint`` covers exactly ``position`` entries, so the document is reproducible after the log grows.
+    It is ``None`` until all those entries are sealed.
     """
 
     position: int
@@ -27,24 +28,24 @@ class Footing:
 
     @property
     def words(self) -> str:
-        """The checkpoint in a line."""
+        """The footer line that quotes the checkpoint."""
         if self.checkpoint is None:
             return "Mã xác nhận của sổ: vị trí này chưa có."
         return f"Mã xác nhận của sổ {self.checkpoint.origin}: {self.checkpoint.short}"
 
     def lines(self, source: str) -> tuple[str, str]:
-        """What stands under every sheet: where the figures come from, and the checkpoint."""
-        told = f"{source}; " if source else ""
-        return f"Lập từ sổ thi đua: {told}số liệu đến vị trí {self.position}.", self.words
+        """Return the footer lines of every page: the source of the figures and the checkpoint."""
+        prefix = f"{source}; " if source else ""
+        return f"Lập từ sổ thi đua: {prefix}số liệu đến vị trí {self.position}.", self.words
 
     @property
     def mark(self) -> str | None:
-        """What stands on every sheet of a log that plays."""
+        """The warning printed on every page of a sandbox document, or ``None``."""
         return SANDBOX_MARK if self.sandbox else None
 
 
 def footing(files: TileFolder, origin: str | None, position: int, *, sandbox: bool) -> Footing:
-    """The footing at *position* of the log *origin* whose sealed part *files* holds; no origin, nothing sealed."""
+    """Return the provenance at *position* of the log sealed in *files*; *origin* is ``None`` if nothing is sealed."""
     sealed = origin is not None and position <= files.size
-    found = unsigned(origin, position, files.root(position)) if origin and sealed else None
-    return Footing(position, found, sandbox)
+    checkpoint = unsigned(origin, position, files.root(position)) if origin and sealed else None
+    return Footing(position, checkpoint, sandbox)

@@ -1,4 +1,4 @@
-"""What all files of papers rest on: text that XML can hold, and archives whose bytes no clock and no build of zlib has a say in."""
+"""Helpers for office files: XML-safe text, and ZIP archives that do not depend on the clock or the zlib build."""
 
 from __future__ import annotations
 
@@ -10,12 +10,16 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-_OF_ZIP: Final = (1980, 1, 1, 0, 0, 0)
-"""The day on every member: the first one that the format can say."""
+_ZIP_EPOCH: Final = (1980, 1, 1, 0, 0, 0)
+"""The timestamp of every archive member, which is the earliest that ZIP supports."""
 
 
 def clean(text: str) -> str:
-    """*text* on one line, with U+FFFD for what no XML file can hold: control characters, half surrogates, U+FFFE, U+FFFF."""
+    """
+    Return *text* on one line, with characters that XML forbids replaced by U+FFFD.
+
+    These are control characters, lone surrogates, U+FFFE and U+FFFF.
+    """
     return "".join(
         " "
         if char in "\t\n\r"
@@ -28,20 +32,20 @@ def clean(text: str) -> str:
 
 def packed(members: Iterable[tuple[str, bytes]]) -> bytes:
     """
-    An archive of *members*, each a name and its content; equal members give equal bytes.
+    Return a reproducible ZIP archive of *members*, given as name and content.
 
-    They are stored, not deflated: what deflate gives differs between builds of zlib, and two machines should agree.
+    Members are stored uncompressed, because deflate output differs between zlib builds.
     """
-    made = io.BytesIO()
-    with zipfile.ZipFile(made, "w") as out:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as out:
         for name, content in members:
-            member = zipfile.ZipInfo(name, _OF_ZIP)
+            member = zipfile.ZipInfo(name, _ZIP_EPOCH)
             member.create_system = 3
             out.writestr(member, content)
-    return made.getvalue()
+    return buffer.getvalue()
 
 
-def timeless(made: bytes) -> bytes:
-    """The members of an office program's file without the time at which they were packed."""
-    with zipfile.ZipFile(io.BytesIO(made)) as given:
-        return packed((name, given.read(name)) for name in given.namelist())
+def timeless(content: bytes) -> bytes:
+    """Repack an office file with fixed timestamps, so that its bytes are reproducible."""
+    with zipfile.ZipFile(io.BytesIO(content)) as archive:
+        return packed((name, archive.read(name)) for name in archive.namelist())

@@ -1,4 +1,4 @@
-"""The empty sheet of an official paper: page, typeface and styles of Nghị định 30/2020/NĐ-CP, Phụ lục I."""
+"""The blank Word template: page, typeface and styles as set by Nghị định 30/2020/NĐ-CP, Phụ lục I."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 FONT: Final = "Times New Roman"
 _TOP, _LEFT, _RIGHT = Mm(20), Mm(30), Mm(20)
 WIDTH: Final = Mm(210) - _LEFT - _RIGHT
-"""The room between the margins."""
+"""The text width between the margins."""
 _KEPT_STYLES: Final = frozenset(
     {
         "Normal", "Title", "Subtitle", "Heading1", "BodyText", "Caption", "Header", "Footer", "TableGrid",
@@ -36,39 +36,41 @@ _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
 
 @cache
 def blank() -> bytes:
-    """An empty paper with the page and the few styles it needs, out of python-docx' own template."""
+    """Return a blank document with the page setup and required styles, derived from python-docx's default template."""
     word: Word = Document()
     for rels in (word.part.rels, word.part.package.rels):
-        for key in [key for key, one in rels.items() if not _is_kept(one.reltype)]:
+        for key in [
+            key for key, relationship in rels.items() if not _is_kept(relationship.reltype)
+        ]:
             del rels[key]
     styles: Any = word.styles.element
     for style in styles.findall(qn("w:style")):
         if style.get(qn("w:styleId")) not in _KEPT_STYLES:
             styles.remove(style)
-    _speak_vietnamese(word)
-    _shape(word)
-    about = word.core_properties
-    about.author = about.comments = about.last_modified_by = ""
-    about.language = "vi-VN"
+    _set_font_and_language(word)
+    _format_styles(word)
+    properties = word.core_properties
+    properties.author = properties.comments = properties.last_modified_by = ""
+    properties.language = "vi-VN"
     page = word.sections[0]
     page.page_width, page.page_height = Mm(210), Mm(297)
     page.top_margin = page.bottom_margin = _TOP
     page.left_margin, page.right_margin = _LEFT, _RIGHT
     page.header_distance = page.footer_distance = Mm(10)
     page.different_first_page_header_footer = True
-    made = io.BytesIO()
-    word.save(made)
-    return made.getvalue()
+    buffer = io.BytesIO()
+    word.save(buffer)
+    return buffer.getvalue()
 
 
 def _is_kept(kind: str) -> bool:
     return kind.rpartition("/")[2] in _KEPT_PARTS
 
 
-def _speak_vietnamese(word: Word) -> None:
-    """One typeface whatever the theme says, and Vietnamese as the language to spell in."""
-    whole: Any = word.styles.element.find(qn("w:docDefaults")).find(qn("w:rPrDefault"))
-    run = whole.find(qn("w:rPr"))
+def _set_font_and_language(word: Word) -> None:
+    """Set the default typeface, overriding the theme, and set Vietnamese as the proofing language."""
+    defaults: Any = word.styles.element.find(qn("w:docDefaults")).find(qn("w:rPrDefault"))
+    run = defaults.find(qn("w:rPr"))
     for child in list(run):
         run.remove(child)
     run.append(element("w:rFonts", ascii=FONT, hAnsi=FONT, eastAsia=FONT, cs=FONT))
@@ -78,9 +80,9 @@ def _speak_vietnamese(word: Word) -> None:
     word.settings.element.find(qn("w:themeFontLang")).set(qn("w:val"), "vi-VN")
 
 
-def _shape(word: Word) -> None:
-    """The kept styles as the decree has them; nothing of the template's blue headings stays."""
-    known = {style.style_id: style for style in word.styles if isinstance(style, ParagraphStyle)}
+def _format_styles(word: Word) -> None:
+    """Format the retained styles as the decree requires, removing the default template's formatting."""
+    styles = {style.style_id: style for style in word.styles if isinstance(style, ParagraphStyle)}
     wanted: Mapping[str, Mapping[str, Any]] = {
         "Normal": {},
         "Header": {"alignment": _CENTRE},
@@ -92,7 +94,7 @@ def _shape(word: Word) -> None:
         "BodyText": {"alignment": WD_ALIGN_PARAGRAPH.JUSTIFY, "first_line_indent": Mm(10), "space_after": Pt(6), "line_spacing": 1.15},
     }  # fmt: skip
     for name, form in wanted.items():
-        style = known[name]
+        style = styles[name]
         for child in list(style.element):
             if child.tag in (qn("w:rPr"), qn("w:pPr"), qn("w:link")):
                 style.element.remove(child)
@@ -104,8 +106,8 @@ def _shape(word: Word) -> None:
 
 
 def element(name: str, **values: str) -> Any:
-    """An element of the file's XML, for what python-docx has no word for."""
-    made: Any = OxmlElement(name)
+    """Create a WordprocessingML element, for features that python-docx does not expose."""
+    node: Any = OxmlElement(name)
     for key, value in values.items():
-        made.set(qn(f"w:{key}"), value)
-    return made
+        node.set(qn(f"w:{key}"), value)
+    return node

@@ -1,4 +1,4 @@
-"""Official papers as Word files, laid out as Nghị định 30/2020/NĐ-CP, Phụ lục I, asks; equal content gives equal bytes."""
+"""Reproducible Word rendering of official documents, laid out as Nghị định 30/2020/NĐ-CP, Phụ lục I requires."""
 
 from __future__ import annotations
 
@@ -24,44 +24,46 @@ if TYPE_CHECKING:
 
     from services.portal.documents.footing import Footing
 
-_HEADS: Final = (Mm(64), WIDTH - Mm(64))
+_LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
 _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
 _LEFT: Final = WD_ALIGN_PARAGRAPH.LEFT
 _RED: Final = RGBColor(0x8B, 0x1A, 0x1A)
 
 
 def to_word(paper: a.Paper, footing: Footing) -> bytes:
-    """The ``.docx``; equal bytes for an equal *paper* and *footing*."""
-    drawn = _Drawing(paper, footing)
+    """Render a document as ``.docx``; the same arguments always give the same bytes."""
+    writer = _WordWriter(paper, footing)
     for block in paper.blocks:
-        drawn.draw(block)
-    return drawn.to_bytes()
+        writer.draw(block)
+    return writer.to_bytes()
 
 
-class _Drawing:
-    """One paper on its way into a file, from top to bottom."""
+class _WordWriter:
+    """A writer that appends a document's blocks to a Word file."""
 
     def __init__(self, paper: a.Paper, footing: Footing) -> None:
         self._word: Word = Document(io.BytesIO(blank()))
         about = self._word.core_properties
         about.title, about.created, about.modified = clean(paper.title), paper.made, paper.made
-        self._feet(self._word.sections[0], footing.lines(paper.source), footing.mark)
+        self._add_header_and_footer(
+            self._word.sections[0], footing.lines(paper.source), footing.mark
+        )
 
     def draw(self, block: a.Block) -> None:
-        """Add *block* at the end."""
+        """Append *block* to the document."""
         match block:
             case a.Head():
                 self._head(block)
             case a.Notice(text):
-                _put(self._word.add_paragraph(), text, size=11, italic=True, red=True)
+                _add_run(self._word.add_paragraph(), text, size=11, italic=True, red=True)
             case a.Title(kind, subject):
                 self._word.add_paragraph(clean(kind), "Title")
                 self._word.add_paragraph(clean(subject), "Subtitle")
-                _ruled(self._word.add_paragraph(), Mm(55))
+                _make_rule(self._word.add_paragraph(), Mm(55))
             case a.To():
                 for line in block.lines:
-                    _put(self._word.add_paragraph(), line)
-                self._gap()
+                    _add_run(self._word.add_paragraph(), line)
+                self._add_gap()
             case a.Bases() | a.Items():
                 for line in block.lines:
                     self._line(line).runs[0].italic = isinstance(block, a.Bases) or None
@@ -71,9 +73,9 @@ class _Drawing:
             case a.Line(text):
                 self._line(text)
             case a.Signs():
-                self._signs(block)
+                self._add_codes(block)
             case a.Table():
-                self._rows(block)
+                self._add_data_table(block)
             case a.Signatures(places, recipients):
                 self._signatures(places, recipients)
             case a.Annex(title, about):
@@ -81,115 +83,117 @@ class _Drawing:
                     clean(title), "Title"
                 ).paragraph_format.page_break_before = True
                 self._word.add_paragraph(clean(about), "Subtitle")
-                _put(self._word.add_paragraph(), block.reference, italic=True)
+                _add_run(self._word.add_paragraph(), block.reference, italic=True)
 
     def _head(self, head: a.Head) -> None:
-        # Number and day have a row of their own: they are level however long the issuer's name is.
-        (left, right), (number, day) = (row.cells for row in self._table(2, _HEADS).rows)
+        # The number and date get their own row, so that they stay level however long the issuer's name is.
+        (left, right), (number, day) = (
+            row.cells for row in self._table(2, _LETTERHEAD_WIDTHS).rows
+        )
         issuer = left.paragraphs[0]
         if head.parent:
-            _put(issuer, head.parent.upper(), size=12)
+            _add_run(issuer, head.parent.upper(), size=12)
             issuer = left.add_paragraph()
-        _put(issuer, head.issuer.upper(), size=12, bold=True)
-        _rule(left, Mm(20))
-        _put(number.paragraphs[0], head.number)
+        _add_run(issuer, head.issuer.upper(), size=12, bold=True)
+        _add_rule(left, Mm(20))
+        _add_run(number.paragraphs[0], head.number)
         if head.about is not None:
-            _put(number.add_paragraph(), f"V/v {head.about}", size=12)
-        _put(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
-        _put(right.add_paragraph(), a.MOTTO, bold=True)
-        _rule(right, Mm(19))
-        _put(day.paragraphs[0], head.place, italic=True)
-        self._gap()
+            _add_run(number.add_paragraph(), f"V/v {head.about}", size=12)
+        _add_run(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
+        _add_run(right.add_paragraph(), a.MOTTO, bold=True)
+        _add_rule(right, Mm(19))
+        _add_run(day.paragraphs[0], head.place, italic=True)
+        self._add_gap()
 
     def _line(self, text: str) -> Paragraph:
         line = self._word.add_paragraph(clean(text), "Body Text")
         if text.endswith(":"):
             line.paragraph_format.keep_with_next = True
         if a.DOTS in text:
-            # Justified, the words before a blank that stands on the next line would drift apart.
+            # Justification would stretch the words before a blank that wraps to the next line.
             line.alignment = _LEFT
         return line
 
-    def _signs(self, signs: a.Signs) -> None:
-        one = len(signs.texts) == 1
-        line = self._line(signs.label + (" " if one else ""))
+    def _add_codes(self, signs: a.Signs) -> None:
+        is_single = len(signs.texts) == 1
+        line = self._line(signs.label + (" " if is_single else ""))
         for text in signs.texts:
-            line = line if one else self._line("- ")
+            line = line if is_single else self._line("- ")
             line.alignment = _LEFT
             line.add_run(clean(text)).font.size = Pt(11)
 
-    def _rows(self, table: a.Table) -> None:
+    def _add_data_table(self, table: a.Table) -> None:
         above: Any = self._word.paragraphs[-1].style
         if above.name != "Heading 1":
             self._word.add_paragraph(clean(table.caption), "Caption")
         widths = [Mm(each.width) for each in table.columns]
-        made: Any = self._table(1, widths, "Table Grid")
-        for cell, column in zip(made.rows[0].cells, table.columns, strict=True):
-            _put(cell.paragraphs[0], column.heading, size=12, bold=True)
-        _mark_row(made, "w:tblHeader")
+        grid: Any = self._table(1, widths, "Table Grid")
+        for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):
+            _add_run(cell.paragraphs[0], column.heading, size=12, bold=True)
+        _mark_row(grid, "w:tblHeader")
         for row in table.rows or [("…",) * len(widths)]:
-            cells = made.add_row().cells
-            _mark_row(made, "w:cantSplit")
+            cells = grid.add_row().cells
+            _mark_row(grid, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
-                _put(cell.paragraphs[0], text, size=12)
+                _add_run(cell.paragraphs[0], text, size=12)
                 if not column.figures:
                     cell.paragraphs[0].alignment = _LEFT
-        _fit(made, widths)
-        self._gap()
+        _set_widths(grid, widths)
+        self._add_gap()
 
     def _signatures(self, places: Sequence[a.Signature], recipients: Sequence[str]) -> None:
         self._keep_with_next()
         pairs = [places[first : first + 2] for first in range(0, len(places), 2)]
         if not pairs:
             return
-        # One table: LibreOffice keeps its rows together, but not one table with the next.
+        # Use one table: LibreOffice keeps a table's rows together, but not one table with the next.
         table: Any = self._table(0, (WIDTH // 2, WIDTH - WIDTH // 2))
         for at, pair in enumerate(pairs):
             cells = table.add_row().cells
             _mark_row(table, "w:cantSplit")
-            # One place alone stands on the right, where who answers for the paper signs.
-            for cell, one in zip(cells[-len(pair) :], pair, strict=True):
-                _signature(cell, one)
+            # A single signature goes on the right, where the responsible official signs.
+            for cell, signature in zip(cells[-len(pair) :], pair, strict=True):
+                _signature(cell, signature)
                 cell.paragraphs[0].paragraph_format.space_before = Pt(14 if at else 0)
         if recipients:
             _recipients(table.rows[-1].cells[0], recipients)
 
     def _keep_with_next(self) -> None:
-        """The last paragraphs stay on the sheet of what follows: no sheet has signatures alone."""
+        """Keep the last paragraphs on the same page as what follows, so that no page holds only signatures."""
         for line in self._word.paragraphs[-2:]:
             line.paragraph_format.keep_with_next = True
 
     def to_bytes(self) -> bytes:
-        """The file."""
-        made = io.BytesIO()
-        self._word.save(made)
-        return timeless(made.getvalue())
+        """Return the finished ``.docx`` file."""
+        buffer = io.BytesIO()
+        self._word.save(buffer)
+        return timeless(buffer.getvalue())
 
     def _table(self, rows: int, widths: Sequence[int], style: str | None = None) -> Table:
-        made: Table = self._word.add_table(rows, len(widths), style)
-        made.alignment = WD_TABLE_ALIGNMENT.CENTER
-        made.autofit = False
-        _fit(made, widths)
-        return made
+        grid: Table = self._word.add_table(rows, len(widths), style)
+        grid.alignment = WD_TABLE_ALIGNMENT.CENTER
+        grid.autofit = False
+        _set_widths(grid, widths)
+        return grid
 
-    def _gap(self) -> None:
-        """What stands after a table may not be a table."""
-        _put(self._word.add_paragraph(), "", size=6)
+    def _add_gap(self) -> None:
+        """Add a small empty paragraph, because a table may not directly follow another table."""
+        _add_run(self._word.add_paragraph(), "", size=6)
 
     @staticmethod
-    def _feet(section: Section, foot: Iterable[str], mark: str | None) -> None:
-        _field(section.header.paragraphs[0], "PAGE")
+    def _add_header_and_footer(section: Section, foot: Iterable[str], mark: str | None) -> None:
+        _add_field(section.header.paragraphs[0], "PAGE")
         section.first_page_header.is_linked_to_previous = False
         for each in (section.footer, section.first_page_footer):
             lines = [*foot, mark] if mark else foot
             for place, text in enumerate(lines):
                 line = each.add_paragraph(style="Footer") if place else each.paragraphs[0]
-                _put(line, text, size=10, bold=text is mark, red=text is mark)
-            # A long foot pushes the text up and would touch it.
+                _add_run(line, text, size=10, bold=text is mark, red=text is mark)
+            # Without this space, a long footer would touch the body text.
             each.paragraphs[0].paragraph_format.space_before = Pt(6)
 
 
-def _put(
+def _add_run(
     line: Paragraph,
     text: str,
     *,
@@ -199,7 +203,7 @@ def _put(
     left: bool = False,
     red: bool = False,
 ) -> None:
-    """Words without room after them, centred unless *left*."""
+    """Add a formatted run to a paragraph with no space after it, centred unless *left* is set."""
     run = line.add_run(clean(text))
     run.font.size, run.bold, run.italic = Pt(size), bold or None, italic or None
     if red:
@@ -208,57 +212,57 @@ def _put(
     line.paragraph_format.space_after = Pt(0)
 
 
-def _signature(cell: _Cell, one: a.Signature) -> None:
-    for place, role in enumerate(one.roles):
-        _put(cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True)
-    _put(cell.add_paragraph(), one.hand, size=12, italic=True)
-    for _ in range(one.names):
+def _signature(cell: _Cell, signature: a.Signature) -> None:
+    for place, role in enumerate(signature.roles):
+        _add_run(cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True)
+    _add_run(cell.add_paragraph(), signature.hand, size=12, italic=True)
+    for _ in range(signature.names):
         name = cell.add_paragraph()
-        _put(name, a.DOTS)
+        _add_run(name, a.DOTS)
         name.paragraph_format.space_before = Pt(40)
     for line in cell.paragraphs:
         line.paragraph_format.keep_with_next = True
 
 
 def _recipients(cell: _Cell, lines: Sequence[str]) -> None:
-    """To whom the paper goes, in the row of the signatures: no sheet has this alone."""
+    """Add the distribution list to the signature row, so that it never appears alone on a page."""
     line = cell.add_paragraph() if cell.text else cell.paragraphs[0]
-    _put(line, a.RECIPIENTS, size=12, bold=True, italic=True, left=True)
+    _add_run(line, a.RECIPIENTS, size=12, bold=True, italic=True, left=True)
     for text in lines:
-        _put(cell.add_paragraph(), text, size=11, left=True)
+        _add_run(cell.add_paragraph(), text, size=11, left=True)
 
 
-def _rule(cell: _Cell, indent: Length) -> None:
-    _ruled(cell.add_paragraph(), indent)
+def _add_rule(cell: _Cell, indent: Length) -> None:
+    _make_rule(cell.add_paragraph(), indent)
 
 
-def _ruled(line: Paragraph, indent: Length) -> None:
-    """Make of an empty paragraph a solid line, shorter than its room by *indent* on each side."""
+def _make_rule(line: Paragraph, indent: Length) -> None:
+    """Turn an empty paragraph into a horizontal rule, indented by *indent* on each side."""
     form = line.paragraph_format
     form.left_indent = form.right_indent = indent
     form.space_after = Pt(4)
     form.line_spacing_rule, form.line_spacing = WD_LINE_SPACING.EXACTLY, Pt(3)
     borders = element("w:pBdr")
     borders.append(element("w:bottom", val="single", sz="6", space="0", color="auto"))
-    # Word wants the borders before spacing and indents.
+    # Word requires the borders to precede spacing and indents.
     form.element.get_or_add_pPr().insert_element_before(
         borders, "w:spacing", "w:ind", "w:jc", "w:rPr"
     )
 
 
-def _field(line: Paragraph, code: str) -> None:
-    """The page's own number, and the like, which Word works out."""
+def _add_field(line: Paragraph, code: str) -> None:
+    """Add a field that Word computes, such as the page number."""
     field = element("w:fldSimple", instr=code)
     line.paragraph_format.element.append(field)
 
 
 def _mark_row(table: Table, name: str) -> None:
-    """Mark the last row."""
+    """Add the property *name* to a table's last row."""
     row = table.rows[-1].cells[0].paragraphs[0].paragraph_format.element.getparent().getparent()
     row.get_or_add_trPr().append(element(name))
 
 
-def _fit(table: Table, widths: Sequence[int]) -> None:
+def _set_widths(table: Table, widths: Sequence[int]) -> None:
     for row in table.rows:
         for cell, width in zip(row.cells, widths, strict=True):
             cell.width = Length(width)

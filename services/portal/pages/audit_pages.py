@@ -1,4 +1,4 @@
-"""The pages for whoever checks: one entry with its proof, the lamps, and a receipt held against the log."""
+"""The audit pages: a log entry with its inclusion proof, the verification status and the receipt check."""
 
 from __future__ import annotations
 
@@ -27,30 +27,30 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 LONG_LOG: Final = 20_000
-"""Fingerprints take a second for every 100,000 entries: of a longer log than this, only who asks for them waits."""
+"""The log size above which fingerprints are computed only on request; they take a second per 100,000 entries."""
 
 
 def audit_pages(
     moments: Moments, archive: SealedLog, renderer: Renderer, language: str
 ) -> APIRouter:
-    """The pages in ``vi`` or ``en``."""
+    """Return the routes of the audit pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien/{position}")
     def entry(position: given.Position) -> HTMLResponse:
         with moments.reading() as read:
-            told = found(happening(read, position=position), position)
+            record = found(happening(read, position=position), position)
             proven = sealed_entry(archive, position)
-            payload = proven.payload if proven and told.outcome == "recorded" else None
-            about: dict[str, Any] = {
-                "entry": told,
+            payload = proven.payload if proven and record.outcome == "recorded" else None
+            context: dict[str, Any] = {
+                "entry": record,
                 "refusal": refused_at(read, position),
                 "proven": proven,
-                "said": said(payload, Speech(language, read, told.subject)),
+                "said": said(payload, Speech(language, read, record.subject)),
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
-            return renderer.page("entry.html", language, path, read, source=source, **about)
+            return renderer.page("entry.html", language, path, read, source=source, **context)
 
     @routes.get("/kiem-tra")
     def audit() -> HTMLResponse:
@@ -67,7 +67,7 @@ def audit_pages(
                 source="/v1/checks",
                 figures=moments.figures.of(read) if are_shown else Figures(read.position, {}),
                 is_long=is_long,
-                called={one.name: (one.vi, one.en) for one in ALL},
+                called={model.name: (model.vi, model.en) for model in ALL},
                 gate=archive.gate(),
                 checkpoint=checkpoint,
                 qr=qr_of(checkpoint, label) if checkpoint else None,
@@ -79,7 +79,7 @@ def audit_pages(
 
     @routes.get("/bien-nhan")
     def receipt(
-        hash: Annotated[str, Query(max_length=MOST)] = "",  # noqa: A002 - the wire's own word
+        hash: Annotated[str, Query(max_length=MOST)] = "",  # noqa: A002 - the query parameter's name
     ) -> HTMLResponse:
         with moments.reading() as read:
             checked = checked_receipt(read, archive, hash) if hash.strip() else None

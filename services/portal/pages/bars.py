@@ -1,4 +1,4 @@
-"""Figures as bars beside their table: drawn from zero, on one scale, with a mark where something was asked for."""
+"""Bar charts shown beside tables, with a common zero-based scale and optional target markers."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class Figure(NamedTuple):
-    """What a unit has, what it is held against, and whether it is among those who passed."""
+    """A unit's value for a bar chart, the target it is compared with, and whether the unit passed."""
 
     unit: str
     value: str
@@ -19,7 +19,7 @@ class Figure(NamedTuple):
 
 
 class Bar(NamedTuple):
-    """A figure as it is drawn; lengths are hundredths of the widest."""
+    """A bar ready for drawing; lengths are percentages of the largest value."""
 
     unit: str
     value: str
@@ -29,18 +29,24 @@ class Bar(NamedTuple):
 
 
 def bars(figures: Iterable[Figure]) -> list[Bar]:
-    """The bars of some figures; none where one is below zero or all are zero, which no length can show."""
+    """Return the bars for *figures*; return none if a value is negative or all values are zero."""
     listed = list(figures)
-    held = [Decimal(one.value) for one in listed]
-    held += [Decimal(one.against) for one in listed if one.against is not None]
-    widest = max(held, default=Decimal(0))
-    if widest <= 0 or min(held) < 0:
+    values = [Decimal(figure.value) for figure in listed]
+    values += [Decimal(figure.against) for figure in listed if figure.against is not None]
+    largest = max(values, default=Decimal(0))
+    if largest <= 0 or min(values) < 0:
         return []
 
-    def drawn(value: str) -> str:
-        return f"{Decimal(value) * 100 / widest:.1f}"
+    def scaled(value: str) -> str:
+        return f"{Decimal(value) * 100 / largest:.1f}"
 
     return [
-        Bar(one.unit, one.value, drawn(one.value), one.against and drawn(one.against), one.passed)
-        for one in listed
+        Bar(
+            figure.unit,
+            figure.value,
+            scaled(figure.value),
+            figure.against and scaled(figure.against),
+            figure.passed,
+        )
+        for figure in listed
     ]

@@ -1,4 +1,4 @@
-"""The pages of one cluster's year: board, ranking, a unit's scores, pledge, ballots, awards, dossiers."""
+"""The pages of a cycle: progress board, ranking, unit scores, pledge, ballots, awards and dossiers."""
 
 from __future__ import annotations
 
@@ -55,51 +55,58 @@ if TYPE_CHECKING:
     ]
 
 YEAR = "/nam/{authority}/{cluster}/{year}"
-LATEST = 10
-_MOST_TYPED: Final = 200
+RECENT_EVENTS_SHOWN = 10
+_MAX_QUERY_LENGTH: Final = 200
 
 
 def cycle_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
-    """The pages of every year in ``vi`` or ``en``."""
+    """Return the routes of the cycle pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
     def show(
         template: str,
         cycle: str,
-        under: str,
+        suffix: str,
         source: str,
-        question: Callable[[Reading], dict[str, Any]],
+        load_context: Callable[[Reading], dict[str, Any]],
     ) -> HTMLResponse:
         with moments.reading() as read:
             of_year = found(cycle_of(read, cycle), cycle)
             return renderer.page(
                 template,
                 language,
-                f"/nam/{cycle}{under}",
+                f"/nam/{cycle}{suffix}",
                 read,
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
-                **question(read),
+                **load_context(read),
             )
 
-    _scoring(routes, show)
-    _deciding(routes, show)
+    _add_scoring_pages(routes, show)
+    _add_award_pages(routes, show)
     return routes
 
 
-def _missing(read: Reading, cycle: str, sent: Iterable[Dossier]) -> dict[str, list[str]]:
-    """By unit what its dossier lacks: what it was returned for, else what the authority's list asks until it is appraised."""
-    lacks = {}
-    for one in sent:
-        if one.state == "returned":
-            lacks[one.unit] = list(one.missing)
-        elif not one.appraised and (asked := missing_of(read, cycle, one.unit)):
-            lacks[one.unit] = list(asked)
-    return lacks
+def _missing_documents(
+    read: Reading, cycle: str, dossiers: Iterable[Dossier]
+) -> dict[str, list[str]]:
+    """
+    Return the documents missing from each unit's dossier.
+
+    These are the reasons for its return or, until it is appraised, the absent items of the authority's
+    checklist.
+    """
+    missing = {}
+    for dossier in dossiers:
+        if dossier.state == "returned":
+            missing[dossier.unit] = list(dossier.missing)
+        elif not dossier.appraised and (absent := missing_of(read, cycle, dossier.unit)):
+            missing[dossier.unit] = list(absent)
+    return missing
 
 
-def _scoring(routes: APIRouter, show: Show) -> None:
+def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
     @routes.get(YEAR)
     def board_page(cycle: given.Cycle) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
@@ -115,7 +122,7 @@ def _scoring(routes: APIRouter, show: Show) -> None:
                 "officers": officers_of(read, cycle),
                 "led": leading(read, cycle),
                 "launch": launch(read, cycle),
-                "latest": happenings(read, subject=cycle, most=LATEST),
+                "latest": happenings(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }
 
         return show("board.html", cycle, "", "/board", ask)
@@ -130,7 +137,9 @@ def _scoring(routes: APIRouter, show: Show) -> None:
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
-                "drawn": bars(Figure(one.unit, one.total, one.self_score, False) for one in lines),
+                "drawn": bars(
+                    Figure(item.unit, item.total, item.self_score, False) for item in lines
+                ),
                 "versions": versions,
                 "classes": classes_of(read, cycle, version),
                 "eligibility": eligibility(read, cycle),
@@ -146,27 +155,29 @@ def _scoring(routes: APIRouter, show: Show) -> None:
             lines = ranked.rows if ranked else []
             rules = rulebook(read, cycle)
             criteria = rules.rules.scoring.criteria if rules else ()
-            sent = (one for one in dossiers_of(read, cycle) if one.unit == code)
+            sent = (item for item in dossiers_of(read, cycle) if item.unit == code)
             classes = classes_of(read, cycle)
             return {
                 "code": code,
-                "missing": _missing(read, cycle, sent).get(code),
+                "missing": _missing_documents(read, cycle, sent).get(code),
                 "line": next((line for line in lines if line.unit == code), None),
                 "ranking": ranked,
                 "classed": classes.of(code) if classes else None,
                 "scores": scores(read, cycle, code),
-                "criteria": {one.code: one for one in criteria},
+                "criteria": {item.code: item for item in criteria},
                 "reports": reports_of(read, cycle, code),
                 "examples": [
-                    one
-                    for one in examples_of(read, cycle)
-                    if code in (one.unit, *(each["unit"] for each in one.adopted))
+                    item
+                    for item in examples_of(read, cycle)
+                    if code in (item.unit, *(each["unit"] for each in item.adopted))
                 ],
                 "periodic": period_reports_of(read, cycle, code),
                 "evidence": evidence_of(read, cycle, code),
                 "row": next((r for r in board(read, cycle).rows if r.unit == code), None),
-                "awards": [one for one in awards_of(read, cycle).rows if one.unit == code],
-                "commendations": [one for one in commendations_of(read, cycle) if one.unit == code],
+                "awards": [item for item in awards_of(read, cycle).rows if item.unit == code],
+                "commendations": [
+                    item for item in commendations_of(read, cycle) if item.unit == code
+                ],
             }
 
         return show("unit_year.html", cycle, f"/don-vi/{code}", f"/scores/{code}", ask)
@@ -177,8 +188,10 @@ def _scoring(routes: APIRouter, show: Show) -> None:
             signed = pledge(read, cycle)
             targets = signed.targets if signed else []
             drawn = {
-                one.target: bars(Figure(r.unit, r.counted, one.value, r.met) for r in one.results)
-                for one in targets
+                item.target: bars(
+                    Figure(r.unit, r.counted, item.value, r.met) for r in item.results
+                )
+                for item in targets
             }
             return {"pledge": signed, "drawn": drawn}
 
@@ -192,8 +205,8 @@ def _scoring(routes: APIRouter, show: Show) -> None:
             every = examples_of(read, cycle)
             return {
                 "examples": chosen(every, field, place),
-                "fields": sorted({one.field for one in every}),
-                "places": sorted({one.place for one in every}),
+                "fields": sorted({item.field for item in every}),
+                "places": sorted({item.place for item in every}),
                 "asked": {"field": field, "place": place},
             }
 
@@ -210,7 +223,7 @@ def _scoring(routes: APIRouter, show: Show) -> None:
         )
 
 
-def _deciding(routes: APIRouter, show: Show) -> None:
+def _add_award_pages(routes: APIRouter, show: Show) -> None:
     @routes.get(f"{YEAR}/bo-phieu")
     def ballots_page(cycle: given.Cycle) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
@@ -228,21 +241,21 @@ def _deciding(routes: APIRouter, show: Show) -> None:
     def ballot_page(
         cycle: given.Cycle,
         ballot: given.Slug,
-        ma: Annotated[str, Query(max_length=_MOST_TYPED)] = "",
+        ma: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "",
     ) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
             full = found(ballot_in_full(read, cycle, ballot), ballot)
-            asked = read_beginning(ma)
-            search = find_tracker(read, cycle, ballot, asked) if asked else None
-            one = full.ballot
-            votes = {code: one.marks.get(code, {}).get("yes", 0) for code in one.nominees}
-            needed = None if one.needed is None else str(one.needed)
+            prefix = read_beginning(ma)
+            search = find_tracker(read, cycle, ballot, prefix) if prefix else None
+            item = full.ballot
+            votes = {code: item.marks.get(code, {}).get("yes", 0) for code in item.nominees}
+            needed = None if item.needed is None else str(item.needed)
             drawn = bars(
-                Figure(code, str(given), needed, one.outcome_of(code) == "passed")
+                Figure(code, str(given), needed, item.outcome_of(code) == "passed")
                 for code, given in votes.items()
             )
-            about = {"full": full, "drawn": drawn}
-            return {**about, "typed": ma, "search": search, "shortest": SHORTEST}
+            context = {"full": full, "drawn": drawn}
+            return {**context, "typed": ma, "search": search, "shortest": SHORTEST}
 
         return show("ballot.html", cycle, f"/bo-phieu/{ballot}", f"/ballots/{ballot}", ask)
 
@@ -264,11 +277,11 @@ def _deciding(routes: APIRouter, show: Show) -> None:
     def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
             sent = dossiers_of(read, cycle)
-            proposed = {one.unit for one in awards_of(read, cycle).rows if one.proposal_position}
+            proposed = {item.unit for item in awards_of(read, cycle).rows if item.proposal_position}
             return {
                 "dossiers": sent,
-                "missing": _missing(read, cycle, sent),
-                "owing": sorted(proposed - {one.unit for one in sent}),
+                "missing": _missing_documents(read, cycle, sent),
+                "owing": sorted(proposed - {item.unit for item in sent}),
                 "signatures": signatures_of(read, cycle),
             }
 

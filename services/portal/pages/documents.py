@@ -1,4 +1,4 @@
-"""Drafts of official papers: each as a page to print and as a Word file to complete."""
+"""The routes for drafts of official documents, as printable pages and as editable office files."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
 def document_pages(
     moments: Moments, archive: SealedLog, boxes: Boxes, renderer: Renderer, language: str
 ) -> APIRouter:
-    """The drafts as pages in ``vi`` or ``en``; the paper itself is in Vietnamese on both."""
+    """Return the routes of the draft pages in ``vi`` or ``en``; the document itself is always in Vietnamese."""
     routes = APIRouter()
     label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
 
-    def drawn(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
+    def render(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
         checkpoint = archive.checkpoint()
         with moments.reading() as read:
             found(cycle_of(read, cycle), cycle)
@@ -57,7 +57,7 @@ def document_pages(
                 endings=endings(KINDS[kind]),
                 about=about,
                 paper=paper,
-                under=_footing(archive, read.position, sandbox=renderer.sandbox),
+                under=_build_footer(archive, read.position, sandbox=renderer.sandbox),
                 qr=qr_of(checkpoint, label) if checkpoint else None,
             )
 
@@ -65,7 +65,7 @@ def document_pages(
     def papers(cycle: given.Cycle) -> HTMLResponse:
         with moments.reading() as read:
             found(cycle_of(read, cycle), cycle)
-            proposed = dict.fromkeys(one.unit for one in awards_of(read, cycle).rows)
+            proposed = dict.fromkeys(award.unit for award in awards_of(read, cycle).rows)
             return renderer.page(
                 "papers.html",
                 language,
@@ -80,11 +80,11 @@ def document_pages(
 
     @routes.get(_PAPER)
     def paper(cycle: given.Cycle, kind: Paper, about: About) -> HTMLResponse:
-        return drawn(cycle, kind, about, f"/nam/{cycle}/van-ban/{kind}/{about}")
+        return render(cycle, kind, about, f"/nam/{cycle}/van-ban/{kind}/{about}")
 
     @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban")
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> HTMLResponse:
-        return drawn(cycle, _COUNTING, ballot, f"/nam/{cycle}/bo-phieu/{ballot}/bien-ban")
+        return render(cycle, _COUNTING, ballot, f"/nam/{cycle}/bo-phieu/{ballot}/bien-ban")
 
     return routes
 
@@ -92,18 +92,18 @@ def document_pages(
 def document_files(
     moments: Moments, archive: SealedLog, boxes: Boxes, *, sandbox: bool
 ) -> APIRouter:
-    """The drafts as files for office programs: they become the documents."""
+    """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
 
     @routes.get(f"{_PAPER}.{{ending}}")
     def paper(cycle: given.Cycle, kind: Paper, about: About, ending: Ending) -> Response:
-        one, name = KINDS[kind], f"{kind}/{about}"
+        document_kind, name = KINDS[kind], f"{kind}/{about}"
         with moments.reading() as read:
             found(cycle_of(read, cycle), cycle)
-            made = found(paper_of(read, boxes, one, cycle, about), name)
-            under = _footing(archive, read.position, sandbox=sandbox)
-        found(ending in endings(one) or None, f"{name}.{ending}")
-        file = file_of(made, one, cycle, about, under, ending)
+            document = found(paper_of(read, boxes, document_kind, cycle, about), name)
+            footer = _build_footer(archive, read.position, sandbox=sandbox)
+        found(ending in endings(document_kind) or None, f"{name}.{ending}")
+        file = file_of(document, document_kind, cycle, about, footer, ending)
         return Response(
             file.content,
             media_type=MEDIA[ending],
@@ -116,18 +116,18 @@ def document_files(
 
     @routes.get(f"/nam/{_YEAR}/ho-so/{{code}}.zip")
     def dossier(cycle: given.Cycle, code: given.Code) -> Response:
-        """What is public of a dossier; the desk adds the files that the unit sent, for those whose key may see them."""
+        """Return the public part of a dossier; the desk adds the unit's uploads for users whose key permits it."""
         with moments.reading() as read:
             found(cycle_of(read, cycle), cycle)
-            under = _footing(archive, read.position, sandbox=sandbox)
-            made = found(dossier_of(read, boxes, cycle, code, under), code)
-        headers = {"content-disposition": f'attachment; filename="{made.name}"'}
-        return Response(made.archive(), media_type="application/zip", headers=headers)
+            footer = _build_footer(archive, read.position, sandbox=sandbox)
+            document = found(dossier_of(read, boxes, cycle, code, footer), code)
+        headers = {"content-disposition": f'attachment; filename="{document.name}"'}
+        return Response(document.archive(), media_type="application/zip", headers=headers)
 
     return routes
 
 
-def _footing(archive: SealedLog, position: int, *, sandbox: bool) -> Footing:
+def _build_footer(archive: SealedLog, position: int, *, sandbox: bool) -> Footing:
     newest = archive.checkpoint()
     files = archive.files(newest.size if newest else 0)
     return footing(files, newest.origin if newest else None, position, sandbox=sandbox)

@@ -1,4 +1,4 @@
-"""The page where a department checks its Excel file: it gives back faults and unsigned events, and keeps and sends nothing."""
+"""The Excel validation page, which returns errors or unsigned events and neither stores nor submits anything."""
 
 from __future__ import annotations
 
@@ -32,23 +32,23 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/nop-excel"
-_SHOWN: Final = 200
-NOTHING_HELD: Final[dict[str, str | None]] = {"marked": None, "events": None}
+_MAX_ERRORS_SHOWN: Final = 200
+NO_DOWNLOADS: Final[dict[str, str | None]] = {"marked": None, "events": None}
 
 
 def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
-    """The upload page in one language, and the templates it offers."""
+    """Return the routes of the upload page and its template downloads for one language."""
     routes = APIRouter()
     reader = WorkbookReader()
 
     def page(status: int = 200, **given: Any) -> HTMLResponse:
         with moments.reading() as read:
-            opened = [one.cycle for one in all_cycles(read) if one.opened]
+            opened = [item.cycle for item in all_cycles(read) if item.opened]
             offered = {
                 cycle: [FORMS[kind] for kind in KINDS if form_rules(read, kind, cycle)]
                 for cycle in opened
             }
-            made = renderer.page(
+            response = renderer.page(
                 "excel.html",
                 language,
                 PATH,
@@ -56,10 +56,10 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
                 offered=offered,
                 most=MAX_FILE // 1_000_000,
                 accept=ACCEPTED,
-                **{"report": None, "files": NOTHING_HELD, "shown": _SHOWN, **given},
+                **{"report": None, "files": NO_DOWNLOADS, "shown": _MAX_ERRORS_SHOWN, **given},
             )
-        made.status_code = status
-        return made
+        response.status_code = status
+        return response
 
     def known(kind: Kind, cycle: str | None) -> Rules | None:
         with moments.reading() as read:
@@ -76,28 +76,28 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
         except WorkbookError as error:
             report = Report((error.fault,))
             return page(STATUS.get(error.fault.code, 408), report=report)
-        files = await asyncio.to_thread(_given_back, report)
+        files = await asyncio.to_thread(_download_urls, report)
         return page(422 if report.faults else 200, report=report, files=files)
 
     @routes.get(PATH + "/mau/{kind}/{authority}/{cluster}/{year}")
     def form(kind: str, authority: str, cluster: str, year: str) -> Response:
-        from thidua.excel.template import template  # noqa: PLC0415 - a start needs no Excel
+        from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        one = found(form_of(kind), kind)
+        item = found(form_of(kind), kind)
         with moments.reading() as read:
             cycle = f"{authority}/{cluster}/{year}"
-            rules = form_rules(read, one.kind, cycle)
-        name = f"{one.kind}-{cluster}-{year}.xlsx"
+            rules = form_rules(read, item.kind, cycle)
+        name = f"{item.kind}-{cluster}-{year}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
         return Response(template(found(rules, cycle)), media_type=XLSX, headers=headers)
 
     return routes
 
 
-def _given_back(report: Report) -> dict[str, str | None]:
-    """The marked workbook, or the events to sign."""
+def _download_urls(report: Report) -> dict[str, str | None]:
+    """Return the download URL of either the annotated workbook or the events to sign."""
     if report.faults:
-        return {**NOTHING_HELD, "marked": marked_file(report)}
+        return {**NO_DOWNLOADS, "marked": marked_file(report)}
     events = report.events()
-    said = json.dumps(events[0] if len(events) == 1 else events, ensure_ascii=False, indent=1)
-    return {**NOTHING_HELD, "events": held("application/json", said.encode())}
+    content = json.dumps(events[0] if len(events) == 1 else events, ensure_ascii=False, indent=1)
+    return {**NO_DOWNLOADS, "events": held("application/json", content.encode())}

@@ -1,4 +1,4 @@
-"""Open data: every table of the read models as a file, and what its columns mean."""
+"""Open data: downloads of every read-model table, with a data dictionary."""
 
 from __future__ import annotations
 
@@ -18,68 +18,68 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/du-lieu-mo"
-MOST_ROWS: Final = 50_000
-"""A longer table is no page's to write: ``thidua export`` does it from the archive."""
+MAX_ROWS: Final = 50_000
+"""The maximum number of rows in a download; use ``thidua export`` for larger tables."""
 _TABLES: Final = {table.name: table for model in ALL for table in model.tables}
 
 Name = Annotated[str, Path(pattern="^[a-z_]{1,60}$")]
 
 
 def open_data_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
-    """The list of tables and the dictionary of each, in one language."""
+    """Return the routes of the table list and the data dictionary for one language."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
     def tables() -> HTMLResponse:
         with moments.reading() as read:
-            counted = {name: read.count(table) for name, table in _TABLES.items()}
-            about: dict[str, Any] = {
+            row_counts = {name: read.count(table) for name, table in _TABLES.items()}
+            context: dict[str, Any] = {
                 "models": ALL,
-                "counted": counted,
-                "most": MOST_ROWS,
+                "counted": row_counts,
+                "most": MAX_ROWS,
                 "meaning": MEANING,
             }
-            return renderer.page("open_data.html", language, PATH, read, **about)
+            return renderer.page("open_data.html", language, PATH, read, **context)
 
     @routes.get(PATH + "/{name}")
     def columns(name: Name) -> HTMLResponse:
         table = found(_TABLES.get(name), name)
         with moments.reading() as read:
-            about = {"table": table, "rows": read.count(table), "most": MOST_ROWS}
+            context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
             return renderer.page(
-                "open_data_table.html", language, path, read, meaning=MEANING, **about
+                "open_data_table.html", language, path, read, meaning=MEANING, **context
             )
 
     return routes
 
 
 def open_data_files(moments: Moments) -> APIRouter:
-    """The tables and their dictionary as files, the same in every language."""
+    """Return the language-independent download routes of the tables and the data dictionary."""
     routes = APIRouter()
 
     @routes.get(PATH + "/tu-dien.csv")
     def dictionary() -> Response:
-        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - a start needs no Excel
+        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        return _file(open_data.dictionary({}), spreadsheets.CSV, "tu-dien.csv")
+        return _attachment(open_data.dictionary({}), spreadsheets.CSV, "tu-dien.csv")
 
     @routes.get(PATH + "/{name}.{kind}")
     def table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
-        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - a start needs no Excel
+        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         wanted = found(_TABLES.get(name), name)
         with moments.reading() as read:
-            found(read.count(wanted) <= MOST_ROWS or None, name)
+            found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), newest_moment(read)
         if kind == "csv":
-            return _file(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
+            return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
         book = open_data.tables_workbook([(wanted, rows)], moment)
-        return _file(book, spreadsheets.XLSX, f"{name}.xlsx")
+        return _attachment(book, spreadsheets.XLSX, f"{name}.xlsx")
 
     return routes
 
 
-def _file(content: bytes, media: str, name: str) -> Response:
+def _attachment(content: bytes, media: str, name: str) -> Response:
     headers = {"content-disposition": f'attachment; filename="{name}"'}
     return Response(content, media_type=media, headers=headers)

@@ -1,4 +1,4 @@
-"""The pages: Vietnamese under ``/``, English under ``/en/``, at the same addresses."""
+"""The routes of the public pages: Vietnamese under ``/`` and English under ``/en/``, with the same paths."""
 
 from __future__ import annotations
 
@@ -44,13 +44,13 @@ if TYPE_CHECKING:
     from services.reporting.projections.cycles import Cycle
     from services.reporting.reading import Reading
 
-LATEST = 10
-_MOST_TOLD: Final = 12
-"""Of more years the first page does not say how they stand: each takes several questions."""
+RECENT_EVENTS_SHOWN = 10
+_MAX_DETAILED_CYCLES: Final = 12
+"""The number of cycles whose status the home page shows; each needs several queries."""
 
 
 class YearAtAGlance(NamedTuple):
-    """A year as the first page tells it; of an older one than the newest few no board."""
+    """A cycle's summary on the home page; ``board`` is ``None`` for older cycles."""
 
     of: Cycle
     ballots: list[Ballot]
@@ -60,19 +60,19 @@ class YearAtAGlance(NamedTuple):
 
     @property
     def finished(self) -> bool:
-        """Whether it is over, somebody is proposed, or a ballot has come to something."""
+        """Whether the cycle has results: it is closed, has award proposals or has a decided ballot."""
         return bool(self.of.closed or self.awards) or any(
-            one.state == "decided" for one in self.ballots
+            ballot.state == "decided" for ballot in self.ballots
         )
 
 
 def add_pages(
     app: FastAPI, moments: Moments, archive: SealedLog, boxes: Boxes, renderer: Renderer
 ) -> None:
-    """All pages, each of now or as of an earlier moment."""
+    """Add all public pages, each of which accepts an ``as_of`` parameter."""
 
     def add(routes: APIRouter, prefix: str = "") -> None:
-        # Each at once: a router in a router is put together twice.
+        # Include each router directly, because nested routers build their routes twice.
         app.include_router(
             routes,
             prefix=prefix,
@@ -81,12 +81,12 @@ def add_pages(
             dependencies=[Depends(ask)],
         )
 
-    # First: “.docx” or “.csv” at the end would pass for a part of what a page is about.
+    # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.
     add(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
     add(open_data_files(moments))
     for language, prefix in (("vi", ""), ("en", "/en")):
-        add(_registry(moments, renderer, language), prefix)
-        add(_log(moments, renderer, language), prefix)
+        add(_registry_pages(moments, renderer, language), prefix)
+        add(_log_pages(moments, renderer, language), prefix)
         add(audit_pages(moments, archive, renderer, language), prefix)
         add(cycle_pages(moments, renderer, language), prefix)
         add(document_pages(moments, archive, boxes, renderer, language), prefix)
@@ -95,7 +95,7 @@ def add_pages(
         add(open_data_pages(moments, renderer, language), prefix)
 
 
-def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def _registry_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/")
@@ -107,11 +107,11 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
                 "/",
                 read,
                 source="/v1/cycles",
-                years=_years(read),
+                years=_cycle_summaries(read),
                 steps=STEPS,
                 clusters=all_clusters(read),
                 counted=entries_by_outcome(read),
-                latest=happenings(read, most=LATEST),
+                latest=happenings(read, most=RECENT_EVENTS_SHOWN),
             )
 
     @routes.get("/don-vi")
@@ -125,11 +125,11 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
     @routes.get("/don-vi/{code}")
     def unit(code: given.Code) -> HTMLResponse:
         with moments.reading() as read:
-            one = found(unit_of(read, code), code)
-            clusters = {(m.authority, m.cluster) for m in one.memberships}
+            record = found(unit_of(read, code), code)
+            clusters = {(m.authority, m.cluster) for m in record.memberships}
             cycles = [c for c in all_cycles(read) if (c.authority, c.cluster) in clusters]
-            latest = happenings(read, unit=code, most=LATEST)
-            about = {"unit": one, "cycles": cycles, "latest": latest}
+            latest = happenings(read, unit=code, most=RECENT_EVENTS_SHOWN)
+            about = {"unit": record, "cycles": cycles, "latest": latest}
             source = f"/v1/units/{code}"
             return renderer.page(
                 "unit.html", language, f"/don-vi/{code}", read, source=source, **about
@@ -139,7 +139,7 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
     def cluster(authority: given.Code, cluster: given.Code) -> HTMLResponse:
         with moments.reading() as read:
             named = (c for c in all_clusters(read) if c["cluster"] == cluster)
-            one = next((c for c in named if c["authority"] == authority), None)
+            record = next((c for c in named if c["authority"] == authority), None)
             cycles = [
                 c for c in all_cycles(read) if (c.authority, c.cluster) == (authority, cluster)
             ]
@@ -150,7 +150,7 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
                 read,
                 cluster=cluster,
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
-                about=found(one, f"{authority}/{cluster}"),
+                about=found(record, f"{authority}/{cluster}"),
                 officers=officers_through_years(read, authority, cluster),
                 cycles=cycles,
                 held=titles_held(read, cycles),
@@ -159,31 +159,35 @@ def _registry(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
     return routes
 
 
-def _years(read: Reading) -> list[YearAtAGlance]:
-    """Every year, the newest with results first, then those that are still to have some."""
+def _cycle_summaries(read: Reading) -> list[YearAtAGlance]:
+    """Return the summaries of all cycles, newest first, with those that have results before the others."""
     years = []
-    for at, one in enumerate(all_cycles(read)):
-        told = at < _MOST_TOLD
-        passed = {of.milestone for of in milestones_of(read, one.cycle)} if told else set()
+    for index, cycle in enumerate(all_cycles(read)):
+        is_detailed = index < _MAX_DETAILED_CYCLES
+        passed = (
+            {reached.milestone for reached in milestones_of(read, cycle.cycle)}
+            if is_detailed
+            else set()
+        )
         years.append(
             YearAtAGlance(
-                one,
-                ballots_of(read, one.cycle) if told else [],
-                board(read, one.cycle) if told else None,
+                cycle,
+                ballots_of(read, cycle.cycle) if is_detailed else [],
+                board(read, cycle.cycle) if is_detailed else None,
                 "notified" in passed,
-                awards_of(read, one.cycle).rows if told else [],
+                awards_of(read, cycle.cycle).rows if is_detailed else [],
             )
         )
     return sorted(years, key=lambda year: not year.finished)
 
 
-def _log(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def _log_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien")
     def timeline(part: given.AnyPart) -> HTMLResponse:
-        only = {"subject": part.subject, "unit": part.unit, "type": part.type}
-        wanted = {name: value for name, value in only.items() if value is not None}
+        filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
+        wanted = {name: value for name, value in filters.items() if value is not None}
         with moments.reading() as read:
             entries = happenings(read, most=part.most, before=part.before, **wanted)
             more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
@@ -200,7 +204,10 @@ def _log(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
                 cycles=all_cycles(read),
                 units=all_units(read),
                 types=sorted(
-                    ((one, terms.say(event_name(one, language))) for one in types_told(read)),
+                    (
+                        (event_type, terms.say(event_name(event_type, language)))
+                        for event_type in types_told(read)
+                    ),
                     key=lambda pair: collation_key(pair[1]),
                 ),
             )

@@ -1,4 +1,4 @@
-"""What a recorded event says, member by member, in the words of its form."""
+"""A readable listing of a recorded event's fields, labelled as in its form."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 _NUMBER: Final = re.compile(r"-?(0|[1-9]\d*)(\.\d+)?")
 _HASH: Final = re.compile(r"[0-9a-f]{64}")
-_LONG: Final = 5
-"""Numbers of so many digits are read in groups; shorter ones may be years."""
+_MIN_GROUPED_DIGITS: Final = 5
+"""The number of digits from which thousands separators are used; shorter numbers may be years."""
 
 
 class Said(NamedTuple):
-    """A member by its label: its text, or what stands under it."""
+    """A labelled event field, with either its text or its nested fields."""
 
     label: str
     text: str = ""
@@ -31,54 +31,57 @@ class Said(NamedTuple):
 
 
 def said(payload: str | None, speech: Speech) -> tuple[Said, ...]:
-    """The members of the event in a signed *payload* that have words; those for programs stand in its exact bytes."""
+    """Return the labelled fields of the event in a signed *payload*, omitting technical fields."""
     if payload is None:
         return ()
     event = json.loads(payload)
-    return tuple(_members(event["data"], event["type"].split(".")[2], (), speech))
+    return tuple(_describe_fields(event["data"], event["type"].split(".")[2], (), speech))
 
 
-def _members(
+def _describe_fields(
     data: dict[str, Any], event: str, path: tuple[str, ...], speech: Speech
 ) -> Iterator[Said]:
     for name, value in data.items():
-        here = (*path, name)
-        words = field_words(event, here)
+        field_path = (*path, name)
+        words = field_words(event, field_path)
         has_words = words.vi != name.replace("_", " ")
-        # What is said for each unit or criterion stands under its code.
+        # Per-unit and per-criterion values are keyed by code and have no label of their own.
         label = words.en if speech.english else speech.terms.say(words.vi)
         is_shown = has_words or path
         if is_shown and name not in COMMITMENTS and value not in (None, "", [], {}):
-            called = label if has_words else speech.called(name) or name
-            yield _member(called, value, event, here, speech)
+            heading = label if has_words else speech.called(name) or name
+            yield _describe_field(heading, value, event, field_path, speech)
 
 
-def _member(label: str, value: Any, event: str, path: tuple[str, ...], speech: Speech) -> Said:
+def _describe_field(
+    label: str, value: Any, event: str, path: tuple[str, ...], speech: Speech
+) -> Said:
     if isinstance(value, dict) and "num" in value:
         return Said(label, written_share(value, english=speech.english))
     if isinstance(value, dict):
-        return Said(label, parts=tuple(_members(value, event, path, speech)))
-    if isinstance(value, list) and any(isinstance(one, dict) for one in value):
+        return Said(label, parts=tuple(_describe_fields(value, event, path, speech)))
+    if isinstance(value, list) and any(isinstance(item, dict) for item in value):
         lines = (
-            _member(str(number), one, event, path, speech) for number, one in enumerate(value, 1)
+            _describe_field(str(number), item, event, path, speech)
+            for number, item in enumerate(value, 1)
         )
         return Said(label, parts=tuple(lines))
     texts = value if isinstance(value, list) else [value]
-    # What is said for each unit is a code of the same kind.
+    # Per-unit values use the code list of their parent field.
     codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes
-    return Said(label, ", ".join(_text(one, codes, speech) for one in texts))
+    return Said(label, ", ".join(_format_value(item, codes, speech) for item in texts))
 
 
-def _text(value: Any, codes: str, speech: Speech) -> str:
+def _format_value(value: Any, codes: str, speech: Speech) -> str:
     if isinstance(value, bool):
         return speech.t("có", "yes") if value else speech.t("không", "no")
     text = str(value)
     if text in WORDS.get(codes, ()):
         return speech.inside(codes, text)
     if _NUMBER.fullmatch(text):
-        is_long = len(text.partition(".")[0].lstrip("-")) >= _LONG
+        is_long = len(text.partition(".")[0].lstrip("-")) >= _MIN_GROUPED_DIGITS
         return speech.number(text) if is_long or "." in text else text
     if _HASH.fullmatch(text):
         return f"{text[:16]}…"
-    told = speech.fact(text)
-    return told if told != text else speech.called(text) or text
+    formatted = speech.fact(text)
+    return formatted if formatted != text else speech.called(text) or text

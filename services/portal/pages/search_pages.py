@@ -1,4 +1,4 @@
-"""One field that finds units, papers and events by name, typed with tone marks or without."""
+"""The search page, which finds units, documents and events by name, with or without diacritics."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ if TYPE_CHECKING:
     from services.reporting.reading import Reading
 
 PATH: Final = "/tim"
-_MOST_TYPED: Final = 100
-_ENTRIES: Final = 2_000
-"""So many of the newest entries are looked through: each is put into words first."""
-_SHOWN: Final = 50
-_YEARS: Final = 4
+_MAX_QUERY_LENGTH: Final = 100
+_ENTRIES_SEARCHED: Final = 2_000
+"""The number of recent entries searched; each has to be formatted as text first."""
+_MAX_RESULTS: Final = 50
+_CYCLES_SEARCHED: Final = 4
 
 
 class FoundPaper(NamedTuple):
-    """A kind of paper of a year, and what it is about."""
+    """A document in the search results: its cycle, kind and subject."""
 
     cycle: str
     code: str
@@ -43,55 +43,59 @@ class FoundPaper(NamedTuple):
 
 
 def search_pages(moments: Moments, boxes: Boxes, renderer: Renderer, language: str) -> APIRouter:
-    """The page in one language."""
+    """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
-    def search(q: Annotated[str, Query(max_length=_MOST_TYPED)] = "") -> HTMLResponse:
-        names = matcher(q)
+    def search(q: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "") -> HTMLResponse:
+        matches = matcher(q)
         with moments.reading() as read:
-            papers = _papers(read, boxes, language) if q else ()
+            papers = _recent_documents(read, boxes, language) if q else ()
             return renderer.page(
                 "search.html",
                 language,
                 PATH,
                 read,
                 typed=q,
-                looked=_ENTRIES,
-                units=[one for one in all_units(read) if names(*_called(one))] if q else [],
-                papers=[one for one in papers if names(one.vi, one.en, one.called, one.cycle)],
-                entries=_entries(read, names) if q else [],
+                looked=_ENTRIES_SEARCHED,
+                units=[item for item in all_units(read) if matches(*_unit_names(item))]
+                if q
+                else [],
+                papers=[
+                    item for item in papers if matches(item.vi, item.en, item.called, item.cycle)
+                ],
+                entries=_matching_entries(read, matches) if q else [],
             )
 
     return routes
 
 
-def matcher(typed: str) -> Callable[..., bool]:
-    """Whether all words of *typed* stand in some texts, capitals and tone marks aside."""
-    words = search_form(typed).split()
+def matcher(query: str) -> Callable[..., bool]:
+    """Return a predicate that checks whether texts contain every word of *query*, ignoring case and diacritics."""
+    words = search_form(query).split()
 
     def matches(*texts: str) -> bool:
-        told = search_form(" ".join(texts))
-        return bool(words) and all(word in told for word in words)
+        haystack = search_form(" ".join(texts))
+        return bool(words) and all(word in haystack for word in words)
 
     return matches
 
 
-def _called(unit: Unit) -> Iterator[str]:
+def _unit_names(unit: Unit) -> Iterator[str]:
     yield unit.unit
     for name in unit.names:
         yield from (name.name_vi, name.short_vi, name.name_en or "")
 
 
-def _papers(read: Reading, boxes: Boxes, language: str) -> Iterator[FoundPaper]:
-    for one in all_cycles(read)[:_YEARS]:
-        speech = Speech(language, read, one.cycle)
-        for kind, abouts in papers_of(read, boxes, one.cycle):
+def _recent_documents(read: Reading, boxes: Boxes, language: str) -> Iterator[FoundPaper]:
+    for summary in all_cycles(read)[:_CYCLES_SEARCHED]:
+        speech = Speech(language, read, summary.cycle)
+        for kind, abouts in papers_of(read, boxes, summary.cycle):
             for about in abouts:
                 called = speech.called(about) or ""
-                yield FoundPaper(one.cycle, kind.code, kind.vi, kind.en, about, called)
+                yield FoundPaper(summary.cycle, kind.code, kind.vi, kind.en, about, called)
 
 
-def _entries(read: Reading, names: Callable[..., bool]) -> list[Happening]:
-    told = happenings(read, most=_ENTRIES)
-    return [one for one in told if names(one.vi, one.en)][:_SHOWN]
+def _matching_entries(read: Reading, matches: Callable[..., bool]) -> list[Happening]:
+    recent = happenings(read, most=_ENTRIES_SEARCHED)
+    return [entry for entry in recent if matches(entry.vi, entry.en)][:_MAX_RESULTS]

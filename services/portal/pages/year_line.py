@@ -1,4 +1,4 @@
-"""A year as a line of stages: what is done, where it stands, what is ahead."""
+"""A cycle's progress as a sequence of completed, current and upcoming stages."""
 
 from __future__ import annotations
 
@@ -24,14 +24,15 @@ _STAGES: Final = (
     ("milestone", "award"),
     ("milestone", "notified"),
 )
-_UNDONE: Final = ("open", "missed")
+_INCOMPLETE_STATES: Final = ("open", "missed")
 
 
 class Stage(NamedTuple):
     """
-    A stage under its kind and code in ``WORDS``, and the day it was done.
+    A stage of a cycle, identified by its kind and code in ``WORDS``, with its completion date.
 
-    ``gap`` is one that was left undone though a later one is done; while its time lasts the year is ``now`` there.
+    ``gap`` marks an incomplete stage that precedes a completed one. Until its deadline passes, it is ``now``
+    instead.
     """
 
     kind: str
@@ -43,31 +44,37 @@ class Stage(NamedTuple):
 def year_line(
     board: Board, milestones: Iterable[Milestone], *, closed: bool = False
 ) -> list[Stage]:
-    """The stages of a year in their order; a step is done once no unit owes it, and a *closed* year has none ahead."""
-    passed = {one.milestone: one.last for one in milestones}
-    days = [_done(board, code) if kind == "step" else passed.get(code) for kind, code in _STAGES]
-    farthest = max((at for at, day in enumerate(days) if day), default=-1)
-    open_still = [
-        at
-        for at, (kind, code) in enumerate(_STAGES[: farthest + 1])
-        if days[at] is None and kind == "step" and not _missed(board, code)
+    """
+    Return a cycle's stages in order; a step is done when no unit has it outstanding.
+
+    A *closed* cycle has no upcoming stages.
+    """
+    passed = {milestone.milestone: milestone.last for milestone in milestones}
+    days = [
+        _completed_at(board, code) if kind == "step" else passed.get(code) for kind, code in _STAGES
     ]
-    now = len(_STAGES) if closed else open_still[0] if open_still else farthest + 1
+    farthest = max((index for index, day in enumerate(days) if day), default=-1)
+    still_open = [
+        index
+        for index, (kind, code) in enumerate(_STAGES[: farthest + 1])
+        if days[index] is None and kind == "step" and not _is_missed(board, code)
+    ]
+    now = len(_STAGES) if closed else still_open[0] if still_open else farthest + 1
     line = []
-    for at, ((kind, code), day) in enumerate(zip(_STAGES, days, strict=True)):
+    for index, ((kind, code), day) in enumerate(zip(_STAGES, days, strict=True)):
         state: Literal["done", "gap", "now", "ahead"] = "done"
         if day is None:
-            state = "now" if at == now else "ahead" if at > now else "gap"
+            state = "now" if index == now else "ahead" if index > now else "gap"
         line.append(Stage(kind, code, state, day))
     return line
 
 
-def _missed(board: Board, step: str) -> bool:
+def _is_missed(board: Board, step: str) -> bool:
     return any(row.cells[STEPS.index(step)].state == "missed" for row in board.rows)
 
 
-def _done(board: Board, step: str) -> str | None:
+def _completed_at(board: Board, step: str) -> str | None:
     cells = [row.cells[STEPS.index(step)] for row in board.rows]
-    if any(cell.state in _UNDONE for cell in cells):
+    if any(cell.state in _INCOMPLETE_STATES for cell in cells):
         return None
     return max((cell.rx for cell in cells if cell.rx), default=None)

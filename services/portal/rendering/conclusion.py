@@ -1,4 +1,4 @@
-"""What a ballot came to, in sentences that the page, the minutes and the paper share."""
+"""Sentences that describe a ballot's outcome, shared by the pages and the minutes."""
 
 from __future__ import annotations
 
@@ -12,84 +12,88 @@ if TYPE_CHECKING:
     from services.reporting.projections.ties import Tie
 
 
-def conclusion(one: Ballot, say: Speech, called: Callable[[str], str]) -> str:
-    """Who passed, what decided between equals, and what is still to come; units as *called*."""
+def conclusion(ballot: Ballot, speech: Speech, name_of: Callable[[str], str]) -> str:
+    """Describe who passed, how a tie was broken and what happens next; *name_of* returns a unit's name."""
 
     def units(codes: list[str]) -> str:
-        return ", ".join(called(code) for code in codes)
+        return ", ".join(name_of(code) for code in codes)
 
-    told = [_passed(one, say, called)]
-    if one.tie_by:
-        by = say.word("tie", one.tie_by)
-        told.append(say.t(f"Bằng phiếu, phân định theo {by}.", f"A tie, decided by {by}."))
-    if one.tie is not None:
-        told.append(_tie(one.tie, say, units))
-    elif one.next == "empty":
-        told.append(say.t("Vị trí còn lại để khuyết.", "The places left stay empty."))
-    elif one.next and one.next != "done":
-        following = say.word("next", one.next)
-        told.append(say.t(f"Tiếp theo: {following}.", f"Next: {following}."))
-    if one.revote:
-        among, why = units(one.revote["among"]), say.word("revote", one.revote["reason"])
-        told.append(
-            say.t(
+    sentences = [_describe_winners(ballot, speech, name_of)]
+    if ballot.tie_by:
+        by = speech.word("tie", ballot.tie_by)
+        sentences.append(speech.t(f"Bằng phiếu, phân định theo {by}.", f"A tie, decided by {by}."))
+    if ballot.tie is not None:
+        sentences.append(_describe_tie(ballot.tie, speech, units))
+    elif ballot.next == "empty":
+        sentences.append(speech.t("Vị trí còn lại để khuyết.", "The places left stay empty."))
+    elif ballot.next and ballot.next != "done":
+        following = speech.word("next", ballot.next)
+        sentences.append(speech.t(f"Tiếp theo: {following}.", f"Next: {following}."))
+    if ballot.revote:
+        among, why = units(ballot.revote["among"]), speech.word("revote", ballot.revote["reason"])
+        sentences.append(
+            speech.t(
                 f"Bỏ phiếu lại giữa: {among} ({why}).", f"To be voted again among: {among} ({why})."
             )
         )
-    return " ".join(told)
+    return " ".join(sentences)
 
 
-def threshold(one: Ballot, say: Speech) -> str:
-    """How many votes were needed, and for how many places."""
-    share = str(one.share).replace("≥ ", "từ ").replace("> ", "trên ")
-    base = say.word("base", one.base_of)
-    places = "số lượng bầu" if one.about in {"chair", "deputy"} else "số lượng đề nghị"
-    return say.t(
-        f"Tỷ lệ cần đạt: {share} {base} ({one.needed}/{one.base} phiếu); {places}: {one.places}",
-        f"Threshold: {one.share} of {one.base} ({base}), that is {one.needed} votes; places: {one.places}",
+def threshold(ballot: Ballot, speech: Speech) -> str:
+    """Describe the number of votes required and the number of places."""
+    share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
+    base = speech.word("base", ballot.base_of)
+    places = "số lượng bầu" if ballot.about in {"chair", "deputy"} else "số lượng đề nghị"
+    return speech.t(
+        f"Tỷ lệ cần đạt: {share} {base} ({ballot.needed}/{ballot.base} phiếu); {places}: {ballot.places}",
+        f"Threshold: {ballot.share} of {ballot.base} ({base}), that is {ballot.needed} votes; places: {ballot.places}",
     )
 
 
-def _passed(one: Ballot, say: Speech, called: Callable[[str], str]) -> str:
-    if one.passed:
-        votes = say.t("phiếu", "votes")
-        listed = "; ".join(f"{called(code)} ({one.votes[code]} {votes})" for code in one.passed)
-        return say.t(
+def _describe_winners(ballot: Ballot, speech: Speech, name_of: Callable[[str], str]) -> str:
+    if ballot.passed:
+        votes = speech.t("phiếu", "votes")
+        listed = "; ".join(
+            f"{name_of(code)} ({ballot.votes[code]} {votes})" for code in ballot.passed
+        )
+        return speech.t(
             f"Đạt, theo số phiếu rồi đến xếp hạng: {listed}.",
             f"Passed, by votes and then by rank: {listed}.",
         )
-    if not one.reached:
-        return say.t("Không đơn vị nào đủ tỷ lệ cần đạt.", "Nobody reached the threshold.")
-    if one.revote or one.tie is not None:
-        return say.t("Bỏ phiếu chưa chọn được đơn vị nào.", "The votes have chosen nobody yet.")
-    return say.t("Không đơn vị nào đạt.", "Nobody was chosen.")
+    if not ballot.reached:
+        return speech.t("Không đơn vị nào đủ tỷ lệ cần đạt.", "Nobody reached the threshold.")
+    if ballot.revote or ballot.tie is not None:
+        return speech.t("Bỏ phiếu chưa chọn được đơn vị nào.", "The votes have chosen nobody yet.")
+    return speech.t("Không đơn vị nào đạt.", "Nobody was chosen.")
 
 
-def _tie(tie: Tie, say: Speech, units: Callable[[list[str]], str]) -> str:
-    """Between whom the places are open, or who decided for whom."""
+def _describe_tie(tie: Tie, speech: Speech, units: Callable[[list[str]], str]) -> str:
+    """Describe a tie: the tied units, and who has broken it or must break it."""
     among = units(tie.among)
-    equal = say.t(
+    equal = speech.t(
         f"{among} bằng phiếu và đồng hạng, còn {tie.places} vị trí",
         f"{among} are equal in votes and rank, with {tie.places} places left",
     )
     if tie.chosen:
         chosen = units(tie.chosen)
         if tie.conference:
-            return say.t(
+            return speech.t(
                 f"{equal}: hội nghị chọn {chosen}.", f"{equal}: the conference chose {chosen}."
             )
-        return say.t(
+        return speech.t(
             f"{equal}: Cụm trưởng và Cụm phó chọn {chosen}.",
             f"{equal}: chair and deputy chose {chosen}.",
         )
     if tie.left_to == "lots":
-        return say.t(
+        return speech.t(
             f"{equal}: chờ bốc thăm tại hội nghị.",
             f"{equal}: lots are to be drawn at the conference.",
         )
     if tie.left_to == "conference":
-        return say.t(f"{equal}: chờ hội nghị quyết định.", f"{equal}: the conference is to decide.")
-    return say.t(
+        return speech.t(
+            f"{equal}: chờ hội nghị quyết định.", f"{equal}: the conference is to decide."
+        )
+    return speech.t(
         f"{equal}: quy chế không nêu ai quyết định nên để khuyết.",
         f"{equal}: the rulebook names nobody who decides, so they stay empty.",
     )

@@ -1,4 +1,4 @@
-"""What is answered when a thing is unknown, or the read models are away: problem documents and worded pages."""
+"""Error handling: problem documents (RFC 9457) for the API and error pages for browsers."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ log = structlog.get_logger(__name__)
 
 PROBLEM: Final = "application/problem+json"
 RETRY_SECONDS: Final = 5
-_NOT_READ: Final = {
+_UNAVAILABLE_MESSAGES: Final = {
     "title": "Tạm thời chưa xem được số liệu",
     "title_vi": "Tạm thời chưa xem được số liệu",
     "title_en": "The figures cannot be read just now",
@@ -35,11 +35,11 @@ _NOT_READ: Final = {
     "fix_vi": f"Hãy mở lại trang này sau {RETRY_SECONDS} giây.",
     "fix_en": f"Open this page again in {RETRY_SECONDS} seconds.",
 }
-"""The door's words for the same code are about events, which nobody sends here."""
+"""The messages that replace the door's for the ``BUSY`` code, because those are about submitting events."""
 
 
 class UnknownError(ThiduaError):
-    """Nothing of this name is in the read models."""
+    """The error raised when the requested object does not exist in the read models."""
 
     def __init__(self, given: str) -> None:
         self.given = given
@@ -47,39 +47,39 @@ class UnknownError(ThiduaError):
 
 
 class StillReadingError(RetryError):
-    """The log is being read for the first time since the process began."""
+    """The error raised while the process is still loading the log for the first time."""
 
     def __init__(self) -> None:
         super().__init__("the log is still being read")
 
 
-def found(thing: Any, given: object) -> Any:
-    """*thing*, or `UnknownError` when there is none."""
-    if thing is None:
+def found(value: Any, given: object) -> Any:
+    """Return *value*, or raise `UnknownError` for the name *given* if it is ``None``."""
+    if value is None:
         raise UnknownError(str(given))
-    return thing
+    return value
 
 
-def answer_faults(app: FastAPI, in_words: Callable[[Request, dict[str, Any]], Response]) -> None:
-    """Answer every fault under ``/v1`` as a problem document, elsewhere by the page *in_words*."""
+def answer_faults(app: FastAPI, render_page: Callable[[Request, dict[str, Any]], Response]) -> None:
+    """Register error handlers that return a problem document under ``/v1`` and call *render_page* elsewhere."""
 
-    def answer(
+    def respond(
         request: Request, document: dict[str, Any], headers: dict[str, str] | None = None
     ) -> Response:
         if request.url.path.startswith(("/v1/", "/static/")):
-            made: Response = JSONResponse(document, document["status"], media_type=PROBLEM)
+            response: Response = JSONResponse(document, document["status"], media_type=PROBLEM)
         else:
-            made = in_words(request, document)
-        made.headers.update(headers or {})
-        return made
+            response = render_page(request, document)
+        response.headers.update(headers or {})
+        return response
 
     def not_found(
         request: Request, given: object, *, status: int = 404, path: str | None = None
     ) -> Response:
-        # Half a surrogate in an address would not survive being written as UTF-8.
+        # A lone surrogate in the URL cannot be encoded as UTF-8.
         clean = str(given).encode("utf-8", "replace").decode()
         document = problem(Code.NOT_FOUND, {"given": clean}, path=path)
-        return answer(request, {**document, "status": status})
+        return respond(request, {**document, "status": status})
 
     @app.exception_handler(UnknownError)
     async def unknown(request: Request, error: UnknownError) -> Response:
@@ -98,10 +98,10 @@ def answer_faults(app: FastAPI, in_words: Callable[[Request, dict[str, Any]], Re
     async def no_such_page(request: Request, error: HTTPException) -> Response:
         return not_found(request, request.url.path, status=error.status_code)
 
-    async def away(request: Request, error: Exception) -> Response:
+    async def unavailable(request: Request, error: Exception) -> Response:
         log.warning("read_models_away", error=type(error).__name__)
-        document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _NOT_READ
-        return answer(request, document, {"retry-after": str(RETRY_SECONDS)})
+        document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _UNAVAILABLE_MESSAGES
+        return respond(request, document, {"retry-after": str(RETRY_SECONDS)})
 
     for kind in (
         NothingYetError,
@@ -111,4 +111,4 @@ def answer_faults(app: FastAPI, in_words: Callable[[Request, dict[str, Any]], Re
         ArchiveFaultError,
         ArchiveUnreadableError,
     ):
-        app.add_exception_handler(kind, away)
+        app.add_exception_handler(kind, unavailable)

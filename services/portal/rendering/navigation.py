@@ -13,4 +13,4 @@ CYCLE_PAGES: Final = {
     "/ho-so": ("Hồ sơ", "Dossiers"),
     "/van-ban": ("Văn bản", "Papers"),
 }
-"""The pages that every page of a year links to, by their address below it."""
+"""The navigation links of a cycle's pages: Vietnamese and English labels by path suffix."""

@@ -1,4 +1,4 @@
-"""A page under an address that can be passed on, whose tables are files too: ``?bang=1.csv``, ``?bang=1.xlsx``."""
+"""The route class for shareable pages, whose tables can be downloaded with ``?bang=1.csv`` or ``?bang=1.xlsx``."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from fastapi import Request
 
-TABLE: Final = "bang"
+TABLE_PARAMETER: Final = "bang"
 _FILE: Final = re.compile(r"([1-9][0-9]?)\.(csv|xlsx)", re.ASCII)
 _HOST: Final = re.compile(
     r"[A-Za-z0-9.-]{1,253}(:[0-9]{1,5})?|\[[0-9a-fA-F:.]{2,45}\](:[0-9]{1,5})?"
@@ -29,58 +29,64 @@ _SCHEMES: Final = ("http", "https")
 
 @dataclass(frozen=True, slots=True)
 class Address:
-    """The address a reader asked for: the site as the reader's browser names it, the path, and what was asked beside it."""
+    """The requested URL: the origin as the browser sees it, the path and the query parameters."""
 
     site: str
     path: str
-    asked: tuple[tuple[str, str], ...]
+    query: tuple[tuple[str, str], ...]
 
-    def here(self, **more: str | int) -> str:
-        """The path with what was asked for, and *more* beside or instead."""
-        asked = [(name, value) for name, value in self.asked if name not in more]
-        asked += [(name, str(value)) for name, value in more.items()]
-        return f"{self.path}?{urlencode(asked)}" if asked else self.path
+    def here(self, **overrides: str | int) -> str:
+        """Return the path and query string, with *overrides* added or replacing existing parameters."""
+        query = [(name, value) for name, value in self.query if name not in overrides]
+        query += [(name, str(value)) for name, value in overrides.items()]
+        return f"{self.path}?{urlencode(query)}" if query else self.path
 
     def file(self, number: int, kind: str) -> str:
-        """Where the page's table of this number is a file."""
-        return self.here(**{TABLE: f"{number}.{kind}"})
+        """Return the download URL of the page's table with the given number."""
+        return self.here(**{TABLE_PARAMETER: f"{number}.{kind}"})
 
 
-_ASKED: Final[ContextVar[Address | None]] = ContextVar("address", default=None)
+_CURRENT_ADDRESS: Final[ContextVar[Address | None]] = ContextVar("address", default=None)
 
 
 def asked_address() -> Address | None:
-    """The address of the present request, where it is one of a page that may be passed on."""
-    return _ASKED.get()
+    """Return the current request's URL, or ``None`` if the request is not for a shareable page."""
+    return _CURRENT_ADDRESS.get()
 
 
 class PageRoute(APIRoute):
-    """The route of a page for everybody; pages answer nothing else than HTML, and their tables follow from it."""
+    """A route for a public HTML page that also serves the page's tables as CSV or Excel files."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
-        """The page, or the one of its tables that is asked for."""
+        """Return a handler that responds with the page, or with the requested table as a file."""
         page = super().get_route_handler()
 
-        async def answer(request: Request) -> Response:
-            _ASKED.set(_address(request))
-            made = await page(request)
-            wanted = request.query_params.get(TABLE)
-            return made if wanted is None else _table(made, wanted, request.scope["path"])
+        async def handle(request: Request) -> Response:
+            _CURRENT_ADDRESS.set(_request_address(request))
+            response = await page(request)
+            wanted = request.query_params.get(TABLE_PARAMETER)
+            return (
+                response
+                if wanted is None
+                else _table_download(response, wanted, request.scope["path"])
+            )
 
-        return answer
+        return handle
 
 
-def _address(request: Request) -> Address:
-    told = request.headers.get("x-forwarded-proto")
-    scheme = told if told in _SCHEMES else request.scope["scheme"]
+def _request_address(request: Request) -> Address:
+    forwarded = request.headers.get("x-forwarded-proto")
+    scheme = forwarded if forwarded in _SCHEMES else request.scope["scheme"]
     host = request.headers.get("host", "")
-    asked = tuple((name, value) for name, value in request.query_params.items() if name != TABLE)
+    query = tuple(
+        (name, value) for name, value in request.query_params.items() if name != TABLE_PARAMETER
+    )
     site = f"{scheme}://{host}" if _HOST.fullmatch(host) else ""
-    return Address(site, quote(request.scope["path"]), asked)
+    return Address(site, quote(request.scope["path"]), query)
 
 
-def _table(page: Response, wanted: str, path: str) -> Response:
-    from services.reporting import spreadsheets  # noqa: PLC0415 - a start needs no Excel
+def _table_download(page: Response, wanted: str, path: str) -> Response:
+    from services.reporting import spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
     file = found(_FILE.fullmatch(wanted), wanted)
     tables = tables_in(bytes(page.body).decode()) if isinstance(page, HTMLResponse) else []
@@ -92,6 +98,6 @@ def _table(page: Response, wanted: str, path: str) -> Response:
         sheet = spreadsheets.Sheet(f"{number}", table.head, table.rows)
         content = spreadsheets.workbook(table.caption, [sheet])
         media = spreadsheets.XLSX
-    place = "-".join(re.findall(r"[A-Za-z0-9]+", path)) or "trang-dau"
-    named = {"content-disposition": f'attachment; filename="{place}-{number}.{kind}"'}
-    return Response(content, media_type=media, headers=named)
+    stem = "-".join(re.findall(r"[A-Za-z0-9]+", path)) or "trang-dau"
+    headers = {"content-disposition": f'attachment; filename="{stem}-{number}.{kind}"'}
+    return Response(content, media_type=media, headers=headers)

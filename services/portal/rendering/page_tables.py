@@ -1,4 +1,4 @@
-"""The tables of a page read back as rows, so that each of them is a file without a writer of its own."""
+"""Extraction of tables from rendered HTML, so that every table can be exported without its own exporter."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ if TYPE_CHECKING:
     from services.reporting.spreadsheets import Cell
 
 _CELLS: Final = ("th", "td")
-_LINES: Final = ("br", "li", "p")
-_UNREAD: Final = "summary"
-"""What folds a list away says how long it is; in a file the list stands open."""
-_READ: Final = "told"
-"""The class of a summary that is itself what somebody wrote."""
+_LINE_BREAK_TAGS: Final = ("br", "li", "p")
+_SKIPPED_TAG: Final = "summary"
+"""The tag whose text is skipped: a collapsed list's summary is only a count, and the export has the full list."""
+_USER_TEXT_CLASS: Final = "told"
+"""The CSS class of a ``<summary>`` that contains user text and is therefore exported."""
 _ENTRY: Final = re.compile(r"(?:mục|entry)\N{NO-BREAK SPACE}([0-9]+)")
 _NUMBER: Final = {
     "vi": re.compile(r"-?[0-9]{1,3}(?:\.?[0-9]{3})*(?:,[0-9]+)?(?: đồng)?"),
@@ -32,7 +32,7 @@ _DAY: Final = re.compile(
 
 @dataclass(slots=True)
 class PageTable:
-    """A table as its page shows it: caption, headings, and rows of texts, numbers, days and moments."""
+    """A table extracted from a page: its caption, column headings and rows of typed values."""
 
     caption: str = ""
     head: list[str] = field(default_factory=list)
@@ -40,8 +40,8 @@ class PageTable:
 
 
 def tables_in(html: str) -> list[PageTable]:
-    """The tables of a page in their order."""
-    reader = _Reader()
+    """Return the tables of an HTML page, in document order."""
+    reader = _TableParser()
     reader.feed(html)
     reader.close()
     return reader.tables
@@ -49,9 +49,10 @@ def tables_in(html: str) -> list[PageTable]:
 
 def value_of(shown: str, kind: str, language: str) -> Cell:
     """
-    What a cell says, as a program takes it: the way back from what ``Speech`` writes.
+    Parse a cell's text back into a value, reversing the formatting done by ``Speech``.
 
-    *kind* is the cell's class: only figures (``n``) and days (``day``) are read as such, all other text stays text.
+    *kind* is the cell's CSS class. Only numbers (``n``) and dates (``day``) are parsed; other text is
+    unchanged.
     """
     if shown in ("", NOTHING):
         return None
@@ -63,19 +64,19 @@ def value_of(shown: str, kind: str, language: str) -> Cell:
             plain = shown.removesuffix(" đồng").replace(thousands, "").replace(point, ".")
             return Decimal(plain) if "." in plain else int(plain)
     if kind == "day" and (day := _DAY.fullmatch(shown)):
-        return _time(day)
+        return _parse_date(day)
     return shown
 
 
-def _time(found: re.Match[str]) -> date:
-    there = [int(part) for part in found.groups() if part is not None]
-    year, month, day = there[:3] if found[4] else reversed(there[:3])
-    on = date(year, month, day)
-    return datetime.combine(on, time(there[3], there[4])) if found[7] else on
+def _parse_date(match: re.Match[str]) -> date:
+    numbers = [int(part) for part in match.groups() if part is not None]
+    year, month, day = numbers[:3] if match[4] else reversed(numbers[:3])
+    parsed_day = date(year, month, day)
+    return datetime.combine(parsed_day, time(numbers[3], numbers[4])) if match[7] else parsed_day
 
 
-class _Reader(HTMLParser):
-    """Reads pages that this site has made: well-formed, and no table within another."""
+class _TableParser(HTMLParser):
+    """A table parser for this site's own HTML, which is well-formed and has no nested tables."""
 
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
@@ -86,23 +87,25 @@ class _Reader(HTMLParser):
         self._text: list[str] | None = None
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = dict(attrs)
+        attributes = dict(attrs)
         if tag == "html":
-            self._language = given.get("lang") or "vi"
+            self._language = attributes.get("lang") or "vi"
         elif tag == "table":
             self.tables.append(PageTable())
         elif tag == "tr" and "tbody" in self._open:
             self.tables[-1].rows.append([])
         elif tag in (*_CELLS, "caption"):
             self._text = []
-            self._kind = next((one for one in (given.get("class") or "").split()), "")
-        elif tag in _LINES and self._text is not None:
+            self._kind = next(
+                (css_class for css_class in (attributes.get("class") or "").split()), ""
+            )
+        elif tag in _LINE_BREAK_TAGS and self._text is not None:
             self._text.append("\n")
-        if tag in ("tbody", _UNREAD):
-            self._open.append("" if given.get("class") == _READ else tag)
+        if tag in ("tbody", _SKIPPED_TAG):
+            self._open.append("" if attributes.get("class") == _USER_TEXT_CLASS else tag)
 
     def handle_endtag(self, tag: str) -> None:
-        if tag in ("tbody", _UNREAD):
+        if tag in ("tbody", _SKIPPED_TAG):
             self._open.pop()
         if self._text is None or tag not in (*_CELLS, "caption"):
             return
@@ -118,6 +121,6 @@ class _Reader(HTMLParser):
             table.head.append(shown.replace("\n", ", "))
 
     def handle_data(self, data: str) -> None:
-        if self._text is not None and _UNREAD not in self._open:
-            # Line breaks of the template are spaces; those of the table stand for themselves.
+        if self._text is not None and _SKIPPED_TAG not in self._open:
+            # Newlines in the HTML source are spaces; only tags such as <br> break a line.
             self._text.append(data.replace("\n", " "))

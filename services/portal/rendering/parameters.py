@@ -1,4 +1,4 @@
-"""What an address may hold: parsed once, here, into types; whatever else is given is not found."""
+"""Typed path and query parameters. A request with an invalid value results in a 404."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from thidua.contracts import CONTRACTS
 
 CODE: Final = r"^[A-Z0-9-]{2,16}$"
 SUBJECT: Final = r"^([A-Z0-9-]{2,16}(/[A-Z0-9-]{2,16}/[0-9]{4})?)?$"
-"""Of a filter: a form sends the fields that were left open as empty ones."""
+"""The pattern of a subject filter, which may be empty because forms submit blank fields."""
 CYCLE: Final = r"^[A-Z0-9-]{2,16}/[A-Z0-9-]{2,16}/[0-9]{4}$"
-_FARTHEST: Final = 2**53
+_MAX_POSITION: Final = 2**53
 
 Code = Annotated[str, Path(pattern=CODE)]
 Year = Annotated[str, Path(pattern=r"^[0-9]{4}$")]
 Slug = Annotated[str, Path(pattern=r"^[a-z0-9][a-z0-9.-]{0,63}$")]
-Position = Annotated[int, Path(ge=1, le=_FARTHEST)]
-Version = Annotated[int | None, Query(ge=1, le=_FARTHEST)]
+Position = Annotated[int, Path(ge=1, le=_MAX_POSITION)]
+Version = Annotated[int | None, Query(ge=1, le=_MAX_POSITION)]
 Words = Annotated[str | None, Query(max_length=300)]
 
 
@@ -28,12 +28,12 @@ def _cycle(authority: Code, cluster: Code, year: Year) -> str:
 
 
 Cycle = Annotated[str, Depends(_cycle)]
-"""The cycle an address names by authority, cluster and year."""
+"""The cycle identified by the authority, cluster and year in the URL."""
 
 
 @dataclass(frozen=True, slots=True)
 class Slice:
-    """A part of a list, newest first: at most *most* before a position, of a subject, unit or type."""
+    """Filter and paging parameters for a newest-first list: up to *most* entries before position *before*."""
 
     subject: str | None
     unit: str | None
@@ -42,16 +42,16 @@ class Slice:
     most: int
 
 
-def _part(
+def _parse_list_query(
     subject: Annotated[str | None, Query(pattern=SUBJECT)] = None,
     unit: Annotated[str | None, Query(pattern=r"^([A-Z0-9-]{2,16})?$")] = None,
-    type: Annotated[str | None, Query(max_length=80, examples=sorted(CONTRACTS)[:1])] = None,  # noqa: A002 - the wire's own word
-    before: Annotated[int | None, Query(ge=1, le=_FARTHEST)] = None,
+    type: Annotated[str | None, Query(max_length=80, examples=sorted(CONTRACTS)[:1])] = None,  # noqa: A002 - the query parameter's name
+    before: Annotated[int | None, Query(ge=1, le=_MAX_POSITION)] = None,
     most: Annotated[int, Query(ge=1, le=500)] = 100,
 ) -> Slice:
-    # A type nobody knows has no entries; a database need not be asked with a stranger's text.
+    # An unknown type matches no entries, so keep untrusted text out of the database query.
     known = type if not type or type in CONTRACTS else "-"
     return Slice(subject or None, unit or None, known or None, before, most)
 
 
-AnyPart = Annotated[Slice, Depends(_part)]
+AnyPart = Annotated[Slice, Depends(_parse_list_query)]

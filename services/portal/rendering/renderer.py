@@ -1,4 +1,4 @@
-"""Pages out of templates: every page says how far the log is followed, and whether it is a sandbox."""
+"""Jinja rendering of pages. Every page shows the log position of its data and whether the log is a sandbox."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#
 
 
 class Renderer:
-    """The templates of one site."""
+    """The renderer of the site's page templates."""
 
     def __init__(self, archive: SealedLog, *, sandbox: bool, voting_page: str = "") -> None:
         self.sandbox = sandbox
@@ -54,12 +54,13 @@ class Renderer:
         cycle: str | None = None,
         cluster: str | None = None,
         source: str | None = None,
-        **given: Any,
+        **context: Any,
     ) -> HTMLResponse:
         """
-        A page in ``vi`` or ``en``; *path* is its address in Vietnamese.
+        Render a page in ``vi`` or ``en``; *path* is its URL without the language prefix.
 
-        *cycle* is the year it belongs to, *cluster* the cluster of a page without a year, *source* the address of the same data as JSON.
+        *cycle* is the page's cycle, *cluster* the cluster of a page without a cycle, and *source* the URL of
+        the same data as JSON.
         """
         moment = newest_moment(read)
         followed = {
@@ -71,27 +72,27 @@ class Renderer:
             "followed": followed,
             "cycle": cycle,
             "source": source,
-            "sealed": self._sealed(),
+            "sealed": self._latest_checkpoint(),
             "address": asked_address(),
         }
         speech = Speech(language, read, cycle, cluster)
-        html = self._made(template, speech, path, **common, **given)
-        return HTMLResponse(_kept(html, read.position) if read.is_earlier else html)
+        html = self._render(template, speech, path, **common, **context)
+        return HTMLResponse(_pin_links(html, read.position) if read.is_earlier else html)
 
     def fault(self, path: str, document: dict[str, Any]) -> HTMLResponse:
-        """A problem document as a page."""
+        """Render a problem document as an error page."""
         english = path == "/en" or path.startswith("/en/")
         speech = Speech("en" if english else "vi")
-        html = self._made("fault.html", speech, "/", problem=document)
+        html = self._render("fault.html", speech, "/", problem=document)
         return HTMLResponse(html, document["status"])
 
-    def _sealed(self) -> Checkpoint | None:
-        """The newest checkpoint for the foot of the page; a page is none the worse without it."""
+    def _latest_checkpoint(self) -> Checkpoint | None:
+        """Return the latest checkpoint for the page footer, or ``None`` if the archive is unreadable."""
         with suppress(ArchiveFaultError, ArchiveUnreadableError):
             return self._archive.checkpoint()
         return None
 
-    def _made(self, template: str, speech: Speech, path: str, **given: Any) -> str:
+    def _render(self, template: str, speech: Speech, path: str, **context: Any) -> str:
         common = dict.fromkeys(("followed", "cycle", "source", "sealed", "address"))
         return self._templates.get_template(template).render(
             {
@@ -103,19 +104,19 @@ class Renderer:
                 "voting_page": self._voting_page,
                 "cycle_pages": CYCLE_PAGES,
                 "next_table": count(1).__next__,
-                **given,
+                **context,
             }
         )
 
 
-def _kept(html: str, position: int) -> str:
-    """The page with links that stay at the moment it shows."""
+def _pin_links(html: str, position: int) -> str:
+    """Add ``as_of`` to a page's internal links, so that they stay at the log position shown."""
 
-    def stays(match: re.Match[str]) -> str:
+    def pin(match: re.Match[str]) -> str:
         path = match[1]
         if "as_of=" in path:
             return match[0]
-        joint = "&amp;" if "?" in path else "?"
-        return f'href="{path}{joint}as_of={position}'
+        separator = "&amp;" if "?" in path else "?"
+        return f'href="{path}{separator}as_of={position}'
 
-    return _LINK.sub(stays, html)
+    return _LINK.sub(pin, html)

@@ -236,7 +236,7 @@ async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
             await ask(str(position))
             with moments.reading() as other:
                 assert other.position == position
-        assert len(moments._kept) == MOST_KEPT
+        assert len(moments._cache) == MOST_KEPT
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
     await ask("101")

@@ -1,4 +1,4 @@
-"""The papers of a year: for each its address, its name, what it is about, and who writes it."""
+"""The catalogue of a cycle's official documents: each kind's URL code, names, subjects and builder."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Kind:
     """
-    A kind of paper: *subjects* are what the log has the facts for, and *write* gives none for anything else.
+    A kind of official document; *subjects* lists the subjects for which *write* can build it.
 
-    What a paper is about is a unit, an inspection, a conference, a ballot, a title or office, or :data:`subjects.YEAR`. *is_list* says that
-    offices pass it on as a workbook, too.
+    A subject is a unit, inspection, conference, ballot, title, office or :data:`subjects.YEAR`. *is_list*
+    marks documents that are also offered as workbooks.
     """
 
     code: str
@@ -75,19 +75,19 @@ KINDS: Final = {
         Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on a sudden or thematic commendation", commendation.commended, commendation.commendation_decision),
     )
 }  # fmt: skip
-"""In the order of the year."""
+"""The kinds of document by URL code, in the order of the year."""
 
 
 def paper_of(read: Reading, boxes: Boxes, kind: Kind, cycle: str, about: str) -> Paper | None:
-    """A paper of *cycle*; none while its facts are missing."""
+    """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
     facts = Facts(read, cycle, about, Speech("vi", read, cycle), boxes)
     return kind.write(facts) if about in kind.subjects(facts) else None
 
 
 def papers_of(read: Reading, boxes: Boxes, cycle: str) -> Iterator[tuple[Kind, list[str]]]:
-    """Every kind that the log has the facts for, in the order of the year, and what there are papers about."""
+    """Yield each kind of document that is available for a cycle, with its subjects, in the order of the year."""
     facts = Facts(read, cycle, subjects.YEAR, Speech("vi", read, cycle), boxes)
     for kind in KINDS.values():
-        found = kind.subjects(facts)
-        if found:
-            yield kind, found
+        available = kind.subjects(facts)
+        if available:
+            yield kind, available

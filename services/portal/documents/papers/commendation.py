@@ -1,4 +1,4 @@
-"""The papers of commendations in time: a unit's submission, and the draft of the authority's decision."""
+"""The documents for ad hoc and thematic commendations: a unit's submission and the authority's draft decision."""
 
 from __future__ import annotations
 
@@ -23,28 +23,33 @@ if TYPE_CHECKING:
     from services.reporting.projections.commendations import Commendation
 
 _KINDS: Final = {"sudden": "đột xuất", "thematic": "theo chuyên đề"}
-_STANDING: Final = ("proposed", "decided")
+_ACTIVE_STATES: Final = ("proposed", "decided")
 
 
 def commended(facts: Facts) -> list[str]:
-    """The units that proposed somebody whom the authority has neither turned down nor revoked."""
-    known = commendations_of(facts.read, facts.cycle)
-    return sorted({one.unit for one in known if one.state in _STANDING})
+    """Return the units with a commendation proposal that has been neither refused nor revoked."""
+    proposals = commendations_of(facts.read, facts.cycle)
+    return sorted({proposal.unit for proposal in proposals if proposal.state in _ACTIVE_STATES})
 
 
 def commendation_submission(facts: Facts) -> Paper | None:
-    """A unit asks the authority to commend somebody at once, and says for what."""
-    proposed = _proposed(facts)
+    """Build a unit's request for ad hoc or thematic commendations, with the achievements."""
+    proposed = _active_proposals(facts)
     if not proposed:
         return None
     authority, unit, asked = (
-        facts.say.full(facts.authority),
+        facts.formatter.full(facts.authority),
         facts.unit(facts.about),
-        _kind(proposed),
+        _type_name(proposed),
     )
     rows = tuple(
-        (f"{place}", _whom(one), facts.say.title(one.proposed), one.achieved)
-        for place, one in enumerate(proposed, 1)
+        (
+            f"{place}",
+            _recipient(proposal),
+            facts.formatter.title(proposal.proposed),
+            proposal.achieved,
+        )
+        for place, proposal in enumerate(proposed, 1)
     )
     columns = (
         Column("TT", 10, figures=True),
@@ -63,23 +68,23 @@ def commendation_submission(facts: Facts) -> Paper | None:
 
 
 def commendation_decision(facts: Facts) -> Paper | None:
-    """The draft of the decision on whom a unit proposed."""
-    proposed = _proposed(facts)
+    """Build the draft decision on a unit's commendation proposals."""
+    proposed = _active_proposals(facts)
     if not proposed:
         return None
-    given = tuple(
-        f"Tặng {facts.say.title(one.award or one.proposed)} cho {_whom(one)}, tiền thưởng "
-        f"{facts.say.number(one.reward) if one.reward is not None else FEW} đồng"
-        for one in proposed
+    grants = tuple(
+        f"Tặng {facts.formatter.title(proposal.award or proposal.proposed)} cho {_recipient(proposal)}, tiền thưởng "
+        f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else FEW} đồng"
+        for proposal in proposed
     )
-    unit, decided = facts.unit(facts.about), _kind(proposed)
+    unit, decided = facts.unit(facts.about), _type_name(proposed)
     return facts.paper(
         f"Quyết định {decided} theo đề nghị của {facts.about}",
         *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc {decided}"),
         Line(f"Xét đề nghị của {unit},"),
         Heading("QUYẾT ĐỊNH:", centred=True),
         Line(f"Điều 1. {decided[:1].upper()}{decided[1:]} như sau:"),
-        Items(given),
+        Items(grants),
         Line("Điều 2. Tiền thưởng được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."),
         Line(
             "Điều 3. Quyết định này có hiệu lực từ ngày ký và được công bố trong ngày. "
@@ -89,18 +94,22 @@ def commendation_decision(facts: Facts) -> Paper | None:
     )
 
 
-def _kind(proposed: list[Commendation]) -> str:
-    """What kind of commending it is; both where the unit asked for both."""
-    kinds = {one.kind for one in proposed}
+def _type_name(proposed: list[Commendation]) -> str:
+    """Return the Vietnamese name of the commendation type, or of both types if both are proposed."""
+    kinds = {proposal.kind for proposal in proposed}
     return f"khen thưởng {', '.join(word for kind, word in _KINDS.items() if kind in kinds)}"
 
 
-def _whom(one: Commendation) -> str:
-    """Who is commended; the log knows a person by role alone, so that the name is left to be written."""
-    return f"{PERSON}, {one.name_vi}" if one.who == "individual" else one.name_vi
+def _recipient(proposal: Commendation) -> str:
+    """Return the recipient; the log identifies a person only by role, so the name is left blank."""
+    return f"{PERSON}, {proposal.name_vi}" if proposal.who == "individual" else proposal.name_vi
 
 
-def _proposed(facts: Facts) -> list[Commendation]:
-    """Whom the unit proposed, the first one first, without those turned down or revoked."""
-    known = commendations_of(facts.read, facts.cycle)
-    return [one for one in reversed(known) if one.unit == facts.about and one.state in _STANDING]
+def _active_proposals(facts: Facts) -> list[Commendation]:
+    """Return the unit's proposals that were neither refused nor revoked, oldest first."""
+    proposals = commendations_of(facts.read, facts.cycle)
+    return [
+        proposal
+        for proposal in reversed(proposals)
+        if proposal.unit == facts.about and proposal.state in _ACTIVE_STATES
+    ]

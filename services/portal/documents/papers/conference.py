@@ -1,4 +1,4 @@
-"""The papers of a conference: invitation, ballot slips, minutes in the order of what happened."""
+"""The documents of a conference: invitation, ballot papers and minutes."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ if TYPE_CHECKING:
     from services.portal.documents.papers.facts import Facts
     from services.reporting.projections.conferences import Conference
 
-_MOST: Final = 2000
-_ONE_OF_MANY: Final = wire_names(
+_MAX_ENTRIES: Final = 2000
+_OMITTED_EVENT_TYPES: Final = wire_names(
     b.VoteCast,
     b.RollFrozen,
     b.SlipsIssued,
@@ -51,19 +51,19 @@ _ONE_OF_MANY: Final = wire_names(
     b.MinutesIssued,
     *get_args(sb.SecretBallotsEvent),
 )
-"""What the counting minutes tell, or the head of these."""
+"""The event types omitted from the proceedings, because the counting minutes or the attendance section cover them."""
 _APPROVED: Final = wire_names(b.RankingApproved)
 
 
 def _conference(facts: Facts) -> Conference | None:
-    held = conferences_of(facts.read, facts.cycle)
-    return next((each for each in held if each.conference == facts.about), None)
+    conferences = conferences_of(facts.read, facts.cycle)
+    return next((each for each in conferences if each.conference == facts.about), None)
 
 
 def invitation(facts: Facts) -> Paper | None:
-    """The chair invites to the conference."""
-    held = _conference(facts)
-    if held is None or held.starts is None:
+    """Build the chair's invitation to a conference."""
+    conference = _conference(facts)
+    if conference is None or conference.starts is None:
         return None
     return facts.paper(
         "Giấy mời hội nghị",
@@ -71,82 +71,88 @@ def invitation(facts: Facts) -> Paper | None:
         Line(f"{facts.cluster} trân trọng kính mời: {DOTS}"),
         Line(f"Tới dự: hội nghị của {facts.cluster}, năm {facts.year_named}."),
         Line(f"Chủ trì: {facts.unit(facts.leading.chair) if facts.leading.chair else DOTS}."),
-        Line(f"Thời gian: {at_hour(held.starts)}."),
-        Line(f"Địa điểm: {held.place or DOTS}."),
-        *listed(Line("Nội dung:"), held.agenda),
+        Line(f"Thời gian: {at_hour(conference.starts)}."),
+        Line(f"Địa điểm: {conference.place or DOTS}."),
+        *listed(Line("Nội dung:"), conference.agenda),
         Line(f"Liên hệ: {DOTS}"),
         *facts.signed_by_chair("Như trên"),
     )
 
 
 def conference_minutes(facts: Facts) -> Paper | None:
-    """What happened at the conference, in its order; debate is for the secretary to write."""
-    held = _conference(facts)
-    if held is None or held.opened is None:
+    """Build the conference minutes in chronological order, leaving the discussion for the secretary to fill in."""
+    conference = _conference(facts)
+    if conference is None or conference.opened is None:
         return None
-    presiding = facts.unit(held.presiding) if held.presiding else DOTS
-    absent = f" ({facts.own('Cụm trưởng vắng')}: {held.chair_absent})" if held.chair_absent else ""
-    there = [("Có mặt", held.present), ("Trực tuyến", held.remote)]
+    presiding = facts.unit(conference.presiding) if conference.presiding else DOTS
+    absent = (
+        f" ({facts.own('Cụm trưởng vắng')}: {conference.chair_absent})"
+        if conference.chair_absent
+        else ""
+    )
+    there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
     counted = (
         *(f"{what} {len(units)} đơn vị: {facts.list(units)}" for what, units in there if units),
-        absentees(held.absent, facts.list(held.absent)),
+        absentees(conference.absent, facts.list(conference.absent)),
     )
     return facts.paper(
         "Biên bản hội nghị",
         *facts.by_cluster("BB", "BIÊN BẢN", f"Hội nghị của {facts.cluster} năm {facts.year_named}"),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Line(f"1. Thời gian bắt đầu: {at_hour(held.opened)}."),
-        Line(f"2. Địa điểm: {held.place or DOTS}."),
+        Line(f"1. Thời gian bắt đầu: {at_hour(conference.opened)}."),
+        Line(f"2. Địa điểm: {conference.place or DOTS}."),
         Line(f"3. Chủ trì: {PERSON}, {presiding}{absent}."),
         Line(f"4. Thư ký: {PERSON}."),
         Line("5. Thành phần tham dự:"),
         Items((*counted, f"Đại biểu mời: {DOTS}")),
         Heading("II. Nội dung, diễn biến hội nghị"),
-        Items(_course(facts, held)),
+        Items(_proceedings(facts, conference)),
         Line(f"Ý kiến thảo luận: {DOTS}"),
         Heading("III. Kết luận"),
         Line(DOTS),
         Line(
-            f"Hội nghị kết thúc vào {at_hour(held.closed)}. Biên bản được lập thành {FEW} bản, "
+            f"Hội nghị kết thúc vào {at_hour(conference.closed)}. Biên bản được lập thành {FEW} bản, "
             "đã đọc lại cho hội nghị nghe và thông qua."
         ),
         *signed(
             Signature(("Thư ký",)),
             Signature(("Chủ trì",)),
-            recipients=(facts.say.full(facts.authority), facts.members),
+            recipients=(facts.formatter.full(facts.authority), facts.members),
         ),
-        source=f"hội nghị triệu tập ở mục {held.position}",
+        source=f"hội nghị triệu tập ở mục {conference.position}",
     )
 
 
-def _course(facts: Facts, held: Conference) -> tuple[str, ...]:
-    """What was recorded between opening and closing, with its hour."""
-    told = []
-    for one in reversed(happenings(facts.read, subject=facts.cycle, most=_MOST)):
-        within = (held.opened or "") <= one.rx <= (held.closed or one.rx)
-        if within and one.outcome == "recorded" and one.type not in _ONE_OF_MANY:
-            local = parse_instant(one.rx).astimezone(LOCAL)
-            # The chair says it, for the conference.
-            approved = f"Hội nghị thông qua bảng xếp hạng phiên bản {one.facts.get('ranking')}"
-            said = approved if one.type in _APPROVED else one.vi
-            told.append(f"{local:%H} giờ {local:%M}: {said}")
-    return tuple(told)
+def _proceedings(facts: Facts, conference: Conference) -> tuple[str, ...]:
+    """Return the events recorded between the conference's opening and closing, each with its time."""
+    lines = []
+    for entry in reversed(happenings(facts.read, subject=facts.cycle, most=_MAX_ENTRIES)):
+        within = (conference.opened or "") <= entry.rx <= (conference.closed or entry.rx)
+        if within and entry.outcome == "recorded" and entry.type not in _OMITTED_EVENT_TYPES:
+            local = parse_instant(entry.rx).astimezone(LOCAL)
+            # The chair submits this event on behalf of the conference.
+            approved = f"Hội nghị thông qua bảng xếp hạng phiên bản {entry.facts.get('ranking')}"
+            description = approved if entry.type in _APPROVED else entry.vi
+            lines.append(f"{local:%H} giờ {local:%M}: {description}")
+    return tuple(lines)
 
 
-def _starts(facts: Facts) -> str | None:
-    held = conferences_of(facts.read, facts.cycle)
-    return held[-1].starts if held else None
+def _latest_start(facts: Facts) -> str | None:
+    conferences = conferences_of(facts.read, facts.cycle)
+    return conferences[-1].starts if conferences else None
 
 
 def ballot_slip(facts: Facts) -> Paper | None:
-    """A slip to print and stamp, from the nominations for one title or office."""
+    """Build a printable ballot paper from the nominations for one title or office."""
     rules = facts.rulebook
-    named = [one for one in facts.nominations if one["about"] == facts.about]
-    if rules is None or not named:
+    nominations = [
+        nomination for nomination in facts.nominations if nomination["about"] == facts.about
+    ]
+    if rules is None or not nominations:
         return None
     question = next((q for q in rules.rules.voting.questions if q.about == facts.about), None)
-    year = facts.say.year(named[-1]["for_year"] or facts.year)
-    nominees = list(dict.fromkeys(one["nominee"] for one in named if one["for_year"] == named[-1]["for_year"]))  # fmt: skip
+    year = facts.formatter.year(nominations[-1]["for_year"] or facts.year)
+    nominees = list(dict.fromkeys(nomination["nominee"] for nomination in nominations if nomination["for_year"] == nominations[-1]["for_year"]))  # fmt: skip
     answered = question is None or question.form == "agree"
     if answered:
         columns: tuple[Column, ...] = (
@@ -169,8 +175,8 @@ def ballot_slip(facts: Facts) -> Paper | None:
     rows = tuple((f"{at}", facts.unit(code), *boxes) for at, code in enumerate(nominees, 1))
     return facts.paper(
         f"Phiếu bầu {facts.about}",
-        Title("PHIẾU BẦU", f"{facts.say.title(facts.about)} năm {year}"),
-        Line(f"{facts.cluster}, hội nghị {in_full(_starts(facts))}."),
+        Title("PHIẾU BẦU", f"{facts.formatter.title(facts.about)} năm {year}"),
+        Line(f"{facts.cluster}, hội nghị {in_full(_latest_start(facts))}."),
         Table("Danh sách đề cử", columns, rows),
         Line(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
         Signatures((Signature(("Ban kiểm phiếu",), 0, "(đóng dấu)"),)),

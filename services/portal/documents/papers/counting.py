@@ -1,4 +1,4 @@
-"""The counting minutes of one ballot: its figures stand in the log, dots stand for what people must write."""
+"""The counting minutes of a ballot as a document, with figures from the log and blanks to fill in by hand."""
 
 from __future__ import annotations
 
@@ -35,53 +35,53 @@ if TYPE_CHECKING:
     from services.portal.documents.papers.facts import Facts
     from services.portal.rendering.speech import Speech
 
-_ROOM: Final = 160
-"""Millimetres between the margins."""
+_TEXT_WIDTH_MM: Final = 160
+"""The text width between the margins, in millimetres."""
 
 
 def counting_minutes_paper(facts: Facts) -> Paper | None:
-    """The minutes of the ballot in question, once it was counted or voided."""
+    """Build the counting minutes of a counted or voided ballot."""
     minutes = counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
     if minutes is None:
         return None
-    one = minutes.ballot
-    source = f"mở bỏ phiếu ở mục {one.position}"
-    if one.decided_at:
-        source += f", kết quả ở mục {one.decided_at}"
+    ballot = minutes.ballot
+    source = f"mở bỏ phiếu ở mục {ballot.position}"
+    if ballot.decided_at:
+        source += f", kết quả ở mục {ballot.decided_at}"
     return Paper(
-        f"Biên bản kiểm phiếu {one.ballot}, {minutes.cycle}",
-        parse_instant(one.decided or one.closed or one.opened),
-        (*_opening(facts, minutes), *_Body(minutes, facts.say).blocks),
+        f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
+        parse_instant(ballot.decided or ballot.closed or ballot.opened),
+        (*_opening(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
         source,
     )
 
 
 def _opening(facts: Facts, minutes: CountingMinutes) -> tuple[Block, ...]:
-    one = minutes.ballot
-    about = f"{_counted(minutes)}: {facts.say.title(one.about)} năm {facts.say.year(one.for_year or facts.year)}"
-    if one.round and one.round > 1:
-        about += f", vòng {one.round}"
+    ballot = minutes.ballot
+    about = f"{_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
+    if ballot.round and ballot.round > 1:
+        about += f", vòng {ballot.round}"
     return facts.by_cluster("BB", "BIÊN BẢN", about)
 
 
-def _counted(minutes: CountingMinutes) -> str:
+def _procedure_name(minutes: CountingMinutes) -> str:
     return "Biểu quyết" if minutes.ballot.mode == "roll-call" else "Kiểm phiếu"
 
 
-class _Body:
-    """The text of the minutes, part after part."""
+class _MinutesBody:
+    """A builder of the body of the counting minutes, section by section."""
 
-    def __init__(self, minutes: CountingMinutes, say: Speech) -> None:
-        self.minutes, self.one, self.say = minutes, minutes.ballot, say
+    def __init__(self, minutes: CountingMinutes, formatter: Speech) -> None:
+        self.minutes, self.ballot, self.formatter = minutes, minutes.ballot, formatter
         self.board = minutes.conference.board if minutes.conference else []
         self.blocks: list[Block] = []
-        self._held()
-        self._asked()
-        self._counted()
-        self._concluded()
+        self._add_attendance()
+        self._add_question()
+        self._add_results()
+        self._add_conclusion()
         if minutes.secret is not None:
-            self._boxed(minutes.secret)
-        self._signed()
+            self._add_secret_box(minutes.secret)
+        self._add_signatures()
 
     def _add(self, *blocks: Block) -> None:
         self.blocks += blocks
@@ -92,35 +92,37 @@ class _Body:
     def _units(self, codes: Iterable[str]) -> str:
         return ", ".join(self._unit(code) for code in codes)
 
-    def _held(self) -> None:
-        one, say, held = self.one, self.say, self.minutes.conference
+    def _add_attendance(self) -> None:
+        ballot, formatter, conference = self.ballot, self.formatter, self.minutes.conference
         self._add(Heading("I. Thời gian, địa điểm, thành phần"))
         closed = ""
-        if one.closed:
-            why = f" ({say.word('closed by', one.closed_by)})" if one.closed_by else ""
-            closed = f" Kết thúc: {at_hour(one.closed)}{why}."
-        self._add(Line(f"1. Bắt đầu bỏ phiếu: {at_hour(one.opened)}.{closed}"))
-        if held is None:
+        if ballot.closed:
+            why = f" ({formatter.word('closed by', ballot.closed_by)})" if ballot.closed_by else ""
+            closed = f" Kết thúc: {at_hour(ballot.closed)}{why}."
+        self._add(Line(f"1. Bắt đầu bỏ phiếu: {at_hour(ballot.opened)}.{closed}"))
+        if conference is None:
             self._add(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
         else:
-            presiding = self._unit(held.presiding) if held.presiding else DOTS
-            told = f"2. Hội nghị tại {held.place or DOTS}, chủ trì: {PERSON}, {presiding}"
-            if held.chair_absent:
-                told += f" ({self.say.terms.say('Cụm trưởng vắng')}: {held.chair_absent})"
-            there = [("Có mặt", held.present), ("Trực tuyến", held.remote)]
+            presiding = self._unit(conference.presiding) if conference.presiding else DOTS
+            sentence = f"2. Hội nghị tại {conference.place or DOTS}, chủ trì: {PERSON}, {presiding}"
+            if conference.chair_absent:
+                sentence += (
+                    f" ({self.formatter.terms.say('Cụm trưởng vắng')}: {conference.chair_absent})"
+                )
+            there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
             counted = [
                 f"{what} {len(codes)} đơn vị: {self._units(codes)}."
                 for what, codes in there
                 if codes
             ]
-            counted.append(f"{absentees(held.absent, self._units(held.absent))}.")
-            known = held.present or held.remote or held.absent
-            self._add(Line(" ".join([f"{told}.", *(counted if known else [])])))
-        self._counters()
+            counted.append(f"{absentees(conference.absent, self._units(conference.absent))}.")
+            known = conference.present or conference.remote or conference.absent
+            self._add(Line(" ".join([f"{sentence}.", *(counted if known else [])])))
+        self._add_counters()
 
-    def _counters(self) -> None:
+    def _add_counters(self) -> None:
         secret = self.minutes.secret
-        if self.one.mode == "paper":
+        if self.ballot.mode == "paper":
             blank = (f"{PERSON}, {DOTS}, Trưởng ban", f"{PERSON}, {DOTS}")
             named = tuple(f"{PERSON}, {self._member(each['member'])}" for each in self.board)
             self._add(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or FEW} người:"))
@@ -131,112 +133,116 @@ class _Body:
         else:
             self._add(Line(f"3. Thư ký: {PERSON}."))
 
-    def _member(self, code: str, called: Callable[[str], str] | None = None) -> str:
-        """A member of the board by office and unit, numbered where a unit sent several; never by the code."""
-        found = next((each for each in self.board if each["member"] == code), None)
-        if found is None:
+    def _member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
+        """Describe a counting board member by role and unit, numbered if the unit sent several."""
+        member = next((each for each in self.board if each["member"] == code), None)
+        if member is None:
             return code
         alike = [
             each["member"]
             for each in self.board
-            if (each["unit"], each["head"]) == (found["unit"], found["head"])
+            if (each["unit"], each["head"]) == (member["unit"], member["head"])
         ]
         number = f" {alike.index(code) + 1}" if len(alike) > 1 else ""
-        office = "Trưởng ban" if found["head"] else "Ủy viên"
-        return f"{office}{number}, {(called or self._unit)(found['unit'])}"
+        office = "Trưởng ban" if member["head"] else "Ủy viên"
+        return f"{office}{number}, {(name_of or self._unit)(member['unit'])}"
 
     def _members(self, codes: Iterable[str] | None) -> str:
-        return "; ".join(self._member(code, self.say.name) for code in codes or ()) or "–"
+        return "; ".join(self._member(code, self.formatter.name) for code in codes or ()) or "–"
 
     def _holder(self, holder: KeyHolder) -> str:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
-        return f"{holder.owner}. {self.say.who(holder.source)}, {PERSON}: {part}"
+        return f"{holder.owner}. {self.formatter.who(holder.source)}, {PERSON}: {part}"
 
-    def _asked(self) -> None:
-        one, say = self.one, self.say
-        after = f"; tiếp theo vòng {one.round - 1}" if one.previous and one.round > 1 else ""
-        told = [f"Danh sách có quyền bỏ phiếu ({len(one.roll)}): {self._units(one.roll)}."]
-        told = told if one.roll else []
-        if one.quorum is not None:
-            took = f"; đã tham gia: {one.participants}" if one.participants is not None else ""
-            told.append(f"Tối thiểu phải tham gia: {one.quorum}{took}.")
+    def _add_question(self) -> None:
+        ballot, formatter = self.ballot, self.formatter
+        after = (
+            f"; tiếp theo vòng {ballot.round - 1}" if ballot.previous and ballot.round > 1 else ""
+        )
+        lines = [f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {self._units(ballot.roll)}."]
+        lines = lines if ballot.roll else []
+        if ballot.quorum is not None:
+            took = (
+                f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
+            )
+            lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{took}.")
         self._add(
             Heading("II. Nội dung bỏ phiếu"),
             Line(
-                f"1. {say.title(one.about)}, hình thức: {say.word('mode', one.mode)}{after}. "
-                f"Danh sách: {self._units(one.nominees)}."
+                f"1. {formatter.title(ballot.about)}, hình thức: {formatter.word('mode', ballot.mode)}{after}. "
+                f"Danh sách: {self._units(ballot.nominees)}."
             ),
-            Line(f"2. {' '.join(told) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
+            Line(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
         )
-        if one.needed is not None:
+        if ballot.needed is not None:
             rules = self.minutes.rulebook
-            by = f" ({self.say.terms.say('quy chế của Cụm')}, bản {rules})" if rules else ""
-            self._add(Line(f"3. {say.threshold(one)}{by}."))
+            by = f" ({self.formatter.terms.say('quy chế của Cụm')}, bản {rules})" if rules else ""
+            self._add(Line(f"3. {formatter.threshold(ballot)}{by}."))
 
-    def _counted(self) -> None:
-        one = self.one
-        self._add(Heading(f"III. Kết quả {_counted(self.minutes).lower()}"))
-        if one.valid is None:
+    def _add_results(self) -> None:
+        ballot = self.ballot
+        self._add(Heading(f"III. Kết quả {_procedure_name(self.minutes).lower()}"))
+        if ballot.valid is None:
             self._add(Line("Không có kết quả."))
         else:
-            self._add(Items(self._figures(one.valid)), self._nominees(self.minutes.lines))
+            self._add(Items(self._figures(ballot.valid)), self._nominee_table(self.minutes.lines))
         if self.minutes.counts:
-            self._add(self._counts())
+            self._add(self._count_table())
         if by_hand := self.minutes.by_hand:
             units = f"{len(by_hand)} đơn vị: {self._units(by_hand)}"
             self._add(Line(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}."))
         if self.minutes.written:
-            told = [
+            lines = [
                 self._unit(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
                 for each in self.minutes.written
             ]
-            self._add(Line(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(told)}."))
+            self._add(Line(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}."))
 
     def _figures(self, valid: int) -> tuple[str, ...]:
-        one, slips = self.one, self.one.slips
-        if one.mode == "roll-call":
-            written = f", trong đó bằng văn bản: {one.written}" if one.written else ""
+        ballot, slips = self.ballot, self.ballot.slips
+        if ballot.mode == "roll-call":
+            written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
             return (
-                f"Số đơn vị được biểu quyết: {one.issued}",
-                f"Số đơn vị đã biểu quyết: {one.returned}{written}",
+                f"Số đơn vị được biểu quyết: {ballot.issued}",
+                f"Số đơn vị đã biểu quyết: {ballot.returned}{written}",
             )
-        told = []
+        lines = []
         if slips:
             unused = f"còn lại, đã hủy: {slips['unused']}"
-            told.append(f"Số phiếu chuẩn bị: {slips['prepared']}, {unused}")
-        written = f", trong đó ý kiến bằng văn bản: {one.written}" if one.written else ""
-        whys = [f"{self.say.word('invalid', w)}: {n}" for w, n in one.invalid.items() if n]
+            lines.append(f"Số phiếu chuẩn bị: {slips['prepared']}, {unused}")
+        written = f", trong đó ý kiến bằng văn bản: {ballot.written}" if ballot.written else ""
+        whys = [f"{self.formatter.word('invalid', w)}: {n}" for w, n in ballot.invalid.items() if n]
         if self.minutes.secret is not None:
             whys.append("phiếu sai mẫu bị từ chối ngay khi bỏ")
         why = f" ({'; '.join(whys)})" if whys else ""
         return (
-            *told,
-            f"Số phiếu phát ra: {one.issued}",
-            f"Số phiếu thu về: {one.returned}{written}",
+            *lines,
+            f"Số phiếu phát ra: {ballot.issued}",
+            f"Số phiếu thu về: {ballot.returned}{written}",
             f"Số phiếu hợp lệ: {valid}",
-            f"Số phiếu không hợp lệ: {sum(one.invalid.values())}{why}",
+            f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",
         )
 
-    def _nominees(self, lines: list[NomineeLine]) -> Table:
-        one, say = self.one, self.say
+    def _nominee_table(self, lines: list[NomineeLine]) -> Table:
+        ballot, formatter = self.ballot, self.formatter
         answered = any(line.no is not None for line in lines)
         answers = ("yes", "no", "none") if answered else ("yes",)
         columns = [Column("TT", 10, figures=True), Column("Đơn vị", 50)]
-        columns += [Column(say.word("answer", each), 20, figures=True) for each in answers]
-        if one.base:
-            columns.append(Column(f"Tỷ lệ trên {one.base}", 20, figures=True))
-        columns.append(Column("Kết quả", _ROOM - sum(each.width for each in columns)))
+        columns += [Column(formatter.word("answer", each), 20, figures=True) for each in answers]
+        if ballot.base:
+            columns.append(Column(f"Tỷ lệ trên {ballot.base}", 20, figures=True))
+        columns.append(Column("Kết quả", _TEXT_WIDTH_MM - sum(each.width for each in columns)))
         rows = []
         for place, line in enumerate(lines, 1):
             row = [str(place), self._unit(line.unit), str(line.yes)]
             if answered:
-                row += [say.number(line.no), say.number(line.none)]
-            if one.base:
-                row.append(f"{say.points(line.percent)}%")
-            rows.append((*row, say.word("nominee outcome", line.outcome)))
+                row += [formatter.number(line.no), formatter.number(line.none)]
+            if ballot.base:
+                row.append(f"{formatter.points(line.percent)}%")
+            rows.append((*row, formatter.word("nominee outcome", line.outcome)))
         return Table("Kết quả từng đơn vị", tuple(columns), tuple(rows))
 
-    def _counts(self) -> Table:
+    def _count_table(self) -> Table:
         columns = (
             Column("Lần", 18, figures=True),
             Column("Người kiểm", 36),
@@ -249,38 +255,38 @@ class _Body:
         for count in self.minutes.counts:
             again = f" (thay lần {count['replaces']})" if count["replaces"] else ""
             unsigned = [
-                f"{self._member(each['member'], self.say.name)}: {each['reason']}"
+                f"{self._member(each['member'], self.formatter.name)}: {each['reason']}"
                 for each in count["disputed_by"] or ()
             ]
             rows.append(
                 (
                     f"{count['count']}{again}",
                     self._members(count["counters"]),
-                    self.say.number(count["returned"]),
-                    self.say.number(count["valid"]),
+                    self.formatter.number(count["returned"]),
+                    self.formatter.number(count["valid"]),
                     self._members(count["signed_by"]),
                     "; ".join(unsigned) or "–",
                 )
             )
         return Table("Các lần kiểm của ban kiểm phiếu", columns, tuple(rows))
 
-    def _concluded(self) -> None:
-        one = self.one
+    def _add_conclusion(self) -> None:
+        ballot = self.ballot
         self._add(Heading("IV. Kết luận"))
-        if one.state == "void":
-            why = one.void_reason or DOTS
+        if ballot.state == "void":
+            why = ballot.void_reason or DOTS
             self._add(Line(f"Cuộc bỏ phiếu không có kết quả (đã hủy): {why}."))
             return
-        self._add(Line(conclusion(one, self.say, self._unit)))
-        if one.tie is not None and one.tie.reason:
-            self._add(Line(f"Cách quyết định: {one.tie.reason}."))
+        self._add(Line(conclusion(ballot, self.formatter, self._unit)))
+        if ballot.tie is not None and ballot.tie.reason:
+            self._add(Line(f"Cách quyết định: {ballot.tie.reason}."))
 
-    def _boxed(self, secret: SecretBox) -> None:
+    def _add_secret_box(self, secret: SecretBox) -> None:
         self._add(
             Heading("V. Hòm phiếu kín"), Signs("Mã băm nội dung phiếu:", (secret.fingerprint,))
         )
         if secret.bel_sha256:
-            size = self.say.number(secret.bel_bytes)
+            size = self.formatter.number(secret.bel_bytes)
             self._add(Signs(f"Tệp hòm phiếu (.bel, {size} byte), SHA-256:", (secret.bel_sha256,)))
         replaced = f"; đã thay bằng phiếu sau: {secret.replaced}" if secret.replaced else ""
         counted = f"({len(secret.trackers)}{replaced})"
@@ -294,14 +300,14 @@ class _Body:
                 )
             )
 
-    def _signed(self) -> None:
+    def _add_signatures(self) -> None:
         self._add(
             Line(
                 f"Biên bản được lập xong lúc {FEW} giờ {FEW} phút, {in_full(None)}, "
                 f"thành {FEW} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
             )
         )
-        if self.one.mode == "paper":
+        if self.ballot.mode == "paper":
             others = sum(not member["head"] for member in self.board)
             left = Signature(("Thành viên ban kiểm phiếu",), others or 1)
             right = Signature(("TM. Ban kiểm phiếu", "Trưởng ban"))

@@ -1,4 +1,4 @@
-"""What every paper of a year draws on: the read models at one position, names as people write them, the usual openings."""
+"""The data and text helpers shared by all document builders: read models, names and standard openings."""
 
 from __future__ import annotations
 
@@ -47,9 +47,9 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from thidua.contracts import units as u
 
-_DRAFT: Final = Notice("BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này.")
+_DRAFT_NOTICE: Final = Notice("BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này.")
 _TWO_DIGITS: Final = 2
-_KINDS: Final = {
+_LEGAL_DOCUMENT_TYPES: Final = {
     "CT": "Chỉ thị",
     "HD": "Hướng dẫn",
     "KH": "Kế hoạch",
@@ -58,21 +58,22 @@ _KINDS: Final = {
     "QĐ": "Quyết định",
     "TT": "Thông tư",
 }
-"""Kinds of documents that people write short before a number, and papers name in full."""
+"""The full names of legal document types, by the abbreviation written before a document number."""
 
 
 @dataclass(frozen=True)
 class Facts:
     """
-    The facts of one paper: the year *cycle*, and *about* what in it: a unit, a ballot, a title; empty for the whole year.
+    The data source for building one document of a cycle.
 
-    *say* is the Vietnamese speech of the same reading and year.
+    *about* is the document's subject: a unit, a ballot, a title or the whole year. *formatter* formats values
+    in Vietnamese for the same cycle.
     """
 
     read: Reading
     cycle: str
     about: str
-    say: Speech
+    formatter: Speech
     boxes: Boxes
 
     @cached_property
@@ -83,72 +84,72 @@ class Facts:
     @cached_property
     def cluster(self) -> str:
         """The cluster's name."""
-        return self.say.full(self.cycle.split("/")[1])
+        return self.formatter.full(self.cycle.split("/")[1])
 
     @cached_property
     def year(self) -> int:
-        """The year."""
+        """The cycle's year."""
         return int(self.cycle.split("/")[2])
 
     @cached_property
     def year_named(self) -> str:
-        """What stands after the word *năm*: the year, or that it is a school year."""
-        return self.say.year(self.year)
+        """The text that follows the word *năm*: a calendar year or a school year."""
+        return self.formatter.year(self.year)
 
     def own(self, ours: str) -> str:
-        """Our own words in the cluster's terms; nothing that somebody else wrote."""
-        return self.say.terms.say(ours)
+        """Rewrite built-in Vietnamese text in the cluster's terminology; never pass user-entered text."""
+        return self.formatter.terms.say(ours)
 
     @cached_property
     def members(self) -> str:
-        """Who gets the cluster's own papers."""
+        """The phrase for all member units in a distribution list."""
         return self.own("Các đơn vị trong Cụm")
 
     @cached_property
     def head(self) -> str:
-        """What the head of a member is called, who signs for it."""
-        return self.say.terms.head
+        """The job title of the person who signs for a member unit."""
+        return self.formatter.terms.head
 
     @cached_property
     def now(self) -> datetime:
-        """The arrival of the last entry."""
+        """The receive time of the latest log entry."""
         return newest_moment(self.read) or start_of_local_day(date(self.year, 1, 1))
 
     @cached_property
     def regulation(self) -> u.RegulationIssuedV2 | None:
-        """The authority's rules for the year."""
+        """The authority's regulation for the year."""
         return regulation(self.read, self.authority, self.year)
 
     @cached_property
     def rulebook(self) -> Rulebook | None:
-        """The cluster's rules."""
+        """The cluster's rulebook for the year."""
         return rulebook(self.read, self.cycle)
 
     @cached_property
     def leading(self) -> Leading:
-        """Who leads the cluster."""
+        """The cluster's current chair and deputy."""
         return leading(self.read, self.cycle)
 
     @cached_property
     def units(self) -> list[str]:
-        """The members on the day of the last entry, or at the end of the year when that is over."""
+        """The member units on the date of the latest entry, or at the end of the year if that is earlier."""
         last = local_day(self.now)
-        last = min(last, self.say.terms.last_day(self.year))
+        last = min(last, self.formatter.terms.last_day(self.year))
         return members(self.read, self.authority, self.cycle.split("/")[1], last)
 
     @cached_property
     def awards(self) -> list[Award]:
-        """Proposals and decisions of the year."""
+        """The cycle's award proposals and decisions."""
         return awards_of(self.read, self.cycle).rows
 
     @cached_property
     def proposed(self) -> list[Award]:
-        """What the cluster itself proposed."""
-        return [one for one in self.awards if one.order is not None]
+        """The awards that the cluster itself proposed."""
+        return [award for award in self.awards if award.order is not None]
 
     @cached_property
     def nominations(self) -> list[dict[str, Any]]:
-        """Who was named for what."""
+        """The cycle's nominations for titles and offices."""
         return nominations_of(self.read, self.cycle)
 
     @cached_property
@@ -156,71 +157,75 @@ class Facts:
         return names(self.read)
 
     def unit(self, code: str, on: date | None = None) -> str:
-        """A unit's full name, on a day if that is given."""
+        """Return a unit's full name, optionally as of a given date."""
         return self._names.full(code, on)
 
     def list(self, codes: Iterable[str]) -> str:
-        """Units by their short names."""
+        """Return the short names of units, separated by commas."""
         return ", ".join(self._names.short(code) for code in codes)
 
     def step(self, unit: str, step: str) -> Row | None:
-        """What a unit said when it took a step of the year."""
+        """Return the record of a step that a unit completed in this cycle, if any."""
         return self.read.one(steps, cycle=self.cycle, unit=unit, step=step)
 
     def paper(self, title: str, *blocks: Block, source: str = "") -> Paper:
-        """A paper of these blocks, made at the last entry."""
+        """Assemble a document from *blocks*, dated at the latest log entry."""
         return Paper(f"{title}, {self.cycle}", self.now, blocks, source)
 
     def by_cluster(
         self, sign: str, kind: str, subject: str, *, to: str | None = None
     ) -> tuple[Block, ...]:
-        """The opening of a paper that the cluster issues: head, title, grounds."""
+        """Return the opening of a document issued by the cluster: letterhead, title and legal bases."""
         number = f"Số: {FEW}/{sign}-{FEW}"
         place = dated(letterhead(self.read, self.leading.chair).place)
-        head = Head(self.say.full(self.authority), self.cluster, number, place=place)
+        head = Head(self.formatter.full(self.authority), self.cluster, number, place=place)
         return self._opening(head, kind, subject, to)
 
     def by_unit(
         self, sign: str, kind: str, subject: str, *, to: str | None = None
     ) -> tuple[Block, ...]:
-        """The opening of a paper that the unit in question issues, under its letterhead; blanks where it has set none."""
-        known = letterhead(self.read, self.about)
+        """Return the opening of a document issued by the subject unit, with blanks if it has set no letterhead."""
+        details = letterhead(self.read, self.about)
         parent, number = (
-            known.parent or FEW * 5,
-            f"Số: {FEW}/{sign}-{known.symbol or FEW}",
+            details.parent or FEW * 5,
+            f"Số: {FEW}/{sign}-{details.symbol or FEW}",
         )
-        head = Head(parent, self.unit(self.about), number, place=dated(known.place))
+        head = Head(parent, self.unit(self.about), number, place=dated(details.place))
         return self._opening(head, kind, subject, to)
 
     def by_authority(
         self, sign: str, kind: str, subject: str, *, issuer: str | None = None
     ) -> tuple[Block, ...]:
-        """The opening of a paper that the authority issues, or another *issuer* under its regulation."""
-        head = Head("", issuer or self.say.full(self.authority), f"Số: {FEW}/{sign}-{FEW}")
+        """Return the opening of a document issued by the authority, or by another *issuer* under its regulation."""
+        head = Head("", issuer or self.formatter.full(self.authority), f"Số: {FEW}/{sign}-{FEW}")
         bases = (in_words(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
-        return head, _DRAFT, Title(kind, subject), Bases(bases)
+        return head, _DRAFT_NOTICE, Title(kind, subject), Bases(bases)
 
     def letter(self, about: str, to: str) -> tuple[Block, ...]:
-        """The opening of a letter of the authority: it has no title and no grounds."""
+        """Return the opening of a letter from the authority, which has no title or legal bases."""
         number = f"Số: {FEW}/{FEW}-{FEW}"
-        return Head("", self.say.full(self.authority), number, about), _DRAFT, To((to,))
+        return (
+            Head("", self.formatter.full(self.authority), number, about),
+            _DRAFT_NOTICE,
+            To((to,)),
+        )
 
     def _opening(self, head: Head, kind: str, subject: str, to: str | None) -> tuple[Block, ...]:
-        told: list[Block] = [head, _DRAFT, Title(kind, subject)]
+        blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]
         if to is not None:
-            told.append(To((to,)))
+            blocks.append(To((to,)))
         if self.bases:
-            told.append(Bases(self.bases))
-        return tuple(told)
+            blocks.append(Bases(self.bases))
+        return tuple(blocks)
 
     @cached_property
     def bases(self) -> tuple[str, ...]:
-        """What the year rests on: regulation and rulebook."""
-        known = (self.regulation, self.rulebook and self.rulebook.rules)
-        return tuple(in_words(each.basis) for each in known if each)
+        """The legal bases of the year: the regulation and the rulebook."""
+        sources = (self.regulation, self.rulebook and self.rulebook.rules)
+        return tuple(in_words(each.basis) for each in sources if each)
 
     def signed_by_chair(self, *recipients: str) -> tuple[Block, ...]:
-        """Where the chair signs for the cluster."""
+        """Return the block in which the chair signs for the cluster."""
         chair = self.leading.chair
         ours = map(self.own, ("TM. Cụm thi đua", "Cụm trưởng"))
         roles = (*ours, *([self.unit(chair)] if chair else []))
@@ -228,37 +233,41 @@ class Facts:
 
 
 def signed(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
-    """Places to sign, and to whom the paper goes."""
+    """Return a signature block with its distribution list."""
     lines = [f"- {name};" for name in recipients or (DOTS,)]
     return (Signatures(places, (*lines, f"- Lưu: VT, {FEW}.")),)
 
 
 def listed(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
-    """A list under its first line; nothing where it is empty."""
+    """Return a list preceded by its lead-in, or nothing if the list is empty."""
     items = tuple(texts)
     return (lead, Items(items)) if items else ()
 
 
 def paragraphs(written: str | None) -> tuple[Line, ...]:
-    """What somebody wrote, with its breaks; a blank where nobody did."""
+    """Split user-entered text into paragraphs, or return a blank if there is none."""
     lines = (line.strip() for line in (written or "").splitlines())
     return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
 
 
 def in_words(basis: str) -> str:
-    """A ground with its kind in full: ``Thông tư số 07/2019/TT-BVHTTDL`` where somebody wrote ``TT 07/2019/TT-BVHTTDL``."""
+    """Expand the document type in a legal reference, such as ``TT 07/2019`` to ``Thông tư số 07/2019``."""
     kind, _, number = basis.partition(" ")
-    return f"{_KINDS[kind]} số {number}" if kind in _KINDS and number[:1].isdigit() else basis
+    return (
+        f"{_LEGAL_DOCUMENT_TYPES[kind]} số {number}"
+        if kind in _LEGAL_DOCUMENT_TYPES and number[:1].isdigit()
+        else basis
+    )
 
 
 def absentees(units: Iterable[str], named: str) -> str:
-    """Who was absent, by the names in *named*; nobody is said in words."""
-    many = len(tuple(units))
-    return f"Vắng {many} đơn vị: {named}" if many else "Vắng: không"
+    """Return the line that lists the absent units, given their names, or states that none were absent."""
+    count = len(tuple(units))
+    return f"Vắng {count} đơn vị: {named}" if count else "Vắng: không"
 
 
 def in_full(day: date | str | None) -> str:
-    """A day or the local day of a moment as papers write it: ``ngày 05 tháng 02 năm 2021``; a blank when there is none."""
+    """Format a date or timestamp as ``ngày 05 tháng 02 năm 2021``, with blanks for ``None``."""
     if day is None:
         return f"ngày {FEW} tháng {FEW} năm {FEW}"
     if isinstance(day, str):
@@ -268,7 +277,7 @@ def in_full(day: date | str | None) -> str:
 
 
 def at_hour(moment: str | None) -> str:
-    """A moment as papers write it: ``08 giờ 00, ngày 21 tháng 11 năm 2020``."""
+    """Format a timestamp as official documents do: ``08 giờ 00, ngày 21 tháng 11 năm 2020``."""
     if moment is None:
         return f"{FEW} giờ {FEW}, {in_full(None)}"
     local = parse_instant(moment).astimezone(LOCAL)

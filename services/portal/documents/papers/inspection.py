@@ -1,4 +1,4 @@
-"""The papers of an inspection of the movement: its plan, and the minutes that the team and those it visited sign."""
+"""The documents of an inspection: its plan, and the minutes signed by the team and the inspected units."""
 
 from __future__ import annotations
 
@@ -25,69 +25,73 @@ if TYPE_CHECKING:
 
 
 def planned(facts: Facts) -> list[str]:
-    """The inspections of the year, held or not."""
-    return [one.inspection for one in inspections_of(facts.read, facts.cycle)]
+    """Return the codes of the cycle's inspections, whether or not they have taken place."""
+    return [inspection.inspection for inspection in inspections_of(facts.read, facts.cycle)]
 
 
 def inspection_plan(facts: Facts) -> Paper:
-    """Who visits whom, when, and to look at what."""
-    one = _inspection(facts)
+    """Build an inspection plan: team, inspected units, date and scope."""
+    inspection = _find_inspection(facts)
     return facts.paper(
         "Kế hoạch kiểm tra phong trào",
         *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra phong trào thi đua năm {facts.year_named}"),
-        *_visit(facts, one, f"từ {in_full(one.starts)}"),
+        *_details_and_scope(facts, inspection, f"từ {in_full(inspection.starts)}"),
         Heading("III. Tổ chức thực hiện"),
         Line(
             "Đơn vị được kiểm tra chuẩn bị báo cáo, tài liệu theo các nội dung trên. Đoàn kiểm tra lập biên bản và gửi kết quả vào sổ thi đua."
         ),
         *facts.signed_by_chair(facts.members),
-        source=f"kế hoạch ở mục {one.planned_at}",
+        source=f"kế hoạch ở mục {inspection.planned_at}",
     )
 
 
 def inspection_minutes(facts: Facts) -> Paper:
-    """What the team found and recommended; a form to take along while nothing is recorded."""
-    one = _inspection(facts)
-    visited = (Signature(("Đại diện", facts.unit(unit))) for unit in one.inspected)
+    """Build the minutes with the team's findings and recommendations, or a blank form if none are recorded."""
+    inspection = _find_inspection(facts)
+    visited = (Signature(("Đại diện", facts.unit(unit))) for unit in inspection.inspected)
     return facts.paper(
         "Biên bản kiểm tra phong trào",
         *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra phong trào thi đua năm {facts.year_named}"),
-        *_visit(facts, one, in_full(one.held_on)),
+        *_details_and_scope(facts, inspection, in_full(inspection.held_on)),
         Heading("III. Kết quả kiểm tra"),
-        *paragraphs(one.result),
+        *paragraphs(inspection.result),
         Heading("IV. Tồn tại, hạn chế và kiến nghị"),
-        _shortcomings(facts, one),
+        _shortcomings(facts, inspection),
         Heading("V. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
         Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
         *signed(*visited, Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
-        source=f"cuộc kiểm tra ở mục {one.recorded_at or one.planned_at}",
+        source=f"cuộc kiểm tra ở mục {inspection.recorded_at or inspection.planned_at}",
     )
 
 
-def _inspection(facts: Facts) -> Inspection:
+def _find_inspection(facts: Facts) -> Inspection:
     every = inspections_of(facts.read, facts.cycle)
-    return next(one for one in every if one.inspection == facts.about)
+    return next(inspection for inspection in every if inspection.inspection == facts.about)
 
 
-def _visit(facts: Facts, one: Inspection, when: str) -> tuple[Block, ...]:
+def _details_and_scope(facts: Facts, inspection: Inspection, when: str) -> tuple[Block, ...]:
     others = (
-        f"{PERSON}, {facts.say.name(unit)}, thành viên" for unit in one.members if unit != one.lead
+        f"{PERSON}, {facts.formatter.name(unit)}, thành viên"
+        for unit in inspection.members
+        if unit != inspection.lead
     )
     return (
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Line(f"1. Thời gian: {when}. Địa điểm: {one.place}."),
+        Line(f"1. Thời gian: {when}. Địa điểm: {inspection.place}."),
         Line("2. Đoàn kiểm tra:"),
-        Items((f"{PERSON}, {facts.say.name(one.lead)}, Trưởng đoàn", *others)),
-        Line(f"3. Đơn vị được kiểm tra: {'; '.join(map(facts.unit, one.inspected))}."),
+        Items((f"{PERSON}, {facts.formatter.name(inspection.lead)}, Trưởng đoàn", *others)),
+        Line(f"3. Đơn vị được kiểm tra: {'; '.join(map(facts.unit, inspection.inspected))}."),
         Heading("II. Nội dung kiểm tra"),
-        Items(tuple(one.contents)) if one.contents else Line(DOTS),
+        Items(tuple(inspection.contents)) if inspection.contents else Line(DOTS),
     )
 
 
-def _shortcomings(facts: Facts, one: Inspection) -> Block:
-    if not one.shortcomings:
-        return Line("Đoàn kiểm tra không ghi nhận tồn tại, hạn chế." if one.held_on else DOTS)
+def _shortcomings(facts: Facts, inspection: Inspection) -> Block:
+    if not inspection.shortcomings:
+        return Line(
+            "Đoàn kiểm tra không ghi nhận tồn tại, hạn chế." if inspection.held_on else DOTS
+        )
     columns = (
         Column("Đơn vị", 32),
         Column("Tồn tại, hạn chế", 51),
@@ -95,7 +99,12 @@ def _shortcomings(facts: Facts, one: Inspection) -> Block:
         Column("Hạn khắc phục", 26),
     )
     rows = tuple(
-        (facts.say.name(lack.of), lack.found, lack.recommended, facts.say.day(lack.until))
-        for lack in one.shortcomings
+        (
+            facts.formatter.name(shortcoming.of),
+            shortcoming.found,
+            shortcoming.recommended,
+            facts.formatter.day(shortcoming.until),
+        )
+        for shortcoming in inspection.shortcomings
     )
     return Table("Hạn chế và kiến nghị", columns, rows)

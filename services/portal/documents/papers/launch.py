@@ -1,4 +1,4 @@
-"""The papers a year begins with: the movement's plan, a unit's registration, the pledge."""
+"""The documents that start a year: the movement plan, a unit's registration and the pledge."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 def movement_plan(facts: Facts) -> Paper | None:
-    """The plan of the movement that the chair launched, with targets and dates."""
+    """Build the plan of the emulation movement that the chair launched, with its targets and deadlines."""
     launched = launch(facts.read, facts.cycle)
     if launched is None:
         return None
@@ -44,23 +44,23 @@ def movement_plan(facts: Facts) -> Paper | None:
         Heading("III. Chỉ tiêu thi đua"),
         targets(facts, agreed) if agreed else Line(DOTS),
         Heading("IV. Thời hạn"),
-        *_dates(facts),
+        *_deadline_blocks(facts),
         Heading("V. Tổ chức thực hiện"),
         Line(
-            f"1. {facts.say.full(facts.leading.chair) if facts.leading.chair else facts.own('Cụm trưởng')} "
+            f"1. {facts.formatter.full(facts.leading.chair) if facts.leading.chair else facts.own('Cụm trưởng')} "
             "chủ trì, theo dõi, đôn đốc các đơn vị thực hiện Kế hoạch này."
         ),
         Line(f"2. {facts.members} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên."),
-        *facts.signed_by_chair(facts.say.full(facts.authority), facts.members),
+        *facts.signed_by_chair(facts.formatter.full(facts.authority), facts.members),
     )  # fmt: skip
 
 
-def _dates(facts: Facts) -> list[Block]:
+def _deadline_blocks(facts: Facts) -> list[Block]:
     rules = facts.regulation
     if rules is None:
         return [Line(DOTS)]
     limits = rules.deadlines
-    named = (
+    deadlines = (
         ("Đăng ký thi đua", limits.registration),
         ("Gửi giao ước thi đua", limits.pledge_sent),
         ("Báo cáo sơ kết 6 tháng", limits.half_year_report),
@@ -68,19 +68,19 @@ def _dates(facts: Facts) -> list[Block]:
         (facts.own("Báo cáo của Cụm"), limits.cluster_report),
         ("Hồ sơ đề nghị khen thưởng", limits.dossier),
     )
-    told = tuple(
+    lines = tuple(
         f"{what}: chậm nhất {in_full(last_valid_day(limit))}"
-        for what, limit in named
+        for what, limit in deadlines
         if limit is not None
     )
-    return [Items(told)] if told else [Line(DOTS)]
+    return [Items(lines)] if lines else [Line(DOTS)]
 
 
 def targets(facts: Facts, agreed: Pledge) -> Table:
-    """The targets in force."""
+    """Build the table of the pledge's current targets."""
     rows = []
     for place, target in enumerate(agreed.targets, 1):
-        asked = facts.say.target(target.sense, target.value, target.measure)
+        asked = facts.formatter.target(target.sense, target.value, target.measure)
         whose = facts.list(target.of) if target.of else "Các đơn vị"
         rows.append((f"{place}", target.name_vi, asked, whose))
     columns = (
@@ -93,15 +93,15 @@ def targets(facts: Facts, agreed: Pledge) -> Table:
 
 
 def registration(facts: Facts) -> Paper | None:
-    """What a unit competes for in the year."""
+    """Build a unit's registration of the titles and goals that it competes for."""
     step = facts.step(facts.about, "registration")
     if step is None:
         return None
-    said = step["said"]
+    data = step["said"]
     who = {"unit": "tập thể đơn vị", "division": "tập thể nhỏ", "individual": "cá nhân"}
     rows = tuple(
-        (f"{place}", facts.say.title(aim["title"]), who[aim["who"]], f"{aim['number']}")
-        for place, aim in enumerate(said["aims"], 1)
+        (f"{place}", facts.formatter.title(aim["title"]), who[aim["who"]], f"{aim['number']}")
+        for place, aim in enumerate(data["aims"], 1)
     )
     columns = (
         Column("TT", 10, figures=True),
@@ -109,7 +109,7 @@ def registration(facts: Facts) -> Paper | None:
         Column("Đối tượng", 45),
         Column("Số lượng", 25, figures=True),
     )
-    goals = tuple(said["goals"])
+    goals = tuple(data["goals"])
     return facts.paper(
         f"Đăng ký thi đua của {facts.about}",
         *facts.by_unit("ĐK", "BẢN ĐĂNG KÝ", f"Thi đua năm {facts.year_named}", to=facts.cluster),
@@ -121,27 +121,35 @@ def registration(facts: Facts) -> Paper | None:
         Heading("II. Danh hiệu thi đua, hình thức khen thưởng đăng ký"),
         Table("Danh hiệu, hình thức đăng ký", columns, rows),
         Line(f"Đã gửi đăng ký vào sổ thi đua {in_full(step['rx'])}."),
-        *signed(Signature((facts.head,)), recipients=("Như trên", facts.say.full(facts.authority))),
+        *signed(
+            Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
+        ),
     )
 
 
 def pledge_paper(facts: Facts) -> Paper | None:
-    """The pledge with its targets and a place to sign for each member."""
+    """Build the pledge document, with its targets and a signature field for each member."""
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
         return None
-    when = {one.unit: one.rx for one in agreed.signatures if one.answer == "signed"}
+    signed_at = {
+        signature.unit: signature.rx
+        for signature in agreed.signatures
+        if signature.answer == "signed"
+    }
     members = agreed.members or facts.units
     already = tuple(
-        f"{facts.unit(unit)}: ký số {in_full(when[unit])}" for unit in members if unit in when
+        f"{facts.unit(unit)}: ký số {in_full(signed_at[unit])}"
+        for unit in members
+        if unit in signed_at
     )
     head, draft, title, *_ = facts.by_cluster(
         FEW, "GIAO ƯỚC THI ĐUA", f"Năm {facts.year_named}, {facts.cluster}"
     )
     places = tuple(Signature((facts.unit(unit), facts.head)) for unit in members)
     lasting = (
-        f"Giao ước có hiệu lực từ năm {facts.say.year(agreed.term.first)} đến hết năm "
-        f"{facts.say.year(agreed.term.until)}; kết quả được báo cáo từng năm."
+        f"Giao ước có hiệu lực từ năm {facts.formatter.year(agreed.term.first)} đến hết năm "
+        f"{facts.formatter.year(agreed.term.until)}; kết quả được báo cáo từng năm."
         if agreed.term
         else ""
     )

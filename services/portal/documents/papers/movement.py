@@ -1,4 +1,4 @@
-"""What the log knows of a unit's part in the movement, for yearly reports: good examples, inspections, commendations."""
+"""Sentences for yearly reports on a unit's good examples, inspection findings and commendations."""
 
 from __future__ import annotations
 
@@ -13,54 +13,57 @@ if TYPE_CHECKING:
 
 
 def examples_told(facts: Facts, unit: str) -> tuple[str, ...]:
-    """The unit's own good examples with who took them over, then those that it took over itself."""
+    """Describe the unit's own good examples and their adopters, then the examples that it adopted."""
     every = examples_of(facts.read, facts.cycle)
     own = tuple(
-        f"{one.name_vi} ({one.who}, {one.place}): {_ended(one.result)}"
-        + "".join(f" {each['name_vi']}: {facts.say.number(each['value'])}." for each in one.figures)
+        f"{example.name_vi} ({example.who}, {example.place}): {_as_sentence(example.result)}"
+        + "".join(
+            f" {each['name_vi']}: {facts.formatter.number(each['value'])}."
+            for each in example.figures
+        )
         + (
-            f" Đơn vị khác đã học tập: {facts.list(each['unit'] for each in one.adopted)}."
-            if one.adopted
+            f" Đơn vị khác đã học tập: {facts.list(each['unit'] for each in example.adopted)}."
+            if example.adopted
             else ""
         )
-        for one in every
-        if one.unit == unit
+        for example in every
+        if example.unit == unit
     )
     learned = tuple(
-        f"Học tập {facts.say.name(one.unit)}, “{one.name_vi}”: {_ended(each['done'])}"
-        + (f" Kết quả: {_ended(each['result'])}" if each["result"] else "")
-        for one in every
-        for each in one.adopted
+        f"Học tập {facts.formatter.name(example.unit)}, “{example.name_vi}”: {_as_sentence(each['done'])}"
+        + (f" Kết quả: {_as_sentence(each['result'])}" if each["result"] else "")
+        for example in every
+        for each in example.adopted
         if each["unit"] == unit
     )
     return own + learned
 
 
 def shortcomings_told(facts: Facts, unit: str) -> tuple[str, ...]:
-    """What inspections of the movement found wanting in the unit, and what it did about it."""
+    """Describe the shortcomings that inspections found in the unit, and whether it corrected them."""
     return tuple(
-        f"{_ended(lack.found)} "
+        f"{_as_sentence(shortcoming.found)} "
         + (
-            f"Đã khắc phục: {_ended(lack.mended['done'])}"
-            if lack.mended
-            else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {_ended(lack.recommended)}"
+            f"Đã khắc phục: {_as_sentence(shortcoming.mended['done'])}"
+            if shortcoming.mended
+            else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {_as_sentence(shortcoming.recommended)}"
         )
-        for one in inspections_of(facts.read, facts.cycle)
-        for lack in one.shortcomings
-        if lack.of == unit
+        for inspection in inspections_of(facts.read, facts.cycle)
+        for shortcoming in inspection.shortcomings
+        if shortcoming.of == unit
     )
 
 
 def commendations_told(facts: Facts, unit: str) -> tuple[str, ...]:
-    """Whom the authority commended in time as the unit had proposed."""
+    """Describe the ad hoc and thematic commendations granted on the unit's proposal."""
     return tuple(
-        f"{one.name_vi}: {facts.say.title(one.award or one.proposed)}, "
-        f"{facts.say.decided(one.decision, one.decided_on).striptags()}"
-        for one in commendations_of(facts.read, facts.cycle)
-        if one.unit == unit and one.state == "decided"
+        f"{commendation.name_vi}: {facts.formatter.title(commendation.award or commendation.proposed)}, "
+        f"{facts.formatter.decided(commendation.decision, commendation.decided_on).striptags()}"
+        for commendation in commendations_of(facts.read, facts.cycle)
+        if commendation.unit == unit and commendation.state == "decided"
     )
 
 
-def _ended(text: str) -> str:
-    """A text as a sentence of its own."""
+def _as_sentence(text: str) -> str:
+    """Add a full stop unless the text already ends a sentence."""
     return text if text.endswith((".", "!", "?", "…")) else f"{text}."

@@ -1,4 +1,4 @@
-"""The papers of proposals and decisions: submission, achievements, a unit's council, return of a dossier, notice, decision."""
+"""The documents of the award process, from the cluster's submission to the authority's decision."""
 
 from __future__ import annotations
 
@@ -32,20 +32,20 @@ _YEARS_BACK: Final = 5
 
 
 def submission(facts: Facts) -> Paper | None:
-    """The cluster asks the authority for the titles that its conference voted for; the list is its annex."""
+    """Build the cluster's submission of its award proposals to the authority, with the list as an annex."""
     proposed = facts.proposed
     if not proposed:
         return None
     counted: dict[str, int] = {}
-    for one in proposed:
-        counted[one.award] = counted.get(one.award, 0) + 1
+    for item in proposed:
+        counted[item.award] = counted.get(item.award, 0) + 1
     others = conferred_by(facts.read, facts.cycle)
     asked = tuple(
-        f"{facts.say.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number} đơn vị"
+        f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number} đơn vị"
         for title, number in counted.items()
     )
-    authority = facts.say.full(facts.authority)
-    balloted = {one.ballot is not None for one in proposed}
+    authority = facts.formatter.full(facts.authority)
+    balloted = {item.ballot is not None for item in proposed}
     how = ", ".join(
         word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
     )
@@ -57,25 +57,27 @@ def submission(facts: Facts) -> Paper | None:
         ),
         Line(
             f"{facts.cluster} đã họp bình xét và {how} suy tôn. Kính trình {authority} xem xét, "
-            f"tặng thưởng {len({one.unit for one in proposed})} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
+            f"tặng thưởng {len({item.unit for item in proposed})} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
         ),
         Items(asked),
         Line(f"(Danh sách, biên bản hội nghị{counting} kèm theo)."),
         *facts.signed_by_chair("Như trên", facts.members),
         Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}", "Tờ trình"),
-        _list(facts, proposed),
+        _proposal_table(facts, proposed),
     )
 
 
-def _list(facts: Facts, proposed: list[Award]) -> Table:
+def _proposal_table(facts: Facts, proposed: list[Award]) -> Table:
     ranked = ranking(facts.read, facts.cycle)
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
     rows = []
-    for place, one in enumerate(proposed, 1):
-        line = ranks.get(one.unit)
-        votes = "–" if one.votes is None else f"{one.votes}"
-        score = (facts.say.points(line.total), f"{line.rank}") if line else ("–", "–")
-        rows.append((f"{place}", facts.unit(one.unit), facts.say.title(one.award), *score, votes))
+    for place, item in enumerate(proposed, 1):
+        line = ranks.get(item.unit)
+        votes = "–" if item.votes is None else f"{item.votes}"
+        score = (facts.formatter.points(line.total), f"{line.rank}") if line else ("–", "–")
+        rows.append(
+            (f"{place}", facts.unit(item.unit), facts.formatter.title(item.award), *score, votes)
+        )
     columns = (
         Column("TT", 10, figures=True),
         Column("Đơn vị", 56),
@@ -87,55 +89,57 @@ def _list(facts: Facts, proposed: list[Award]) -> Table:
     return Table("Danh sách đề nghị", columns, tuple(rows))
 
 
-def _proposed(facts: Facts) -> list[Award]:
-    return [one for one in facts.proposed if one.unit == facts.about]
+def _unit_proposals(facts: Facts) -> list[Award]:
+    return [item for item in facts.proposed if item.unit == facts.about]
 
 
 def achievement_report(facts: Facts) -> Paper | None:
-    """The form of a unit's report on its achievements, with the log's figures filled in."""
-    proposed = _proposed(facts)
+    """Build a unit's achievement report, prefilled with figures from the log."""
+    proposed = _unit_proposals(facts)
     if not proposed:
         return None
-    titles = ", ".join(facts.say.title(one.award) for one in proposed)
+    titles = ", ".join(facts.formatter.title(item.award) for item in proposed)
     ranked = ranking(facts.read, facts.cycle)
-    line = next((one for one in ranked.rows if one.unit == facts.about), None) if ranked else None
-    known = [
-        f"{facts.own('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.say.title(one.award)}"
-        + ("" if one.votes is None else f", {one.votes} phiếu")
-        for one in proposed
+    line = (
+        next((item for item in ranked.rows if item.unit == facts.about), None) if ranked else None
+    )
+    achievements = [
+        f"{facts.own('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.formatter.title(item.award)}"
+        + ("" if item.votes is None else f", {item.votes} phiếu")
+        for item in proposed
     ]
     classes = classes_of(facts.read, facts.cycle)
     if classes and (classed := classes.of(facts.about)):
-        known.insert(0, f"Xếp loại năm {facts.year_named}: {classed.unit_class}")
+        achievements.insert(0, f"Xếp loại năm {facts.year_named}: {classed.unit_class}")
     if line is not None:
-        known.insert(0, f"Điểm thi đua năm {facts.year_named}: {facts.say.points(line.total)}, xếp hạng {line.rank} {facts.own('trong Cụm')}")  # fmt: skip
+        achievements.insert(0, f"Điểm thi đua năm {facts.year_named}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.own('trong Cụm')}")  # fmt: skip
     return facts.paper(
         f"Báo cáo thành tích của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.say.full(facts.authority)),
+        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.formatter.full(facts.authority)),
         Heading("I. Sơ lược đặc điểm, tình hình"),
         Items((f"Tên đơn vị: {facts.unit(facts.about)}", f"Địa điểm trụ sở: {DOTS}", f"Quá trình thành lập, tổ chức bộ máy: {DOTS}", f"Chức năng, nhiệm vụ: {DOTS}")),
         Heading("II. Thành tích đạt được"),
-        Items(tuple(known)) if known else Line(DOTS),
+        Items(tuple(achievements)) if achievements else Line(DOTS),
         Line(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {DOTS}"),
         Heading("III. Các hình thức đã được khen thưởng"),
-        _earlier(facts),
+        _earlier_awards(facts),
         Line(f"Trên đây là báo cáo thành tích của {facts.unit(facts.about)}."),
         *signed(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.head,)), recipients=("Như trên",)),
     )  # fmt: skip
 
 
-def _earlier(facts: Facts) -> Table:
-    """Awards of earlier years that stand in this log, and lines for others."""
+def _earlier_awards(facts: Facts) -> Table:
+    """Build the table of the unit's awards in earlier years, with a blank row for awards not in the log."""
     authority, cluster, _ = facts.cycle.split("/")
     rows = [
         (
-            facts.say.terms.span(year),
-            facts.say.of(f"{authority}/{cluster}/{year}").title(one.award),
-            one.decision or FEW,
+            facts.formatter.terms.span(year),
+            facts.formatter.of(f"{authority}/{cluster}/{year}").title(item.award),
+            item.decision or FEW,
         )
         for year in range(facts.year - _YEARS_BACK, facts.year)
-        for one in awards_of(facts.read, f"{authority}/{cluster}/{year}").rows
-        if one.unit == facts.about and one.paid
+        for item in awards_of(facts.read, f"{authority}/{cluster}/{year}").rows
+        if item.unit == facts.about and item.paid
     ]
     rows.append((FEW, DOTS, DOTS))
     columns = (Column("Năm", 20, figures=True), Column("Hình thức", 70), Column("Số, ngày quyết định", 70))  # fmt: skip
@@ -143,12 +147,13 @@ def _earlier(facts: Facts) -> Table:
 
 
 def council_minutes(facts: Facts) -> Paper | None:
-    """The form of the minutes of the unit's own council."""
-    proposed = _proposed(facts)
+    """Build the blank minutes of a meeting of the unit's own emulation council."""
+    proposed = _unit_proposals(facts)
     if not proposed:
         return None
     rows = tuple(
-        (f"{place}", facts.say.title(one.award), FEW, FEW) for place, one in enumerate(proposed, 1)
+        (f"{place}", facts.formatter.title(item.award), FEW, FEW)
+        for place, item in enumerate(proposed, 1)
     )
     columns = (
         Column("TT", 10, figures=True),
@@ -172,43 +177,45 @@ def council_minutes(facts: Facts) -> Paper | None:
 
 
 def return_letter(facts: Facts) -> Paper | None:
-    """The authority returns a dossier and says what is missing."""
-    found = next((one for one in dossiers_of(facts.read, facts.cycle) if one.unit == facts.about), None)  # fmt: skip
-    if found is None or found.returned is None:
+    """Build the authority's letter that returns a dossier and lists the missing documents."""
+    dossier = next((candidate for candidate in dossiers_of(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
+    if dossier is None or dossier.returned is None:
         return None
     rules = facts.regulation
     within = f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{FEW} ngày"
     unit = facts.unit(facts.about)
     about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_named}"
-    told: list[Block] = [
+    blocks: list[Block] = [
         *facts.letter(about, unit),
-        Line(f"{facts.say.full(facts.authority)} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
-        Items(tuple(found.missing)) if found.missing else Line(DOTS),
+        Line(f"{facts.formatter.full(facts.authority)} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
+        Items(tuple(dossier.missing)) if dossier.missing else Line(DOTS),
     ]  # fmt: skip
-    if found.return_reason:
-        told.append(Line(f"Lý do: {found.return_reason}."))
+    if dossier.return_reason:
+        blocks.append(Line(f"Lý do: {dossier.return_reason}."))
     return facts.paper(
         f"Công văn đề nghị bổ sung hồ sơ {facts.about}",
-        *told,
-        Line(f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {in_full(found.returned)}."),
+        *blocks,
+        Line(
+            f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {in_full(dossier.returned)}."
+        ),
         *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như trên",)),
     )
 
 
 def notice(facts: Facts) -> Paper | None:
-    """The authority tells the units what was decided."""
-    decided = [one for one in facts.awards if one.state != "proposed"]
+    """Build the authority's notice of its award decisions."""
+    decided = [item for item in facts.awards if item.state != "proposed"]
     if not decided:
         return None
     rows = tuple(
         (
             f"{place}",
-            facts.unit(one.unit),
-            facts.say.title(one.award),
-            facts.say.word("award state", one.state),
-            facts.say.decided(one.decision, one.decided_on).striptags(),
+            facts.unit(item.unit),
+            facts.formatter.title(item.award),
+            facts.formatter.word("award state", item.state),
+            facts.formatter.decided(item.decision, item.decided_on).striptags(),
         )
-        for place, one in enumerate(decided, 1)
+        for place, item in enumerate(decided, 1)
     )
     columns = (
         Column("TT", 10, figures=True),
@@ -221,46 +228,46 @@ def notice(facts: Facts) -> Paper | None:
         "Thông báo kết quả khen thưởng",
         *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
         Table("Kết quả xét khen thưởng", columns, rows),
-        Line(f"{facts.say.full(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
+        Line(f"{facts.formatter.full(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
         *signed(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
     )  # fmt: skip
 
 
 def decision(facts: Facts) -> Paper | None:
-    """The draft of the decision on one title: who is given it, and the money that goes with it."""
-    found = [
-        one
-        for one in facts.awards
-        if one.award == facts.about and one.state in ("proposed", "decided")
+    """Build the draft decision for one title, listing the recipients and their rewards."""
+    awards = [
+        item
+        for item in facts.awards
+        if item.award == facts.about and item.state in ("proposed", "decided")
     ]
-    if not found:
+    if not awards:
         return None
-    title = facts.say.title(facts.about)
+    title = facts.formatter.title(facts.about)
     rows = tuple(
         (
             f"{place}",
-            facts.unit(one.unit),
-            facts.say.number(one.reward) if one.reward is not None else FEW,
+            facts.unit(item.unit),
+            facts.formatter.number(item.reward) if item.reward is not None else FEW,
         )
-        for place, one in enumerate(found, 1)
+        for place, item in enumerate(awards, 1)
     )
     columns = (
         Column("TT", 12, figures=True),
         Column("Đơn vị", 98),
         Column("Tiền thưởng (đồng)", 50, figures=True),
     )
-    authority = facts.say.full(facts.authority)
+    authority = facts.formatter.full(facts.authority)
     issuer = conferred_by(facts.read, facts.cycle).get(facts.about)
     titles = facts.regulation.titles if facts.regulation else ()
     money = "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
-    if any(one.code == facts.about and not one.multiple for one in titles):
+    if any(item.code == facts.about and not item.multiple for item in titles):
         money = f"{title} không kèm theo tiền thưởng."
     return facts.paper(
         f"Quyết định tặng {facts.about}",
         *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc tặng {title} năm {facts.year_named}", issuer=issuer),
         Line(f"Xét đề nghị của {facts.cluster} và của Hội đồng Thi đua - Khen thưởng,"),
         Heading("QUYẾT ĐỊNH:", centred=True),
-        Line(f"Điều 1. Tặng {title} cho {len(found)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
+        Line(f"Điều 1. Tặng {title} cho {len(awards)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
         Line(f"Điều 2. {money}"),
         Line("Điều 3. Quyết định này có hiệu lực từ ngày ký. Các đơn vị có tên trong danh sách chịu trách nhiệm thi hành."),
         *signed(Signature((issuer or "Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),

@@ -16,14 +16,15 @@ if TYPE_CHECKING:
 
 
 def led(facts: Facts) -> list[str]:
-    """The year, once it has an officer whom the authority has not turned down."""
+    """Return the year as a subject if it has an officer whom the authority has not refused."""
     return [YEAR] if _officers(facts) else []
 
 
 def recognition_decision(facts: Facts) -> Paper:
-    """Who holds which office in the year."""
+    """Build the draft decision that recognises the year's chair and deputies."""
     named = [
-        (facts.say.word("office", one.office), facts.unit(one.unit)) for one in _officers(facts)
+        (facts.formatter.word("office", officer.office), facts.unit(officer.unit))
+        for officer in _officers(facts)
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
     return facts.paper(
@@ -43,5 +44,9 @@ def recognition_decision(facts: Facts) -> Paper:
 
 
 def _officers(facts: Facts) -> list[OfficerStep]:
-    known = officers_of(facts.read, facts.cycle)
-    return [one for one in (known.chair, *known.deputies) if one and one.status != "refused"]
+    officers = officers_of(facts.read, facts.cycle)
+    return [
+        officer
+        for officer in (officers.chair, *officers.deputies)
+        if officer and officer.status != "refused"
+    ]

@@ -1,4 +1,4 @@
-"""Reports on half a year and on the year: each unit's, and the one that the chair sends for the cluster."""
+"""The half-year and yearly reports of each unit, and the cluster's yearly report."""
 
 from __future__ import annotations
 
@@ -34,24 +34,24 @@ if TYPE_CHECKING:
     from services.reporting.projections.pledge_queries import PledgeTarget, TargetResult
     from services.reporting.rows import Row
 
-_KINDS: Final = {
+_HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),
     "yearly": ("Tổng kết công tác thi đua, khen thưởng năm", "Phương hướng năm sau"),
 }
 
 
 def half_year_report(facts: Facts) -> Paper | None:
-    """A unit's report on half a year."""
-    return _report(facts, "half-year")
+    """Build a unit's half-year report."""
+    return _unit_report(facts, "half-year")
 
 
 def yearly_report(facts: Facts) -> Paper | None:
-    """A unit's report on the year."""
-    return _report(facts, "yearly")
+    """Build a unit's yearly report."""
+    return _unit_report(facts, "yearly")
 
 
-def _report(facts: Facts, kind: str) -> Paper | None:
-    """The form of a report: summary, figures and results of targets stand in it, the rest is for the unit to write."""
+def _unit_report(facts: Facts, kind: str) -> Paper | None:
+    """Build a report prefilled with the summary, figures and target results; the unit writes the rest."""
     if facts.about not in facts.units:
         return None
     sent = next(
@@ -62,8 +62,8 @@ def _report(facts: Facts, kind: str) -> Paper | None:
         ),
         None,
     )
-    about, ahead = _KINDS[kind]
-    # What half a year had brought is not told apart.
+    about, ahead = _HEADINGS_BY_KIND[kind]
+    # These items are not tracked per half-year, so only the yearly report lists them.
     examples, commended, lacking = (
         (
             examples_told(facts, facts.about),
@@ -73,61 +73,67 @@ def _report(facts: Facts, kind: str) -> Paper | None:
         if kind == "yearly"
         else ((), (), ())
     )
-    told: list[Block] = [*paragraphs(sent["summary"] if sent else None)]
+    blocks: list[Block] = [*paragraphs(sent["summary"] if sent else None)]
     if sent and sent["figures"]:
         columns = (Column("Số liệu", 110), Column("Giá trị", 50, figures=True))
         agreed = pledge(facts.read, facts.cycle)
-        called = {each.target: each.name_vi for each in agreed.targets} if agreed else {}
+        target_names = {each.target: each.name_vi for each in agreed.targets} if agreed else {}
         rows = tuple(
-            (called.get(code, code), facts.say.number(value))
+            (target_names.get(code, code), facts.formatter.number(value))
             for code, value in sent["figures"].items()
         )
-        told.append(Table("Số liệu đã báo cáo", columns, rows))
+        blocks.append(Table("Số liệu đã báo cáo", columns, rows))
     return facts.paper(
         f"Báo cáo của {facts.about}",
         *facts.by_unit("BC", "BÁO CÁO", f"{about} {facts.year_named}", to=facts.cluster),
         Heading("I. Đặc điểm tình hình"),
         Line(DOTS),
         Heading("II. Kết quả thực hiện nhiệm vụ"),
-        *told,
+        *blocks,
         Heading("III. Kết quả thực hiện giao ước thi đua"),
-        *_results(facts, _half_year_ends(facts, sent) if kind == "half-year" else date.max),
+        *_target_results(facts, _half_year_ends(facts, sent) if kind == "half-year" else date.max),
         Heading("IV. Công tác thi đua, khen thưởng"),
         Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
-        *_known("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples),
-        *_known("3. Công tác khen thưởng", commended),
+        *_list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples),
+        *_list_or_blank("3. Công tác khen thưởng", commended),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *_known("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
+        *_list_or_blank("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
         Heading(f"VI. {ahead}"),
         Line(DOTS),
         Heading("VII. Kiến nghị, đề xuất"),
         Line(DOTS),
-        *signed(Signature((facts.head,)), recipients=("Như trên", facts.say.full(facts.authority))),
+        *signed(
+            Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
+        ),
     )
 
 
-def _known(lead: str, told: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
-    """What the log knows under its first line, else a dotted one."""
-    items = (text.removesuffix(".") for text in told)
+def _list_or_blank(lead: str, lines: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
+    """Return *lines* as a list under the lead-in, or a blank to fill in if there are none."""
+    items = (text.removesuffix(".") for text in lines)
     return listed(Line(f"{lead}:"), items) or (Line(empty or f"{lead}: {DOTS}"),)
 
 
 def _half_year_ends(facts: Facts, sent: Row | None) -> date:
-    """The last day that a half-year report tells of: that on which it was sent, else the end of the sixth month."""
+    """Return the last day covered by a half-year report: its submission date, or else the end of the sixth month."""
     if sent is not None:
         return local_day(parse_instant(sent["rx"]))
-    years, month = divmod(facts.say.terms.first_month + 5, 12)
+    years, month = divmod(facts.formatter.terms.first_month + 5, 12)
     return date(facts.year + years, month + 1, 1) - timedelta(days=1)
 
 
-def _reached(facts: Facts, target: PledgeTarget, result: TargetResult) -> str:
-    """A result with its measure, and the sum over the years where that is what counts."""
+def _format_result(facts: Facts, target: PledgeTarget, result: TargetResult) -> str:
+    """Format a target's result with its unit of measure and, for a multi-year target, the cumulative total."""
     measure = target.measure if target.measure == "%" else f" {target.measure}"
-    told = f"{facts.say.number(result.value)}{measure}"
-    return f"{told} (lũy kế {facts.say.number(result.counted)})" if target.years == "sum" else told
+    text = f"{facts.formatter.number(result.value)}{measure}"
+    return (
+        f"{text} (lũy kế {facts.formatter.number(result.counted)})"
+        if target.years == "sum"
+        else text
+    )
 
 
-def _results(facts: Facts, until: date) -> list[Block]:
+def _target_results(facts: Facts, until: date) -> list[Block]:
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
         return [Line(DOTS)]
@@ -135,13 +141,13 @@ def _results(facts: Facts, until: date) -> list[Block]:
     for place, target in enumerate(agreed.targets, 1):
         if target.of and facts.about not in target.of:
             continue
-        asked = facts.say.target(target.sense, target.value, target.measure)
+        asked = facts.formatter.target(target.sense, target.value, target.measure)
         own = [
-            one
-            for one in target.results
-            if one.unit == facts.about and one.as_of <= until.isoformat()
+            item
+            for item in target.results
+            if item.unit == facts.about and item.as_of <= until.isoformat()
         ]
-        reached = _reached(facts, target, own[-1]) if own else FEW
+        reached = _format_result(facts, target, own[-1]) if own else FEW
         short = "đang thực hiện" if target.ahead else "chưa đạt"
         met = ("đạt" if own[-1].met else short) if own else FEW
         rows.append((f"{place}", target.name_vi, asked, reached, met))
@@ -156,18 +162,20 @@ def _results(facts: Facts, until: date) -> list[Block]:
 
 
 def cluster_report(facts: Facts) -> Paper:
-    """The form of the cluster's report on the year, with what the log knows of all its members."""
-    about, ahead = _KINDS["yearly"]
-    authority = facts.say.full(facts.authority)
+    """Build the cluster's yearly report, prefilled with the log's data on all members."""
+    about, ahead = _HEADINGS_BY_KIND["yearly"]
+    authority = facts.formatter.full(facts.authority)
 
-    def of_all(told: Callable[[Facts, str], tuple[str, ...]]) -> tuple[str, ...]:
+    def for_all_units(describe: Callable[[Facts, str], tuple[str, ...]]) -> tuple[str, ...]:
         return tuple(
-            f"{facts.say.name(unit)}: {text}" for unit in facts.units for text in told(facts, unit)
+            f"{facts.formatter.name(unit)}: {text}"
+            for unit in facts.units
+            for text in describe(facts, unit)
         )
 
     proposed = tuple(
-        f"{facts.say.title(title)}: {facts.list(one.unit for one in facts.proposed if one.award == title)}"
-        for title in dict.fromkeys(one.award for one in facts.proposed)
+        f"{facts.formatter.title(title)}: {facts.list(item.unit for item in facts.proposed if item.award == title)}"
+        for title in dict.fromkeys(item.award for item in facts.proposed)
     )
     return facts.paper(
         facts.own("Báo cáo tổng kết của Cụm"),
@@ -179,13 +187,17 @@ def cluster_report(facts: Facts) -> Paper:
         _targets_met(facts),
         Heading("III. Công tác thi đua, khen thưởng"),
         Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
-        *_known("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", of_all(examples_told)),
-        *_known("3. Công tác khen thưởng", of_all(commendations_told)),
+        *_list_or_blank(
+            "2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", for_all_units(examples_told)
+        ),
+        *_list_or_blank("3. Công tác khen thưởng", for_all_units(commendations_told)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
-        *_known("1. Xếp hạng", _ranks(facts)),
-        *_known("2. Đề nghị khen thưởng", proposed),
+        *_list_or_blank("1. Xếp hạng", _ranks(facts)),
+        *_list_or_blank("2. Đề nghị khen thưởng", proposed),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *_known("Qua kiểm tra phong trào thi đua", of_all(shortcomings_told), empty=DOTS),
+        *_list_or_blank(
+            "Qua kiểm tra phong trào thi đua", for_all_units(shortcomings_told), empty=DOTS
+        ),
         Heading(f"VI. {ahead}"),
         Line(DOTS),
         Heading("VII. Kiến nghị, đề xuất"),
@@ -208,20 +220,22 @@ def _targets_met(facts: Facts) -> Block:
     rows = tuple(
         (
             f"{place}",
-            one.name_vi,
-            facts.say.target(one.sense, one.value, one.measure),
-            f"{len(one.results) or FEW}",
-            f"{sum(result.met for result in one.results)}" if one.results else FEW,
+            item.name_vi,
+            facts.formatter.target(item.sense, item.value, item.measure),
+            f"{len(item.results) or FEW}",
+            f"{sum(result.met for result in item.results)}" if item.results else FEW,
         )
-        for place, one in enumerate(agreed.targets, 1)
+        for place, item in enumerate(agreed.targets, 1)
     )
     return Table("Kết quả từng chỉ tiêu", columns, rows)
 
 
 def _ranks(facts: Facts) -> tuple[str, ...]:
     ranked, classes = ranking(facts.read, facts.cycle), classes_of(facts.read, facts.cycle)
-    classed = {one.unit: f", xếp loại {one.unit_class}" for one in classes.units} if classes else {}
+    classed = (
+        {item.unit: f", xếp loại {item.unit_class}" for item in classes.units} if classes else {}
+    )
     return tuple(
-        f"Hạng {line.rank}: {facts.say.name(line.unit)}, {facts.say.points(line.total)} điểm{classed.get(line.unit, '')}"
+        f"Hạng {line.rank}: {facts.formatter.name(line.unit)}, {facts.formatter.points(line.total)} điểm{classed.get(line.unit, '')}"
         for line in (ranked.rows if ranked else ())
     )

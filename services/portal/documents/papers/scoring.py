@@ -1,4 +1,4 @@
-"""The papers of scoring: self-scores, cross-checks, the consolidated ranking."""
+"""The scoring documents: self-score sheet, cross-check plan and minutes, and consolidated ranking."""
 
 from __future__ import annotations
 
@@ -28,21 +28,23 @@ if TYPE_CHECKING:
 
 
 def self_score_sheet(facts: Facts) -> Paper | None:
-    """The scoring table with a unit's own points; an empty form before it has scored itself."""
+    """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
     rules = facts.rulebook
     if rules is None or facts.about not in facts.units:
         return None
     own = scores(facts.read, facts.cycle, facts.about)
-    given = {line.criterion: line for line in own.criteria}
+    by_criterion = {line.criterion: line for line in own.criteria}
     rows = []
     for criterion in rules.rules.scoring.criteria:
-        most = facts.say.points(str(criterion.maximum))
-        line = given.get(criterion.code)
+        most = facts.formatter.points(str(criterion.maximum))
+        line = by_criterion.get(criterion.code)
         scored = criterion.code in rules.rules.scoring.lines
-        points = facts.say.points(line.self_points) if line else FEW if scored else ""
+        points = facts.formatter.points(line.self_points) if line else FEW if scored else ""
         rows.append((criterion.code, criterion.name_vi, most, points, (line and line.note) or ""))
-    total = facts.say.points(own.self_total) if own.self_total else FEW
-    rows.append(("", "Tổng cộng", facts.say.points(str(rules.rules.scoring.total)), total, ""))
+    total = facts.formatter.points(own.self_total) if own.self_total else FEW
+    rows.append(
+        ("", "Tổng cộng", facts.formatter.points(str(rules.rules.scoring.total)), total, "")
+    )
     columns = (
         Column("Mục", 14),
         Column("Tiêu chí", 66),
@@ -61,7 +63,7 @@ def self_score_sheet(facts: Facts) -> Paper | None:
 
 
 def cross_check_plan(facts: Facts) -> Paper | None:
-    """Who checks whom, where and when."""
+    """Build the cross-check plan: the teams, the units that they check, the place and the dates."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     if not planned:
         return None
@@ -69,7 +71,7 @@ def cross_check_plan(facts: Facts) -> Paper | None:
     rows = tuple(
         (
             f"{place}",
-            facts.say.name(team["lead"]),
+            facts.formatter.name(team["lead"]),
             facts.list(unit for unit in team["members"] if unit != team["lead"]),
             facts.list(team["checks"]),
         )
@@ -97,21 +99,23 @@ def cross_check_plan(facts: Facts) -> Paper | None:
 
 
 def cross_check_minutes(facts: Facts) -> Paper | None:
-    """What the team found at a unit, criterion by criterion, with both sides' signatures."""
+    """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     team = next((each for each in planned if facts.about in each["checks"]), None)
     rules, own = facts.rulebook, scores(facts.read, facts.cycle, facts.about)
     if team is None or rules is None or own.self_total is None:
         return None
-    called = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
+    criterion_names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
     rows = []
     for line in own.criteria:
         checked = line.points if line.ground != "self" else line.self_points
         reason = line.reason or ""
-        points = (facts.say.points(line.self_points), facts.say.points(checked))
-        rows.append((line.criterion, called.get(line.criterion, line.criterion), *points, reason))
+        points = (facts.formatter.points(line.self_points), facts.formatter.points(checked))
+        rows.append(
+            (line.criterion, criterion_names.get(line.criterion, line.criterion), *points, reason)
+        )
     total = sum((Decimal(line.points or 0) for line in own.criteria), Decimal(0))
-    totals = (facts.say.points(own.self_total), facts.say.points(str(total)))
+    totals = (facts.formatter.points(own.self_total), facts.formatter.points(str(total)))
     rows.append(("", "Tổng cộng", *totals, ""))
     others = facts.list(each for each in team["members"] if each != team["lead"])
     columns = (
@@ -125,7 +129,7 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
         f"Biên bản kiểm tra chéo {facts.about}",
         *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit(facts.about)}"),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Line(_place(team)),
+        Line(_time_and_place(team)),
         Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
         Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
         Heading("II. Kết quả chấm chéo"),
@@ -137,26 +141,26 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
     )  # fmt: skip
 
 
-def _place(team: Row) -> str:
+def _time_and_place(team: Row) -> str:
     days = f"từ {in_full(team['starts'])} đến {in_full(team['ends'])}"
     return f"1. Thời gian: {days}. Địa điểm: {team['place'] or DOTS}."
 
 
 def consolidated_ranking(facts: Facts) -> Paper | None:
-    """Points and ranks of all units."""
-    found = ranking(facts.read, facts.cycle)
-    if found is None:
+    """Build the table of all units' points and ranks."""
+    ranked = ranking(facts.read, facts.cycle)
+    if ranked is None:
         return None
-    say, classes = facts.say, classes_of(facts.read, facts.cycle)
-    classed = {one.unit: one.unit_class for one in classes.units} if classes else {}
+    formatter, classes = facts.formatter, classes_of(facts.read, facts.cycle)
+    classed = {item.unit: item.unit_class for item in classes.units} if classes else {}
     rows = tuple(
         (
             f"{line.rank}",
             facts.unit(line.unit),
-            *(say.points(each) for each in (line.self_score, line.base, line.bonus, line.minus, line.total)),
+            *(formatter.points(each) for each in (line.self_score, line.base, line.bonus, line.minus, line.total)),
             *([classed.get(line.unit, "")] if classes else []),
         )
-        for line in found.rows
+        for line in ranked.rows
     )  # fmt: skip
     columns = (
         Column("Hạng", 15, figures=True),
@@ -168,12 +172,12 @@ def consolidated_ranking(facts: Facts) -> Paper | None:
         *([Column("Xếp loại", 32)] if classes else []),
     )  # fmt: skip
     reasons = tuple(
-        f"{facts.say.name(line.unit)}: {say.word('ground', each['kind'])} {say.points(each['points'])}, {each['reason']}"
-        for line in found.rows
+        f"{facts.formatter.name(line.unit)}: {formatter.word('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
+        for line in ranked.rows
         for each in line.reasons
         if each["criterion"] is None
     )
-    out = found.left_out
+    out = ranked.left_out
     return facts.paper(
         "Bảng tổng hợp điểm, xếp hạng",
         *facts.by_cluster(
@@ -183,6 +187,6 @@ def consolidated_ranking(facts: Facts) -> Paper | None:
         *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
         *listed(Heading("Điểm thưởng, điểm trừ"), reasons),
         Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
-        *facts.signed_by_chair(facts.say.full(facts.authority), facts.members),
-        source=f"bảng xếp hạng ở mục {found.position}",
+        *facts.signed_by_chair(facts.formatter.full(facts.authority), facts.members),
+        source=f"bảng xếp hạng ở mục {ranked.position}",
     )

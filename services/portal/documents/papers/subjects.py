@@ -1,4 +1,4 @@
-"""What there is a paper about, kind by kind: read from a table or two, so that a list of all papers is quick."""
+"""The subjects for which each kind of document is available, found with cheap queries so that listing is fast."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ if TYPE_CHECKING:
     from services.portal.documents.papers.facts import Facts
 
 YEAR: Final = "ca-nam"
-"""What a paper about the whole year is about."""
+"""The subject of a document that covers the whole year."""
 
 
-def _once(found: object) -> list[str]:
-    return [YEAR] if found else []
+def _year_if(condition: object) -> list[str]:
+    return [YEAR] if condition else []
 
 
 def _distinct(codes: Iterable[str]) -> list[str]:
@@ -30,96 +30,98 @@ def _distinct(codes: Iterable[str]) -> list[str]:
 
 
 def launched(facts: Facts) -> list[str]:
-    """The year, once its movement is launched."""
-    return _once(facts.read.one(launches, cycle=facts.cycle))
+    """Return the year as a subject if its movement has been launched."""
+    return _year_if(facts.read.one(launches, cycle=facts.cycle))
 
 
 def registered(facts: Facts) -> list[str]:
-    """The units that have registered."""
+    """Return the units that have registered for the cycle."""
     return [row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle, step="registration")]
 
 
 def pledged(facts: Facts) -> list[str]:
-    """The year, once a pledge is drafted."""
-    return _once(facts.read.one(pledges, cycle=facts.cycle))
+    """Return the year as a subject if its pledge has been drafted."""
+    return _year_if(facts.read.one(pledges, cycle=facts.cycle))
 
 
 def members(facts: Facts) -> list[str]:
-    """Every member."""
+    """Return all member units."""
     return facts.units
 
 
 def scoring(facts: Facts) -> list[str]:
-    """Every member, once there is a scoring table."""
+    """Return all member units if the cycle has a scoring table."""
     return facts.units if facts.rulebook else []
 
 
 def scored_at_all(facts: Facts) -> list[str]:
-    """The year, once it has members and a scoring table."""
-    return _once(scoring(facts))
+    """Return the year as a subject if it has members and a scoring table."""
+    return _year_if(scoring(facts))
 
 
 def planned(facts: Facts) -> list[str]:
-    """The year, once cross-checks are planned."""
-    return _once(facts.read.rows(teams, cycle=facts.cycle))
+    """Return the year as a subject if its cross-checks are planned."""
+    return _year_if(facts.read.rows(teams, cycle=facts.cycle))
 
 
 def checked(facts: Facts) -> list[str]:
-    """The units that a team checks and that have scored themselves."""
+    """Return the units that have a cross-check team and have submitted their self-score."""
     scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
     checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
     return sorted({unit for units in checks for unit in units} & scored)
 
 
 def ranked(facts: Facts) -> list[str]:
-    """The year, once there is a ranking."""
-    return _once([row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]])
+    """Return the year as a subject if it has a ranking."""
+    return _year_if([row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]])
 
 
 def convened(facts: Facts) -> list[str]:
-    """The conferences with a day."""
+    """Return the conferences that have a start date."""
     rows = facts.read.rows(conferences, cycle=facts.cycle)
     return [row["conference"] for row in rows if row["starts"]]
 
 
 def held(facts: Facts) -> list[str]:
-    """The conferences that were opened."""
+    """Return the conferences that were opened."""
     rows = facts.read.rows(conferences, cycle=facts.cycle)
     return [row["conference"] for row in rows if row["opened"]]
 
 
 def nominated(facts: Facts) -> list[str]:
-    """The titles and offices somebody is nominated for."""
+    """Return the titles and offices that have a nominee."""
     return _distinct(row["about"] for row in facts.nominations) if facts.rulebook else []
 
 
 def counted(facts: Facts) -> list[str]:
-    """The ballots that came to an end."""
+    """Return the ballots that are decided or void."""
     rows = facts.read.rows(ballots, cycle=facts.cycle)
     return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]
 
 
 def proposed_at_all(facts: Facts) -> list[str]:
-    """The year, once the cluster has proposed somebody."""
-    return _once(facts.proposed)
+    """Return the year as a subject if the cluster has proposed any award."""
+    return _year_if(facts.proposed)
 
 
 def proposed(facts: Facts) -> list[str]:
-    """The units that the cluster proposed for something."""
+    """Return the units that the cluster proposed for an award."""
     return sorted({award.unit for award in facts.proposed})
 
 
 def returned(facts: Facts) -> list[str]:
-    """The units whose dossier was returned."""
+    """Return the units whose dossier was returned."""
     rows = facts.read.rows(dossiers, cycle=facts.cycle)
     return [row["unit"] for row in rows if row["returned"]]
 
 
 def decided(facts: Facts) -> list[str]:
-    """The year, once the authority has decided on somebody."""
-    return _once([award for award in facts.awards if award.state != "proposed"])
+    """Return the year as a subject if the authority has decided on any award."""
+    return _year_if([award for award in facts.awards if award.state != "proposed"])
 
 
 def granted(facts: Facts) -> list[str]:
-    """The titles that are proposed or decided for somebody."""
-    return _distinct(one.award for one in facts.awards if one.state in ("proposed", "decided"))
+    """Return the titles that have a proposed or decided award."""
+    return _distinct(
+        award.award for award in facts.awards if award.state in ("proposed", "decided")
+    )
