@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from services.archive.store import SealedLog
 
-MOST_KEPT: Final = 4
+MAX_CACHED: Final = 4
 MAX_REBUILT_ENTRIES: Final = 100_000
 """The highest position that a request may rebuild; more needs too much time and memory, so use ``thidua replay``."""
 WAIT_SECONDS: Final = 10.0
@@ -33,7 +33,7 @@ WAIT_SECONDS: Final = 10.0
 _REQUESTED_AS_OF: Final[ContextVar[str | None]] = ContextVar("as_of", default=None)
 
 
-class NoSuchMomentError(RejectError):
+class InvalidAsOfError(RejectError):
     """The error raised when ``as_of`` lies outside the sealed log or is too large to rebuild for a request."""
 
     def __init__(self, given: str) -> None:
@@ -48,7 +48,7 @@ class StillRebuildingError(RetryError):
         super().__init__("another moment is being rebuilt")
 
 
-async def ask(
+async def capture_as_of(
     as_of: Annotated[
         str | None,
         Query(
@@ -71,7 +71,7 @@ class _CachedDatabase:
     lock: threading.Lock = field(default_factory=threading.Lock)
 
 
-class Moments:
+class ReadModelProvider:
     """
     A provider of read models for a request: the live ones, or ones rebuilt up to its ``as_of`` position.
 
@@ -125,7 +125,7 @@ class Moments:
         try:
             moment = read_moment(as_of)
         except MomentError as error:
-            raise NoSuchMomentError(error.given) from None
+            raise InvalidAsOfError(error.given) from None
         newest = self._archive.checkpoint()
         if newest is None:
             raise NothingYetError
@@ -135,10 +135,10 @@ class Moments:
             with reading(self.live) as read:
                 position = min(position_at(read, moment), newest.size)
         if not 1 <= position <= newest.size:
-            raise NoSuchMomentError(as_of)
+            raise InvalidAsOfError(as_of)
         if position > self._most_entries:
             message = f"as_of={as_of} (> {self._most_entries}: thidua replay)"
-            raise NoSuchMomentError(message)
+            raise InvalidAsOfError(message)
         return position
 
     def _acquire(self, position: int) -> _CachedDatabase:
@@ -154,7 +154,7 @@ class Moments:
             )
             with self._cache_lock:
                 cached = self._cache[position] = _CachedDatabase(engine, users=1)
-                while len(self._cache) > MOST_KEPT:
+                while len(self._cache) > MAX_CACHED:
                     self._evict()
             return cached
 

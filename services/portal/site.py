@@ -15,9 +15,9 @@ from services.portal.api.routes import add_api
 from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.pages import add_desk
 from services.portal.documents.boxes import Boxes
-from services.portal.history_cache import Moments
+from services.portal.history_cache import ReadModelProvider
 from services.portal.pages.routes import add_pages
-from services.portal.rendering.faults import answer_faults
+from services.portal.rendering.errors import add_error_handlers
 from services.portal.rendering.renderer import Renderer
 from thidua.tlog.addresses import read_address
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -90,7 +90,7 @@ def add_site(
     *voting_page* is the public URL of the ballots service; if it is empty, no page links to it.
     """
     renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page)
-    moments = Moments(engine, archive)
+    moments = ReadModelProvider(engine, archive)
     app.state.moments = moments
     boxes = Boxes(
         lambda: archive.position, lambda after, until: archive.files().entries(after, until)
@@ -106,7 +106,7 @@ def add_site(
     def render_error_page(request: Request, document: dict[str, Any]) -> Response:
         return renderer.fault(request.url.path, document)
 
-    answer_faults(app, render_error_page)
+    add_error_handlers(app, render_error_page)
 
     @app.middleware("http")
     async def add_security_headers(

@@ -22,7 +22,7 @@ from uuid import uuid4
 import httpx
 import psutil
 
-from services.portal.desk.visit import ROOT
+from services.portal.desk.request_context import ROOT
 from services.tools.scenarios.player import KEY_REGISTERED
 from services.tools.scenarios.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, TypeAlias
 
 from fastapi import APIRouter, Query
 
-from services.portal.api.answers import Answer
+from services.portal.api.responses import Answer
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.awards import Awards, awards_of
 from services.reporting.projections.ballot_queries import (
     Ballot,
@@ -62,19 +62,19 @@ from services.reporting.reading import Reading
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
 
 YEAR: Final = "/{authority}/{cluster}/{year}"
 CycleQuery: TypeAlias = "Callable[[str, Callable[[Reading], Any]], Answer[Any]]"
 
 
-def cycle_api(moments: Moments, *, sandbox: bool) -> APIRouter:
+def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     """Return the routes under ``/v1/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
     def ask(cycle: str, question: Callable[[Reading], Any]) -> Answer[Any]:
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
+            require_found(cycle_of(read, cycle), cycle)
             return Answer(position=read.position, sandbox=sandbox, data=question(read))
 
     @routes.get("", summary="Các năm thi đua / cycles")
@@ -136,7 +136,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
         """Return a unit's self-assessed and current points per criterion, with the reasons for changes."""
 
         def ask_scores(read: Reading) -> Scores:
-            found(unit_of(read, code), code)
+            require_found(unit_of(read, code), code)
             return scores(read, cycle, code)
 
         return query_cycle(cycle, ask_scores)
@@ -146,7 +146,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
         """List a unit's evidence files, with whether each is stored and where else it is used."""
 
         def ask_files(read: Reading) -> list[EvidenceFile]:
-            found(unit_of(read, code), code)
+            require_found(unit_of(read, code), code)
             return evidence_of(read, cycle, code)
 
         return query_cycle(cycle, ask_files)
@@ -158,7 +158,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
 
     @routes.get(f"{YEAR}/examples", summary="Điển hình tiên tiến / good examples")
     def examples(
-        cycle: given.Cycle, field: given.Words = None, place: given.Words = None
+        cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> Answer[list[GoodExample]]:
         """List the good examples, with their place, results, follow-up and the units that adopted them."""
         return query_cycle(cycle, lambda read: chosen(examples_of(read, cycle), field, place))
@@ -193,21 +193,27 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     @routes.get(f"{YEAR}/ballots/{{ballot}}", summary="Một cuộc bỏ phiếu / one ballot")
     def ballot_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[BallotInFull]:
         """Return a ballot with every count by the counting board and, once it is closed, its roll-call votes."""
-        return query_cycle(cycle, lambda read: found(ballot_in_full(read, cycle, ballot), ballot))
+        return query_cycle(
+            cycle, lambda read: require_found(ballot_in_full(read, cycle, ballot), ballot)
+        )
 
     @routes.get(
         f"{YEAR}/ballots/{{ballot}}/election", summary="Phiếu kín / a secret ballot's set-up"
     )
     def election_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[SecretElection]:
         """Return the data that voter and trustee clients need: fingerprint, exact texts, credentials and progress."""
-        return query_cycle(cycle, lambda read: found(secret_election(read, cycle, ballot), ballot))
+        return query_cycle(
+            cycle, lambda read: require_found(secret_election(read, cycle, ballot), ballot)
+        )
 
     @routes.get(
         f"{YEAR}/ballots/{{ballot}}/trackers", summary="Mã tra cứu phiếu kín / trackers in the box"
     )
     def trackers(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrackedVote]]:
         """List the tracker of every vote in the ballot box, and whether the vote counts."""
-        return query_cycle(cycle, lambda read: found(trackers_of(read, cycle, ballot), ballot))
+        return query_cycle(
+            cycle, lambda read: require_found(trackers_of(read, cycle, ballot), ballot)
+        )
 
     @routes.get(
         f"{YEAR}/ballots/{{ballot}}/tracker", summary="Tìm một mã tra cứu / look for a tracker"
@@ -218,9 +224,9 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         starts: Annotated[str, Query(min_length=SHORTEST, max_length=60)],
     ) -> Answer[TrackerSearch]:
         """Look up a tracker, or a prefix of at least 8 characters, and report it as present, replaced or absent."""
-        prefix = found(read_beginning(starts), starts)
+        prefix = require_found(read_beginning(starts), starts)
         return query_cycle(
-            cycle, lambda read: found(find_tracker(read, cycle, ballot, prefix), ballot)
+            cycle, lambda read: require_found(find_tracker(read, cycle, ballot, prefix), ballot)
         )
 
     @routes.get(
@@ -228,7 +234,9 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     )
     def keys_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrusteeShare]]:
         """List the data that each trustee published in each round of key generation."""
-        return query_cycle(cycle, lambda read: found(key_generation(read, cycle, ballot), ballot))
+        return query_cycle(
+            cycle, lambda read: require_found(key_generation(read, cycle, ballot), ballot)
+        )
 
     @routes.get(f"{YEAR}/awards", summary="Đề nghị và khen thưởng / proposals and awards")
     def awards(cycle: given.Cycle) -> Answer[Awards]:
@@ -251,4 +259,4 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
 
 def _require_version(value: Any, version: int | None) -> Any:
     """Return *value*, which may be ``None`` for the latest version; raise a 404 if a requested version is missing."""
-    return value if version is None else found(value, version)
+    return value if version is None else require_found(value, version)

@@ -6,20 +6,20 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter
 
-from services.portal.api.answers import Answer
+from services.portal.api.responses import Answer
 from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
 
 if TYPE_CHECKING:
     from services.portal.documents.boxes import Boxes
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 
 
-def document_api(moments: Moments, boxes: Boxes, *, sandbox: bool) -> APIRouter:
+def document_api(moments: ReadModelProvider, boxes: Boxes, *, sandbox: bool) -> APIRouter:
     """Return the route of the draft counting minutes, under ``/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
@@ -30,8 +30,8 @@ def document_api(moments: Moments, boxes: Boxes, *, sandbox: bool) -> APIRouter:
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
         """Return the draft minutes: times, counters, quorum, figures, results and, for a secret ballot, its ballot box."""
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
-            data = found(counting_minutes(read, boxes, cycle, ballot), ballot)
+            require_found(cycle_of(read, cycle), cycle)
+            data = require_found(counting_minutes(read, boxes, cycle, ballot), ballot)
             return Answer(position=read.position, sandbox=sandbox, data=data)
 
     return routes

@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from services.archive.store import SealedLog
     from services.reporting.reading import Reading
 
-MOST: Final = 16_384
+MAX_RECEIPT_LENGTH: Final = 16_384
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class ReceiptClaim:
     """A receipt's claims: the event hash and, if stated, the position, entry hash and tracker."""
 
     hash: str
@@ -41,12 +41,12 @@ class CheckedReceipt:
     """
 
     state: str
-    claim: Claim | None = None
+    claim: ReceiptClaim | None = None
     entry: Happening | None = None
     sealed: SealedEntry | None = None
 
 
-def read_claim(text: str) -> Claim | None:
+def parse_claim(text: str) -> ReceiptClaim | None:
     """
     Parse an event hash, a JSON or signed receipt, or a signed event; return ``None`` for any other text.
 
@@ -54,18 +54,18 @@ def read_claim(text: str) -> Claim | None:
     """
     stripped = text.strip()
     if _HASH.fullmatch(stripped):
-        return Claim(stripped)
+        return ReceiptClaim(stripped)
     try:
         if stripped.startswith("{"):
             return _claim_from_json(json.loads(stripped))
-        return Claim(parse_jws(stripped.encode()).hash)
+        return ReceiptClaim(parse_jws(stripped.encode()).hash)
     except (RejectError, ValueError, RecursionError):
         return _claim_from_signed_receipt(stripped)
 
 
-def checked_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedReceipt:
+def check_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedReceipt:
     """Check the receipt in *text* against the log."""
-    claim = read_claim(text)
+    claim = parse_claim(text)
     if claim is None:
         return CheckedReceipt("unreadable")
     entry = happening(read, event=claim.hash)
@@ -79,15 +79,15 @@ def checked_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedRece
     return CheckedReceipt("differs" if moved or mismatch else state, claim, entry, sealed)
 
 
-def _claim_from_signed_receipt(text: str) -> Claim | None:
+def _claim_from_signed_receipt(text: str) -> ReceiptClaim | None:
     try:
         receipt = parse_receipt(text.encode()).receipt
     except (RejectError, ValueError):
         return None
-    return Claim(receipt.hash, receipt.position, receipt.entry_hash, receipt.tracker)
+    return ReceiptClaim(receipt.hash, receipt.position, receipt.entry_hash, receipt.tracker)
 
 
-def _claim_from_json(document: object) -> Claim | None:
+def _claim_from_json(document: object) -> ReceiptClaim | None:
     if not isinstance(document, dict):
         return None
     event_hash = document.get("hash")
@@ -95,7 +95,7 @@ def _claim_from_json(document: object) -> Claim | None:
     tracker = document.get("tracker")
     if not isinstance(event_hash, str) or not _HASH.fullmatch(event_hash):
         return None
-    return Claim(
+    return ReceiptClaim(
         event_hash,
         position if isinstance(position, int) else None,
         entry_hash if isinstance(entry_hash, str) else None,

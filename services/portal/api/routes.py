@@ -9,14 +9,14 @@ from fastapi import APIRouter, Depends, FastAPI, Query
 from fastapi.responses import PlainTextResponse, Response
 
 from services.archive.check_results import lamps, read_checks
-from services.portal.api.answers import FAULTS, Answer, Counted, Listed
 from services.portal.api.cycle_api import cycle_api
 from services.portal.api.documents import document_api
-from services.portal.api.receipts import MOST, checked_receipt
+from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
+from services.portal.api.responses import ERROR_RESPONSES, Answer, Counted, Listed
 from services.portal.api.sealed import sealed_bytes
-from services.portal.history_cache import ask
+from services.portal.history_cache import capture_as_of
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import UnknownError, found
+from services.portal.rendering.errors import NotFoundError, require_found
 from services.reporting.fingerprint import are_of_this_release
 from services.reporting.outcome import outcome
 from services.reporting.projections.cycles import cycle_of
@@ -38,11 +38,11 @@ from thidua.tlog.proofs import prove
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
     from services.portal.documents.boxes import Boxes
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
 
 
 def add_api(
-    app: FastAPI, moments: Moments, archive: SealedLog, boxes: Boxes, *, sandbox: bool
+    app: FastAPI, moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, *, sandbox: bool
 ) -> None:
     """Add the routes under ``/v1``; those that query the read models accept an ``as_of`` parameter."""
     routes = APIRouter()
@@ -52,17 +52,19 @@ def add_api(
     _add_receipt_route(routes, moments, archive, sandbox=sandbox)
     years = cycle_api(moments, sandbox=sandbox), document_api(moments, boxes, sandbox=sandbox)
     for router in (*years, routes):
-        app.include_router(router, prefix="/v1", responses=FAULTS, dependencies=[Depends(ask)])
+        app.include_router(
+            router, prefix="/v1", responses=ERROR_RESPONSES, dependencies=[Depends(capture_as_of)]
+        )
     sealed = APIRouter()
     _add_archive_routes(sealed, archive)
-    app.include_router(sealed, prefix="/v1", responses=FAULTS)
+    app.include_router(sealed, prefix="/v1", responses=ERROR_RESPONSES)
 
 
 def _envelope(read: Reading, data: Any, *, sandbox: bool) -> Answer[Any]:
     return Answer(position=read.position, sandbox=sandbox, data=data)
 
 
-def _add_registry_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
+def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
     @routes.get("/units", summary="Các đơn vị / units")
     def units() -> Answer[list[Unit]]:
         """List every unit ever registered, with its names, changes and memberships."""
@@ -73,7 +75,7 @@ def _add_registry_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) 
     def unit(code: given.Code) -> Answer[Unit]:
         """Return a unit's name history, mergers, memberships and delegates."""
         with moments.reading() as read:
-            return _envelope(read, found(unit_of(read, code), code), sandbox=sandbox)
+            return _envelope(read, require_found(unit_of(read, code), code), sandbox=sandbox)
 
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:
@@ -90,7 +92,7 @@ def _add_registry_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) 
         with moments.reading() as read:
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
-                raise UnknownError(f"{authority}/{cluster}")
+                raise NotFoundError(f"{authority}/{cluster}")
             return _envelope(
                 read, officers_through_years(read, authority, cluster), sandbox=sandbox
             )
@@ -102,8 +104,8 @@ def _add_registry_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) 
             return _envelope(read, all_keys(read), sandbox=sandbox)
 
 
-def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> None:
-    def listed(read: Reading, path: str, part: given.Slice, data: list[Any]) -> Listed[Any]:
+def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
+    def listed(read: Reading, path: str, part: given.ListQuery, data: list[Any]) -> Listed[Any]:
         has_more = len(data) == part.most and data[-1].position > 1
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
         query: dict[str, Any] = {
@@ -117,7 +119,7 @@ def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> No
         return Listed(position=read.position, sandbox=sandbox, data=data, next=next_url)
 
     @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
-    def timeline(part: given.AnyPart) -> Listed[Happening]:
+    def timeline(part: given.ListParameters) -> Listed[Happening]:
         """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
         with moments.reading() as read:
             data = happenings(
@@ -134,7 +136,7 @@ def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> No
     def entry(position: given.Position) -> Answer[Happening]:
         """Return the description of the log entry at a position."""
         with moments.reading() as read:
-            data = found(happening(read, position=position), position)
+            data = require_found(happening(read, position=position), position)
             return _envelope(read, data, sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
@@ -144,7 +146,7 @@ def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> No
             return _envelope(read, entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
-    def refused(part: given.AnyPart) -> Listed[RefusedEvent]:
+    def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
         """List refused events without their content, newest first, optionally filtered by subject."""
         with moments.reading() as read:
             data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
@@ -154,7 +156,9 @@ def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> No
     def refused_one(position: given.Position) -> Answer[RefusedEvent]:
         """Return the reason that an event was refused and what its publisher can do."""
         with moments.reading() as read:
-            return _envelope(read, found(refused_at(read, position), position), sandbox=sandbox)
+            return _envelope(
+                read, require_found(refused_at(read, position), position), sandbox=sandbox
+            )
 
     @routes.get("/parked", summary="Mục để riêng / parked entries")
     def parked() -> Answer[list[Parked]]:
@@ -163,7 +167,7 @@ def _add_log_routes(routes: APIRouter, moments: Moments, *, sandbox: bool) -> No
             return _envelope(read, parked_entries(read), sandbox=sandbox)
 
 
-def _add_outcome_routes(routes: APIRouter, moments: Moments) -> None:
+def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
     @routes.get("/outcome", summary="Kết quả của một năm thi đua / a year's outcome")
     def outcome_of(
         cycle: Annotated[str, Query(pattern=given.CYCLE, examples=["BVHTTDL/BGPB/2020"])],
@@ -171,7 +175,7 @@ def _add_outcome_routes(routes: APIRouter, moments: Moments) -> None:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
         with moments.engine() as engine:
             with reading(engine) as read:
-                found(cycle_of(read, cycle), cycle)
+                require_found(cycle_of(read, cycle), cycle)
             return outcome(engine, cycle)
 
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
@@ -184,16 +188,16 @@ def _add_outcome_routes(routes: APIRouter, moments: Moments) -> None:
 
 
 def _add_receipt_route(
-    routes: APIRouter, moments: Moments, archive: SealedLog, *, sandbox: bool
+    routes: APIRouter, moments: ReadModelProvider, archive: SealedLog, *, sandbox: bool
 ) -> None:
     @routes.get("/receipt", summary="Kiểm tra biên nhận / check a receipt")
     def receipt(
-        hash: Annotated[str, Query(min_length=1, max_length=MOST)],  # noqa: A002 - the query parameter's name
+        hash: Annotated[str, Query(min_length=1, max_length=MAX_RECEIPT_LENGTH)],  # noqa: A002 - the query parameter's name
     ) -> Answer[dict[str, Any]]:
         """Check an event hash, receipt or signed event against the log: ``recorded``, ``refused`` or ``differs``."""
         with moments.reading() as read:
-            checked = checked_receipt(read, archive, hash)
-            entry = found(checked.entry, hash[:80])
+            checked = check_receipt(read, archive, hash)
+            entry = require_found(checked.entry, hash[:80])
             result = {"state": checked.state, "position": entry.position, "hash": entry.hash}
             return _envelope(read, result, sandbox=sandbox)
 
@@ -208,13 +212,13 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
         """Return the C2SP tlog-proof that the latest checkpoint includes the entry."""
         checkpoint = archive.checkpoint()
         sealed = checkpoint is not None and position <= checkpoint.size
-        newest = found(checkpoint if sealed else None, position)
+        newest = require_found(checkpoint if sealed else None, position)
         return PlainTextResponse(prove(archive.files(newest.size), position, newest).text)
 
     @routes.get("/entries/{position}", summary="Byte của một mục / the bytes of one entry")
     def entry_bytes(position: given.Position) -> Response:
         """Return the exact bytes of an entry, which are hashed as a leaf of the Merkle tree."""
-        raw = found(sealed_bytes(archive, position), position)
+        raw = require_found(sealed_bytes(archive, position), position)
         return Response(raw, media_type="application/json")
 
     @routes.get("/checks", summary="Các lần tự kiểm / the service's own verifications")

@@ -79,7 +79,7 @@ def sealed_entry(archive: SealedLog, position: int) -> SealedEntry | None:
     )
 
 
-def qr_of(checkpoint: Checkpoint, label: str) -> Markup:
+def checkpoint_qr_code(checkpoint: Checkpoint, label: str) -> Markup:
     """Render a checkpoint (origin, size, root) as an inline SVG QR code with the accessible name *label*."""
     import segno  # noqa: PLC0415 - keeps the QR library out of startup
 

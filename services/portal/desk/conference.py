@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.secret_drafts import DRAFTED
-from services.portal.desk.secret_setup import set_ups
+from services.portal.desk.secret_drafts import ELECTION_DRAFTED
+from services.portal.desk.secret_setup import ballot_setups
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
     Ballot,
@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
     from datetime import date
 
-    from services.portal.desk.duties import Task
-    from services.portal.desk.secret_setup import SetUp
+    from services.portal.desk.secret_setup import BallotSetup
+    from services.portal.desk.tasks import Task
     from services.reporting.reading import Reading
     from thidua.deciding.registry import Registry
 
@@ -54,7 +54,7 @@ _STEPS: Final = {
     "cluster-report-submitted": "closing",
 }
 """The conference step of each event type, in agenda order. Ballot events belong to their agenda item instead."""
-_BEFORE_VOTING: Final = frozenset({"nomination-submitted", DRAFTED})
+_BEFORE_VOTING: Final = frozenset({"nomination-submitted", ELECTION_DRAFTED})
 _NEXT_YEAR: Final = "pledge"
 _FIGURES: Final = ("returned", "valid", "invalid", "marks")
 
@@ -67,7 +67,7 @@ class Nominee(NamedTuple):
     verdict: Verdict | None
 
 
-class Matter(NamedTuple):
+class AgendaItem(NamedTuple):
     """An agenda item that is put to a vote: a title or an office, with its nominees and ballots."""
 
     about: str
@@ -75,7 +75,7 @@ class Matter(NamedTuple):
     nominees: tuple[Nominee, ...]
     barred: tuple[Verdict, ...]
     ballots: tuple[BallotInFull, ...]
-    prepared: SetUp | None = None
+    prepared: BallotSetup | None = None
     """The secret ballot that is being prepared."""
 
     @property
@@ -91,7 +91,7 @@ class Matter(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Sitting:
+class ConferenceView:
     """
     A cycle's conference and everything that is decided at it.
 
@@ -104,7 +104,7 @@ class Sitting:
     members: tuple[str, ...]
     quorum: int
     ranking: int | None
-    matters: tuple[Matter, ...]
+    matters: tuple[AgendaItem, ...]
     consent: Mapping[str, list[str]]
     ahead: Pledge | None
     year: int
@@ -140,7 +140,7 @@ class Sitting:
         )
 
 
-def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> Sitting:
+def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> ConferenceView:
     """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
     year = int(cycle.rpartition("/")[2])
     conferences = conferences_of(read, cycle)
@@ -150,7 +150,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> Sitting:
     nominations = nominations_of(read, cycle)
     full = [ballot_in_full(read, cycle, item.ballot) for item in ballots_of(read, cycle)]
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
-    prepared = set_ups(read, cycle, members)
+    prepared = ballot_setups(read, cycle, members)
     matters = []
     for question in () if voting is None else voting.questions:
         about = question.about
@@ -162,7 +162,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> Sitting:
                 by.setdefault(item["nominee"], []).append(item["by"])
         verdict_by_unit = {item.unit: item for item in title_verdicts}
         matters.append(
-            Matter(
+            AgendaItem(
                 about,
                 for_year,
                 tuple(
@@ -178,7 +178,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> Sitting:
                 prepared.get(about),
             )
         )
-    return Sitting(
+    return ConferenceView(
         conferences[-1] if conferences else None,
         leading(read, cycle),
         members,
@@ -203,13 +203,15 @@ def _titles_by_consent(read: Reading, cycle: str) -> dict[str, list[str]]:
     }
 
 
-def said_at(task: Task) -> bool:
+def is_conference_task(task: Task) -> bool:
     """Return whether a task is performed at a conference."""
     data = task.offer.data
     return task.event in _STEPS or hasattr(data, "ballot") or task.event == "nomination-submitted"
 
 
-def by_step(tasks: Iterable[Task], cycle: str, view: Sitting) -> Mapping[str, list[Task]]:
+def group_by_step(
+    tasks: Iterable[Task], cycle: str, view: ConferenceView
+) -> Mapping[str, list[Task]]:
     """Group the conference's tasks by step or agenda item, in agenda order."""
     ahead = next_year(cycle, view.year + 1)
     about = {item.ballot.ballot: matter.about for matter in view.matters for item in matter.ballots}
@@ -232,7 +234,7 @@ def by_step(tasks: Iterable[Task], cycle: str, view: Sitting) -> Mapping[str, li
     return grouped
 
 
-def keyless(registry: Registry, members: Iterable[str]) -> list[str]:
+def members_without_keys(registry: Registry, members: Iterable[str]) -> list[str]:
     """Return the members without an active signing key, which can vote only on paper or by show of hands."""
     signing = {
         key.owner for key in registry.keys.values() if key.status == "active" and key.use == "sign"
@@ -240,7 +242,7 @@ def keyless(registry: Registry, members: Iterable[str]) -> list[str]:
     return [unit for unit in members if f"/units/{unit}" not in signing]
 
 
-def took_over(registry: Registry, view: Sitting, day: date) -> dict[str, str]:
+def board_successors(registry: Registry, view: ConferenceView, day: date) -> dict[str, str]:
     """Map each merged unit on the counting board to the successor that acts for it."""
     board = () if view.conference is None else view.conference.board
     successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
@@ -249,13 +251,13 @@ def took_over(registry: Registry, view: Sitting, day: date) -> dict[str, str]:
     }
 
 
-def agree(counts: Sequence[Mapping[str, Any]]) -> bool:
+def counts_agree(counts: Sequence[Mapping[str, Any]]) -> bool:
     """Return whether two counts of a ballot box have the same figures."""
     figures = [tuple(str(count[name]) for name in _FIGURES) for count in counts]
     return len(set(figures)) < len(figures)
 
 
-def meeting_of(read: Reading, subject: str) -> str | None:
+def cycle_in_conference(read: Reading, subject: str) -> str | None:
     """Return the cycle with a conference in progress: *subject*, the previous year's cycle, or ``None``."""
     if "/" not in subject:
         return None
@@ -269,7 +271,7 @@ def meeting_of(read: Reading, subject: str) -> str | None:
     return None
 
 
-def brief(names: Mapping[str, str]) -> dict[str, str]:
+def shorten_names(names: Mapping[str, str]) -> dict[str, str]:
     """Strip the leading words that all names share, so that the names fit in large type."""
     words = [name.split() for name in names.values()]
     shared = 0
@@ -280,7 +282,9 @@ def brief(names: Mapping[str, str]) -> dict[str, str]:
     return {code: " ".join(name.split()[shared:]) for code, name in names.items()}
 
 
-def next_step(tasks_by_step: Mapping[str, list[Task]], view: Sitting) -> Task | None:
+def next_required_task(
+    tasks_by_step: Mapping[str, list[Task]], view: ConferenceView
+) -> Task | None:
     """Return the next required task: one for the open ballot, or else the first in agenda order."""
     open_now = view.now.ballot.about if view.now and view.now.ballot.state == "open" else ""
     matters = (item.about for item in view.matters)

@@ -8,31 +8,31 @@ from fastapi import APIRouter, Header, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.conference import (
-    agree,
-    brief,
-    by_step,
-    keyless,
-    next_step,
+    board_successors,
+    counts_agree,
+    group_by_step,
+    members_without_keys,
+    next_required_task,
+    shorten_names,
     sitting,
-    took_over,
 )
-from services.portal.desk.names import title_of
-from services.portal.desk.visit import POLICY, ROOT, DeskPages
+from services.portal.desk.display_names import task_title
+from services.portal.desk.request_context import POLICY, ROOT, DeskPages
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
-    from services.portal.desk.duties import Task
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.desk.tasks import Task
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 
 
-def conference_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the conference page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
@@ -62,16 +62,16 @@ class _Page(DeskPages):
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
             visit = self.visit(code, read)
-            of_year = found(cycle_of(read, cycle), cycle)
+            of_year = require_found(cycle_of(read, cycle), cycle)
             authority, cluster, _ = cycle.split("/")
             registry = visit.ledger.registry(authority)
             members = registry.members(cluster, local_day(visit.now))
             view = sitting(read, cycle, members)
-            tasks_by_step = by_step(visit.tasks(visit.now), cycle, view)
-            first = next_step(tasks_by_step, view)
+            tasks_by_step = group_by_step(visit.tasks(visit.now), cycle, view)
+            first = next_required_task(tasks_by_step, view)
 
             def with_title(task: Task) -> tuple[Task, str]:
-                return task, title_of(task, visit.names(task))
+                return task, task_title(task, visit.names(task))
 
             response = self.page(
                 "conference.html",
@@ -82,10 +82,10 @@ class _Page(DeskPages):
                 code=code,
                 of_year=of_year,
                 at=view,
-                agree=agree,
-                keyless=keyless(registry, members),
-                took_over=took_over(registry, view, local_day(visit.now)),
-                brief=brief({unit: visit.speech.name(unit) for unit in members}),
+                agree=counts_agree,
+                keyless=members_without_keys(registry, members),
+                took_over=board_successors(registry, view, local_day(visit.now)),
+                brief=shorten_names({unit: visit.speech.name(unit) for unit in members}),
                 steps={
                     step: [with_title(step_task) for step_task in step_tasks]
                     for step, step_tasks in tasks_by_step.items()

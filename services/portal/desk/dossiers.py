@@ -12,13 +12,13 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.tasks import Task
     from services.reporting.projections.awards import Award
     from services.reporting.projections.dossiers import Dossier, Limit
     from services.reporting.reading import Reading
     from thidua.contracts import units as u
 
-STEPS: Final = {
+SECTION_BY_EVENT: Final = {
     "quota-set": "rules",
     "dossier-received": "unit",
     "dossier-returned": "unit",
@@ -33,7 +33,7 @@ STEPS: Final = {
 """The section of the officer's page that lists each award-related event type."""
 
 
-class Paper(NamedTuple):
+class DossierDocument(NamedTuple):
     """A document in a dossier; ``sha256`` is ``None`` while it is missing."""
 
     kind: str
@@ -41,13 +41,13 @@ class Paper(NamedTuple):
     sha256: str | None
 
 
-class File(NamedTuple):
+class ProposedUnit(NamedTuple):
     """A unit proposed for awards, with its dossier and documents."""
 
     unit: str
     awards: tuple[Award, ...]
     dossier: Dossier | None
-    papers: tuple[Paper, ...]
+    papers: tuple[DossierDocument, ...]
     unlike: tuple[str, ...] = ()
     """Documents missing here that most dossiers for the same title contain; used if the authority has no checklist."""
 
@@ -58,21 +58,21 @@ class File(NamedTuple):
         return next((limit for limit in limits if limit.done is None), None)
 
     @property
-    def lacks(self) -> tuple[Paper, ...]:
+    def lacks(self) -> tuple[DossierDocument, ...]:
         """The documents on the authority's checklist that are missing."""
         return tuple(paper for paper in self.papers if paper.sha256 is None)
 
 
-def files_of(
+def proposed_units(
     read: Reading, cycle: str, now: datetime, required: u.DossierRequirementsSet | None
-) -> tuple[File, ...]:
+) -> tuple[ProposedUnit, ...]:
     """Return a record for each unit proposed for an award, in proposal order."""
     awards: dict[str, list[Award]] = {}
     for item in awards_of(read, cycle).rows:
         awards.setdefault(item.unit, []).append(item)
     dossiers = {item.unit: item for item in dossiers_of(read, cycle, now)}
     files = [
-        File(
+        ProposedUnit(
             unit,
             tuple(unit_awards),
             dossiers.get(unit),
@@ -87,7 +87,7 @@ def files_of(
     )
 
 
-def _missing_usual_documents(file: File, files: Iterable[File]) -> tuple[str, ...]:
+def _missing_usual_documents(file: ProposedUnit, files: Iterable[ProposedUnit]) -> tuple[str, ...]:
     """Return the documents that *file* lacks but more than half of the other dossiers for its titles contain."""
     titles = {item.award for item in file.awards}
     others = [
@@ -108,21 +108,21 @@ def _missing_usual_documents(file: File, files: Iterable[File]) -> tuple[str, ..
 
 def _list_documents(
     awards: Iterable[Award], dossier: Dossier | None, required: u.DossierRequirementsSet | None
-) -> tuple[Paper, ...]:
+) -> tuple[DossierDocument, ...]:
     sent: list[dict[str, Any]] = [*dossier.documents, *dossier.added] if dossier else []
-    papers = [Paper(item["kind"], item["name"], item["sha256"]) for item in sent]
+    papers = [DossierDocument(item["kind"], item["name"], item["sha256"]) for item in sent]
     kinds = {item.kind for item in papers}
     titles = (dossier and dossier.titles) or [item.award for item in awards]
     absent = lacking(required.papers if required else (), titles, kinds)
-    missing = (Paper(item.kind, item.name_vi, None) for item in absent)
+    missing = (DossierDocument(item.kind, item.name_vi, None) for item in absent)
     return (*papers, *missing)
 
 
-def by_step(tasks: Iterable[Task], cycle: str) -> Mapping[str, list[Task]]:
+def group_by_section(tasks: Iterable[Task], cycle: str) -> Mapping[str, list[Task]]:
     """Group a cycle's tasks by section of the officer's page, and dossier tasks by unit."""
     grouped: dict[str, list[Task]] = {}
     for task in tasks:
-        step = STEPS.get(task.event) if task.offer.subject == cycle else None
+        step = SECTION_BY_EVENT.get(task.event) if task.offer.subject == cycle else None
         if step is not None:
             section = getattr(task.offer.data, "unit", step) if step == "unit" else step
             grouped.setdefault(section, []).append(task)

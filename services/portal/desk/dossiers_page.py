@@ -7,25 +7,25 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.dossiers import by_step, files_of
-from services.portal.desk.names import title_of
-from services.portal.desk.together import groups
-from services.portal.desk.visit import ROOT, DeskPages
-from services.portal.documents.dossier import MOST_BYTES, sent_by
+from services.portal.desk.batches import find_batches
+from services.portal.desk.display_names import task_title
+from services.portal.desk.dossiers import group_by_section, proposed_units
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.documents.dossier import MOST_BYTES, uploaded_files
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.file_signatures import signatures_of
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/ho-so/{authority}/{cluster}/{year}"
 
 
-def dossier_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def dossier_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the officer's dossier page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
@@ -42,12 +42,12 @@ class _Pages(DeskPages):
         """Render each unit's dossier with its available actions, followed by the council, decision and notice steps."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            of_year = found(cycle_of(read, cycle), cycle)
+            of_year = require_found(cycle_of(read, cycle), cycle)
             authority, _, year = cycle.split("/")
             open_tasks = visit.tasks(visit.now)
             steps = {
-                step: [(item, title_of(item, visit.names(item))) for item in step_tasks]
-                for step, step_tasks in by_step(open_tasks, cycle).items()
+                step: [(item, task_title(item, visit.names(item))) for item in step_tasks]
+                for step, step_tasks in group_by_section(open_tasks, cycle).items()
             }
             required = visit.ledger.registry(authority).papers.get(int(year))
             return self.page(
@@ -59,11 +59,11 @@ class _Pages(DeskPages):
                 code=code,
                 now=visit.now,
                 of_year=of_year,
-                files=files_of(read, cycle, visit.now, required),
+                files=proposed_units(read, cycle, visit.now, required),
                 required=required,
                 most_bytes=MOST_BYTES,
                 signatures=signatures_of(read, cycle),
-                sent=lambda unit: [item._asdict() for item in sent_by(read, cycle, unit)],
+                sent=lambda unit: [item._asdict() for item in uploaded_files(read, cycle, unit)],
                 listing=next(
                     (
                         item
@@ -75,7 +75,11 @@ class _Pages(DeskPages):
                 ),
                 steps=steps,
                 together=next(
-                    (item for item in groups(open_tasks) if item.name == f"award-decided.{year}"),
+                    (
+                        item
+                        for item in find_batches(open_tasks)
+                        if item.name == f"award-decided.{year}"
+                    ),
                     None,
                 ),
             )

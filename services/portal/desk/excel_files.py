@@ -20,15 +20,15 @@ if TYPE_CHECKING:
     from thidua.excel.checking import Report
 
 XLSX: Final = MEDIA["xlsx"]
-ACCEPTED: Final = ".xlsx,.xls,.ods,.csv"
+ACCEPTED_EXTENSIONS: Final = ".xlsx,.xls,.ods,.csv"
 """The file extensions that the upload field accepts."""
-FIELD: Final = "tep"
+UPLOAD_FIELD: Final = "tep"
 """The name of the form field that carries the file."""
 _MULTIPART_OVERHEAD: Final = 20_000
 """The bytes allowed for multipart boundaries and other fields, in addition to the file."""
 _UPLOAD_TIMEOUT_SECONDS: Final = 60
 _MAX_CONCURRENT_READS: Final = 2
-STATUS: Final = {SheetCode.FILE_TOO_LARGE: 413, SheetCode.FILE_NOT_XLSX: 400}
+HTTP_STATUS_BY_ERROR: Final = {SheetCode.FILE_TOO_LARGE: 413, SheetCode.FILE_NOT_XLSX: 400}
 
 
 class WorkbookReader:
@@ -47,7 +47,7 @@ class WorkbookReader:
                 SheetCode.FILE_DAMAGED, "", f"> {_UPLOAD_TIMEOUT_SECONDS} s"
             ) from None
         if raw is None:
-            raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED.replace(",", ", "))
+            raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED_EXTENSIONS.replace(",", ", "))
         async with self._busy:
             return await asyncio.to_thread(check, raw)
 
@@ -69,7 +69,7 @@ async def _read_upload(request: Request) -> bytes | None:
 
     try:
         async with Request(request.scope, receive).form(max_files=1, max_fields=4) as form:
-            upload = form.get(FIELD)
+            upload = form.get(UPLOAD_FIELD)
             if not isinstance(upload, UploadFile):
                 return None
             return await upload.read()
@@ -77,7 +77,7 @@ async def _read_upload(request: Request) -> bytes | None:
         return None
 
 
-def marked_file(report: Report) -> str | None:
+def annotated_workbook_url(report: Report) -> str | None:
     """Return a data URL of the user's workbook with errors noted beside the rows."""
     from thidua.excel.marking import marked  # noqa: PLC0415 - keeps Excel libraries out of startup
 
@@ -85,9 +85,9 @@ def marked_file(report: Report) -> str | None:
         book = marked(report)
     except WorkbookError:
         return None
-    return None if book is None else held(XLSX, book)
+    return None if book is None else data_url(XLSX, book)
 
 
-def held(media: str, content: bytes) -> str:
+def data_url(media: str, content: bytes) -> str:
     """Return a data URL that embeds *content*, because the server stores nothing."""
     return f"data:{media};base64,{base64.b64encode(content).decode()}"

@@ -5,17 +5,17 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.typed import files_to_choose, free_names, is_written
+from services.portal.desk.form_parsing import pending_files, row_has_input, unused_codes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
 
 SPARE_ROWS: Final = 3
 """The number of blank rows added to a table, so that the form works without JavaScript."""
-SHORT_LIST: Final = 7
+MAX_RADIO_OPTIONS: Final = 7
 """The maximum number of choices shown as radio buttons; longer lists use a drop-down."""
 _FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
 """The field kinds that accept free text."""
@@ -91,7 +91,7 @@ class Field:
 
 
 @dataclass(frozen=True, slots=True)
-class FormWriter:
+class FormBuilder:
     """
     A builder of form fields from field specifications and user input.
 
@@ -104,7 +104,7 @@ class FormWriter:
     names: Callable[[str], Mapping[str, str]]
     word: Callable[[str, str], str]
     heading: Callable[[str, str], str]
-    typed: Typed
+    typed: FormInput
     faults: Mapping[str, str] = field(default_factory=dict)
     idle: frozenset[str] = frozenset()
     spare: int = SPARE_ROWS
@@ -113,13 +113,13 @@ class FormWriter:
     own: Callable[[str], str] = str
     """A function that rewrites a Vietnamese label in the cluster's own terminology."""
 
-    def fields(self, shapes: Sequence[Shape], at: str = "") -> tuple[Field, ...]:
+    def fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Return the form fields for *shapes*, with names prefixed by the path *at*."""
         built = (self.field(entry, at + entry.name) for entry in shapes if entry.kind != "secret")
         # Omit a keyed table that has no keys.
         return tuple(entry for entry in built if entry.kind != "keyed" or entry.rows)
 
-    def field(self, shape: Shape, at: str) -> Field:
+    def field(self, shape: FieldSpec, at: str) -> Field:
         """Return one form field, populated with its input."""
         words = shape.words
         help_ = words.help_en if self.english else self.own(words.help_vi)
@@ -131,7 +131,7 @@ class FormWriter:
             required=shape.required,
             given=words.given or bool(words.made),
             typed=self.typed.get(at, ()),
-            named=files_to_choose(self.typed, at),
+            named=pending_files(self.typed, at),
             fault=self.faults.get(at, ""),
         )
         match shape.kind:
@@ -148,7 +148,7 @@ class FormWriter:
             case _:
                 return built
 
-    def _table(self, built: Field, shape: Shape) -> Field:
+    def _table(self, built: Field, shape: FieldSpec) -> Field:
         shown = [
             part
             for part in shape.parts
@@ -177,7 +177,7 @@ class FormWriter:
         )
         return replace(built, heads=heads, rows=tuple(rows))
 
-    def _lacks_criteria(self, at: str, key_column: Shape, places: Sequence[str]) -> bool:
+    def _lacks_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
         """Return whether a table of criteria has rows for only some criteria, as in a cross-check."""
         present = {
             " ".join(self.typed.get(f"{at}/{index}/{key_column.name}", ())) for index in places
@@ -186,21 +186,23 @@ class FormWriter:
             key_column.words.known == "criterion" and not present >= self.names("criterion").keys()
         )
 
-    def _group_as_table(self, built: Field, shape: Shape) -> Field:
+    def _group_as_table(self, built: Field, shape: FieldSpec) -> Field:
         """Render a group of identically structured subgroups as a table with one row each."""
         groups = self.fields(shape.parts, f"{built.name}/")
         heads = tuple(group.label for group in groups[0].parts)
         rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
         return replace(built, kind="keyed", heads=heads, rows=rows)
 
-    def _row_writer(self, at: str, shape: Shape, places: list[str]) -> FormWriter:
+    def _row_writer(self, at: str, shape: FieldSpec, places: list[str]) -> FormBuilder:
         """Return a builder for a table's rows in which each filled row has a code that other rows can refer to."""
         name = next((row for row in shape.parts if row.words.made and row.words.known), None)
         if name is None:
             return self
-        written = [f"{at}/{row}" for row in places if is_written(shape, f"{at}/{row}", self.typed)]
+        written = [
+            f"{at}/{row}" for row in places if row_has_input(shape, f"{at}/{row}", self.typed)
+        ]
         codes = {row: " ".join(self.typed.get(f"{row}/{name.name}", ())) for row in written}
-        free = free_names(codes.values(), name.words.made)
+        free = unused_codes(codes.values(), name.words.made)
         codes = {row: code or next(free) for row, code in codes.items()}
         lines = {
             code: " ".join(self.typed.get(f"{row}/name_vi", ())) for row, code in codes.items()
@@ -212,17 +214,17 @@ class FormWriter:
             names=lambda kind: lines if kind == name.words.known else self.names(kind),
         )
 
-    def _with_blank_rows(self, at: str, shape: Shape, places: list[str]) -> list[str]:
+    def _with_blank_rows(self, at: str, shape: FieldSpec, places: list[str]) -> list[str]:
         """Return the indexes of a table's filled rows plus blank ones; a nested table gets blank rows only on request."""
         if self.more != at:
-            while places and not is_written(shape, f"{at}/{places[-1]}", self.typed):
+            while places and not row_has_input(shape, f"{at}/{places[-1]}", self.typed):
                 places.pop()
         is_inner = any(part.isdecimal() for part in at.split("/"))
         spare = self.spare if self.more == at or not is_inner else 0
         first = max((int(place) + 1 for place in places if place.isdecimal()), default=0)
         return [*places, *(str(first + number) for number in range(spare))]
 
-    def _keyed_table(self, built: Field, shape: Shape, item: Shape) -> Field:
+    def _keyed_table(self, built: Field, shape: FieldSpec, item: FieldSpec) -> Field:
         names = dict(self.names(shape.words.known or "unit"))
         if shape.options:
             names = {code: self.word(shape.words.codes, code) for code in shape.options}
@@ -240,7 +242,7 @@ class FormWriter:
         heads = tuple(part.words.en if self.english else part.words.vi for part in parts)
         return replace(built, heads=heads, rows=rows)
 
-    def _options(self, shape: Shape, typed: tuple[str, ...]) -> tuple[Option, ...]:
+    def _options(self, shape: FieldSpec, typed: tuple[str, ...]) -> tuple[Option, ...]:
         words = shape.words
         if words.known:
             named = dict(self.names(words.known))
@@ -250,14 +252,14 @@ class FormWriter:
         named |= {code: code for code in typed if code and code not in named}
         return tuple(Option(code, name, code in typed) for code, name in named.items())
 
-    def _widget_kind(self, shape: Shape) -> str:
+    def _widget_kind(self, shape: FieldSpec) -> str:
         if shape.kind != "choice":
             return shape.kind
         known = shape.words.known
-        return "radio" if 0 < len(shape.options) <= SHORT_LIST and not known else "select"
+        return "radio" if 0 < len(shape.options) <= MAX_RADIO_OPTIONS and not known else "select"
 
 
-def _is_table(group: Shape) -> bool:
+def _is_table(group: FieldSpec) -> bool:
     """Return whether all subgroups of a group have the same fields."""
     members = {tuple(part.name for part in subgroup.parts) for subgroup in group.parts}
     return len(group.parts) > 1 and len(members) == 1 and members != {()}
@@ -270,18 +272,18 @@ def _compact_cells(cells: Iterable[Field]) -> tuple[Field, ...]:
     )
 
 
-def _row_keys(at: str, typed: Typed) -> list[str]:
+def _row_keys(at: str, typed: FormInput) -> list[str]:
     names = (name[len(at) + 1 :] for name in typed if name.startswith(f"{at}/"))
     return list(dict.fromkeys(name.partition("/")[0] for name in names))
 
 
-def chosen(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
+def selected_options(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
     """Yield the code and name of every selected option in a form."""
     for child in fields:
         yield from ((option.value, option.name) for option in child.options if option.chosen)
-        yield from chosen(child.parts)
+        yield from selected_options(child.parts)
         for _, cells in child.rows:
-            yield from chosen(cells)
+            yield from selected_options(cells)
 
 
 def labels(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:

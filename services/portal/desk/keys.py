@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
 
-from services.portal.rendering.speech import Speech
+from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant, local_day
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.desk.ledger import Ledger, LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/khoa"
@@ -36,7 +36,7 @@ class Owner(NamedTuple):
 
 
 def key_pages(
-    root: str, policy: str, moments: Moments, renderer: Renderer, live: LiveLedger
+    root: str, policy: str, moments: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
     """
     Return the routes of the key pages under *root*; include them before the catch-all routes there.
@@ -58,7 +58,7 @@ class _Pages:
 
     root: str
     policy: str
-    moments: Moments
+    moments: ReadModelProvider
     renderer: Renderer
     live: LiveLedger
     language: str
@@ -78,7 +78,7 @@ class _Pages:
                     desk=self.root,
                     log={"origin": ledger.origin, "root": ledger.root_spki},
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
-                    owners=self._owners(ledger, Speech(self.language, read)),
+                    owners=self._owners(ledger, Formatter(self.language, read)),
                 )
             response.headers["content-security-policy"] = self.policy
             response.headers["cache-control"] = "no-store"
@@ -90,7 +90,7 @@ class _Pages:
         """Return the public keys of all units and authorities, and the possible owners, as JSON for the pages' scripts."""
         ledger = self.live.newest()
         with self.moments.reading() as read:
-            speech = Speech(self.language, read)
+            speech = Formatter(self.language, read)
             owners = self._owners(ledger, speech)
             keys = [
                 {
@@ -110,7 +110,7 @@ class _Pages:
         body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
         return JSONResponse(body, headers={"cache-control": "no-store"})
 
-    def _owners(self, ledger: Ledger, speech: Speech) -> list[Owner]:
+    def _owners(self, ledger: Ledger, speech: Formatter) -> list[Owner]:
         """Return the authorities, followed by the existing units sorted by name."""
         day = local_day(ledger.now(self.clock.now()))
         registries = [ledger.registry(code) for code in ledger.authorities()]

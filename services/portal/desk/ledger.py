@@ -12,7 +12,7 @@ import structlog
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
 from services.portal.desk.earlier_years import EarlierYears
-from services.portal.rendering.faults import StillReadingError
+from services.portal.rendering.errors import LogLoadingError
 from services.reporting.projections.subject_index import subject_index
 from services.reporting.reading import NothingYetError, reading
 from services.units import queries as units
@@ -177,7 +177,7 @@ class LiveLedger:
                 self._lock.release()
         snapshot = self._snapshot
         if snapshot is None:
-            raise StillReadingError
+            raise LogLoadingError
         return snapshot
 
     def _load_in_background(self) -> None:

@@ -9,56 +9,61 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, FastAPI, Path, Query, Request, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.ahead import ahead
-from services.portal.desk.changes import BEFORE, changes
-from services.portal.desk.conference import meeting_of, said_at
+from services.portal.desk.batch_page import batch_pages
+from services.portal.desk.batches import find_batches
+from services.portal.desk.blocked_steps import blocked_steps, unregistered_members
+from services.portal.desk.chair_dashboard import last_ranking
+from services.portal.desk.chair_dashboard_page import CHAIR_EVENTS, chair_dashboard_pages
+from services.portal.desk.conference import cycle_in_conference, is_conference_task
 from services.portal.desk.conference_page import conference_pages
-from services.portal.desk.costs import costs
-from services.portal.desk.dossiers import STEPS
+from services.portal.desk.display_names import task_title
+from services.portal.desk.dossiers import SECTION_BY_EVENT
 from services.portal.desk.dossiers_page import dossier_pages
-from services.portal.desk.doubts import doubts
-from services.portal.desk.duties import Task, opened_by, tasks
-from services.portal.desk.files import desk_files
-from services.portal.desk.filling import asked_shapes, field_of_refusal, fill
-from services.portal.desk.forms import FormWriter, chosen, labels
-from services.portal.desk.keys import key_pages
-from services.portal.desk.leading import ranking_in
-from services.portal.desk.leading_page import LEADERS, leading_pages
-from services.portal.desk.names import title_of
-from services.portal.desk.opening import opened, whole
-from services.portal.desk.own_files import own_files
-from services.portal.desk.persons import persons_in
-from services.portal.desk.points import adjusted, contestable, total_of, unanswered
-from services.portal.desk.secret_drafts import (
-    DRAFTED,
-    begun,
-    closing,
-    drafting,
-    with_kept_keys,
-)
-from services.portal.desk.several_page import several_pages
-from services.portal.desk.shapes import shapes_of
-from services.portal.desk.standing import hands, standing
-from services.portal.desk.starting import started, templates_for
-from services.portal.desk.together import groups
-from services.portal.desk.typed import (
-    FieldFault,
-    Typed,
-    as_typed,
+from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD, changed_fields
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.form_parsing import (
+    FieldError,
+    FormInput,
     file_names,
-    written,
+    format_input,
+    to_form_input,
 )
-from services.portal.desk.visit import (
-    EDIT,
+from services.portal.desk.form_validation import field_of_refusal, input_shapes, validate_form
+from services.portal.desk.forms import FormBuilder, labels, selected_options
+from services.portal.desk.initial_rules import initial_rules, templates_for
+from services.portal.desk.initial_values import initial_input, with_unticked_rows
+from services.portal.desk.keys import key_pages
+from services.portal.desk.late_penalties import late_penalties
+from services.portal.desk.next_year_setup import next_year_checklist
+from services.portal.desk.personal_data import find_personal_data
+from services.portal.desk.protests import (
+    contestable_scores,
+    point_adjustments,
+    score_sheet_total,
+    unanswered_protests,
+)
+from services.portal.desk.request_context import (
+    EDIT_FIELD,
     POLICY,
     ROOT,
     SANDBOX_TIME,
     DeskPages,
-    Visit,
-    time_of,
-    typed_in,
+    DeskRequest,
+    read_form,
+    submission_time,
 )
-from services.portal.desk.waiting import unregistered, waiting
+from services.portal.desk.resubmission import previous_voters, replaced_position
+from services.portal.desk.scripts import script_routes
+from services.portal.desk.secret_drafts import (
+    ELECTION_DRAFTED,
+    default_closing_time,
+    draft_context,
+    initial_draft_input,
+    with_reused_keys,
+)
+from services.portal.desk.signing_warnings import signing_warnings
+from services.portal.desk.tasks import Task, newly_available, tasks
+from services.portal.desk.unit_files import unit_files
 from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.workbooks import rules_for
 from services.portal.documents.dossier import MOST_BYTES
@@ -70,9 +75,9 @@ from thidua.words.mending import mending
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from services.portal.desk.filling import Filled
+    from services.portal.desk.form_validation import FormResult
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
@@ -85,15 +90,17 @@ TemplateName = Annotated[str | None, Query(max_length=40)]
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
 
 
-def add_desk(app: FastAPI, moments: Moments, renderer: Renderer, live: LiveLedger) -> None:
+def add_desk(
+    app: FastAPI, moments: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> None:
     """Add the desk's pages and scripts under ``/ban-lam-viec`` and ``/en/ban-lam-viec``."""
     routes = APIRouter()
     parts = (
-        desk_files(ROOT),
+        script_routes(ROOT),
         key_pages(ROOT, POLICY, moments, renderer, live),
         conference_pages(moments, renderer, live),
-        leading_pages(moments, renderer, live),
-        several_pages(moments, renderer, live),
+        chair_dashboard_pages(moments, renderer, live),
+        batch_pages(moments, renderer, live),
         workbook_pages(moments, renderer, live),
         dossier_pages(moments, renderer, live),
         routes,
@@ -143,8 +150,8 @@ class _Pages(DeskPages):
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             open_tasks = visit.tasks(visit.now)
-            titles = {item.name: title_of(item, visit.names(item)) for item in open_tasks}
-            points = contestable(read, code, open_tasks)
+            titles = {item.name: task_title(item, visit.names(item)) for item in open_tasks}
+            points = contestable_scores(read, code, open_tasks)
             shown = {item.task.name for item in points}
             years = sorted({item.offer.subject for item in open_tasks if "/" in item.offer.subject})
             return self.page(
@@ -158,31 +165,34 @@ class _Pages(DeskPages):
                 tasks=[(item, titles[item.name]) for item in open_tasks if item.name not in shown],
                 titles=titles,
                 points=points,
-                adjusted=adjusted(read, code, points),
-                unanswered=unanswered(read, code, years),
+                adjusted=point_adjustments(read, code, points),
+                unanswered=unanswered_protests(read, code, years),
                 meetings=sorted(
                     {
                         cycle
                         for subject in {item.offer.subject for item in open_tasks}
-                        if (cycle := meeting_of(read, subject))
+                        if (cycle := cycle_in_conference(read, subject))
                     }
                 ),
                 awarding=sorted(
                     {
                         item.offer.subject
                         for item in open_tasks
-                        if item.event in STEPS and STEPS[item.event] != "rules"
+                        if item.event in SECTION_BY_EVENT
+                        and SECTION_BY_EVENT[item.event] != "rules"
                     },
                     reverse=True,
                 ),
-                led=sorted({item.offer.subject for item in open_tasks if item.event in LEADERS}),
+                led=sorted(
+                    {item.offer.subject for item in open_tasks if item.event in CHAIR_EVENTS}
+                ),
                 years=[item for item in years if visit.ledger.frame(item).opened],
-                together={item.tasks[0].event: item for item in reversed(groups(open_tasks))},
-                files=list(own_files(visit, years)),
+                together={item.tasks[0].event: item for item in reversed(find_batches(open_tasks))},
+                files=list(unit_files(visit, years)),
                 most_bytes=MOST_BYTES,
-                waiting=list(waiting(read, code, open_tasks)),
-                unregistered=unregistered(read, open_tasks),
-                ahead=ahead(visit.ledger, code, open_tasks, local_day(visit.now)),
+                waiting=list(blocked_steps(read, code, open_tasks)),
+                unregistered=unregistered_members(read, open_tasks),
+                ahead=next_year_checklist(visit.ledger, code, open_tasks, local_day(visit.now)),
                 done=happenings(read, most=_RECENT_EVENTS_SHOWN, source=visit.source),
             )
 
@@ -194,32 +204,34 @@ class _Pages(DeskPages):
             if selected is None:
                 return self._render_closed_task(visit, task)
             # A task without fields goes straight to the review page.
-            if not asked_shapes(selected):
+            if not input_shapes(selected):
                 return self._validate_and_render(visit, selected, {}, visit.now)
             template = mau if mau in templates_for(selected) else None
-            start = started(visit.ledger, selected, visit.now, template)
+            start = initial_rules(visit.ledger, selected, visit.now, template)
             if start is not None:
                 return self._render_form(visit, selected, start.typed)
-            if selected.event == DRAFTED:
+            if selected.event == ELECTION_DRAFTED:
                 open_tasks = visit.tasks(visit.now)
                 return self._render_form(
-                    visit, selected, begun(read, selected, open_tasks, visit.names(selected).units)
+                    visit,
+                    selected,
+                    initial_draft_input(read, selected, open_tasks, visit.names(selected).units),
                 )
             typed = {
-                **opened(visit.ledger, selected),
-                **closing(selected, visit.now),
-                **hands(read, selected),
+                **initial_input(visit.ledger, selected),
+                **default_closing_time(selected, visit.now),
+                **previous_voters(read, selected),
             }
             return self._render_form(visit, selected, typed)
 
     async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
         """Handle a submitted form: show it again with errors, or show the review page."""
-        typed = await typed_in(request)
+        typed = await read_form(request)
         if typed is None:
             return Response(status_code=413)
         return await asyncio.to_thread(self._handle_submission, code, task, typed)
 
-    def _handle_submission(self, code: str, name: str, typed: Typed) -> Response:
+    def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             task = self._find_task(visit, name)
@@ -227,26 +239,28 @@ class _Pages(DeskPages):
                 return self._render_closed_task(visit, name, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
             is_slip = task.event in VOTES and visit.names(task).most(task) is not None
-            typed = whole(visit.ledger, task, typed, "none" if is_slip else "")
-            typed = with_kept_keys(read, task, typed)
-            at = time_of(visit, typed)
-            if isinstance(at, FieldFault):
+            typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
+            typed = with_reused_keys(read, task, typed)
+            at = submission_time(visit, typed)
+            if isinstance(at, FieldError):
                 return self._render_form(visit, task, typed, (at,))
-            if EDIT in typed:
+            if EDIT_FIELD in typed:
                 return self._render_form(visit, task, typed)
             return self._validate_and_render(visit, task, typed, at)
 
     def _validate_and_render(
-        self, visit: Visit, task: Task, typed: Typed, at: datetime
+        self, visit: DeskRequest, task: Task, typed: FormInput, at: datetime
     ) -> Response:
-        filled = fill(visit.ledger, task, typed, at)
+        filled = validate_form(visit.ledger, task, typed, at)
         if filled.faults:
             return self._render_form(visit, task, typed, filled.faults)
         if filled.refused is not None:
             return self._render_refusal(visit, task, typed, filled)
         return self._render_review(visit, task, typed, filled, at)
 
-    def _render_refusal(self, visit: Visit, task: Task, typed: Typed, filled: Filled) -> Response:
+    def _render_refusal(
+        self, visit: DeskRequest, task: Task, typed: FormInput, filled: FormResult
+    ) -> Response:
         refused, event = filled.refused, filled.event
         if refused is None or event is None:
             return self._render_form(visit, task, typed)
@@ -258,23 +272,23 @@ class _Pages(DeskPages):
         if field_name is None:
             return self._render_form(visit, task, typed, problem=problem)
         detail = problem["detail"]
-        return self._render_form(visit, task, typed, (FieldFault(field_name, detail, detail),))
+        return self._render_form(visit, task, typed, (FieldError(field_name, detail, detail),))
 
     def _render_form(
         self,
-        visit: Visit,
+        visit: DeskRequest,
         task: Task,
-        typed: Typed,
-        faults: tuple[FieldFault, ...] = (),
+        typed: FormInput,
+        faults: tuple[FieldError, ...] = (),
         problem: dict[str, str] | None = None,
     ) -> Response:
         names = visit.names(task)
         english = visit.speech.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
-        start = started(visit.ledger, task, visit.now)
+        start = initial_rules(visit.ledger, task, visit.now)
         notes = {name: word[english] for name, word in start.notes.items()} if start else {}
-        more = typed.get(EDIT, ("",))[0]
-        writer = FormWriter(
+        more = typed.get(EDIT_FIELD, ("",))[0]
+        writer = FormBuilder(
             english=english,
             names=names.of,
             word=names.word,
@@ -286,9 +300,9 @@ class _Pages(DeskPages):
             more=more,
             own=names.own,
         )
-        fields = writer.fields(asked_shapes(task))
+        fields = writer.fields(input_shapes(task))
         field_labels = dict(labels(fields))
-        clock = typed.get(SANDBOX_TIME, (written("moment", format_instant(visit.now)),))[0]
+        clock = typed.get(SANDBOX_TIME, (format_input("moment", format_instant(visit.now)),))[0]
         response = self.page(
             "form.html",
             f"{ROOT}/{visit.code}/{task.name}",
@@ -296,20 +310,22 @@ class _Pages(DeskPages):
             visit.ledger,
             code=visit.code,
             task=task,
-            title=title_of(task, names),
+            title=task_title(task, names),
             now=visit.now,
             fields=fields,
             more=more,
-            is_again=EDIT in typed,
+            is_again=EDIT_FIELD in typed,
             faults=errors,
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
             mending=mending(task.event, english=english),
             clock=(SANDBOX_TIME, clock),
-            before=(BEFORE, typed[BEFORE][0]) if BEFORE in typed else None,
+            before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
+            if PREVIOUS_INPUT_FIELD in typed
+            else None,
             context=names.context(task),
-            replaces=standing(visit.read, task),
-            drafting=drafting(visit.read, task, typed),
+            replaces=replaced_position(visit.read, task),
+            drafting=draft_context(visit.read, task, typed),
             workbook=rules_for(visit.read, task, visit.code) is not None,
             kept=start.untouched(typed, errors) if start else (),
             kept_year=start.year if start else None,
@@ -321,29 +337,29 @@ class _Pages(DeskPages):
         return response
 
     def _render_review(
-        self, visit: Visit, task: Task, typed: Typed, filled: Filled, at: datetime
+        self, visit: DeskRequest, task: Task, typed: FormInput, filled: FormResult, at: datetime
     ) -> Response:
         event, tried = filled.event, filled.tried
         if event is None or tried is None:
             return self._render_form(visit, task, typed)
         names = visit.names(task)
-        shapes = shapes_of(type(task.offer.data))
-        writer = FormWriter(
+        shapes = field_specs(type(task.offer.data))
+        writer = FormBuilder(
             visit.speech.english,
             names.of,
             names.word,
             names.heading,
-            as_typed(shapes, event.data),
+            to_form_input(shapes, event.data),
             idle=names.idle,
             spare=0,
             own=names.own,
         )
         fields = [item for item in writer.fields(shapes) if item.name in event.data]
-        display_names = {**names.called(event.data, task.event), **dict(chosen(fields))}
+        display_names = {**names.called(event.data, task.event), **dict(selected_options(fields))}
         context = names.context(task)
         later_tasks = tasks(tried.ledger, visit.source, at)
         required = [item for item in later_tasks if item.offer.owed]
-        new_tasks = opened_by(visit.tasks(at), required)
+        new_tasks = newly_available(visit.tasks(at), required)
         envelope = {"type": event.type, "subject": event.subject, "data": event.data}
         if visit.ledger.is_sandbox:
             envelope["time"] = format_instant(at)
@@ -354,29 +370,33 @@ class _Pages(DeskPages):
             visit.ledger,
             code=visit.code,
             task=task,
-            title=title_of(task, names),
+            title=task_title(task, names),
             event=json.dumps(envelope, ensure_ascii=False),
             time=envelope.get("time"),
             fields=fields,
-            costs=costs(visit.ledger, task, later_tasks),
+            costs=late_penalties(visit.ledger, task, later_tasks),
             typed=typed,
             called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
-            persons=persons_in(fields),
-            changes=changes(asked_shapes(task), typed, fields, display_names),
+            persons=find_personal_data(fields),
+            changes=changed_fields(input_shapes(task), typed, fields, display_names),
             next=[
-                (item, title_of(item, visit.names(item)))
+                (item, task_title(item, visit.names(item)))
                 for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
             ],
-            doubts=list(doubts(event, typed, dict(labels(fields)), context, visit.speech, at)),
-            total=total_of(event.data),
-            ranking=ranking_in(tried.follows) or context.get("ranking"),
+            doubts=list(
+                signing_warnings(event, typed, dict(labels(fields)), context, visit.speech, at)
+            ),
+            total=score_sheet_total(event.data),
+            ranking=last_ranking(tried.follows) or context.get("ranking"),
             **_back_links(visit, task),
             late=task.is_late(at),
             mending=mending(task.event, english=visit.speech.english),
             **cluster_of(task),
         )
 
-    def _render_closed_task(self, visit: Visit, name: str, typed: Typed | None = None) -> Response:
+    def _render_closed_task(
+        self, visit: DeskRequest, name: str, typed: FormInput | None = None
+    ) -> Response:
         """Render a 404 page for a closed or unknown task, showing any submitted text so that it can be copied."""
         path = f"{ROOT}/{visit.code}/{name}"
         texts = [text for all_ in (typed or {}).values() for text in all_]
@@ -387,19 +407,19 @@ class _Pages(DeskPages):
         response.status_code = 404
         return response
 
-    def _find_task(self, visit: Visit, name: str) -> Task | None:
+    def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
         open_tasks = visit.tasks(visit.now)
         return next((task for task in open_tasks if task.name == name), None)
 
 
-def _back_links(visit: Visit, task: Task) -> dict[str, str | None]:
+def _back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
     """Return the cycle whose conference page or dossier page the task's form links back to."""
     subject = task.offer.subject
-    meeting = meeting_of(visit.read, subject) if said_at(task) else None
+    meeting = cycle_in_conference(visit.read, subject) if is_conference_task(task) else None
     return {
         # The conference page shows a secret ballot's progress even if no conference is convened.
-        "meeting": meeting or (subject if task.event == DRAFTED else None),
-        "awards": subject if task.event in STEPS else None,
+        "meeting": meeting or (subject if task.event == ELECTION_DRAFTED else None),
+        "awards": subject if task.event in SECTION_BY_EVENT else None,
     }
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.desk.trial import try_event
+from services.portal.desk.dry_run import try_event
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.deciding.offers import Offer
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import Ledger
 
 
-def with_plans_anew(
+def with_replanning_offers(
     ledger: Ledger, source: str, offers: Sequence[Offer], at: datetime
 ) -> Iterator[Offer]:
     """

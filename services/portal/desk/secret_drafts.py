@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final, get_args
 
-from services.portal.desk.filling import asked_shapes
-from services.portal.desk.typed import as_typed, written
+from services.portal.desk.form_parsing import format_input, to_form_input
+from services.portal.desk.form_validation import input_shapes
 from services.reporting.projections.ballot_queries import nominations_of
 from services.reporting.projections.conferences import conferences_of
 from services.reporting.projections.eligibility import eligibility
@@ -22,20 +22,20 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.tasks import Task
     from services.reporting.projections.conferences import Conference
     from services.reporting.projections.secret_queries import KeysAtHand
     from services.reporting.reading import Reading
     from thidua.deciding.offers import Offer
 
-DRAFTED: Final = s.ElectionDrafted.word()
+ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14
 _CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
 
 
-def by_matter(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
+def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     """
     Yield *offer*, or for a secret ballot draft, one copy per voting question in the rulebook.
 
@@ -66,7 +66,7 @@ def by_matter(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
 
 
 @dataclass(frozen=True, slots=True)
-class Drafting:
+class DraftContext:
     """
     Extra context for the form that drafts a secret ballot.
 
@@ -80,12 +80,12 @@ class Drafting:
     needed: str
 
 
-def drafting(read: Reading, task: Task, typed: Typed) -> Drafting | None:
+def draft_context(read: Reading, task: Task, typed: FormInput) -> DraftContext | None:
     """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
-    if task.event != DRAFTED:
+    if task.event != ELECTION_DRAFTED:
         return None
     sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
-    return Drafting(
+    return DraftContext(
         _convened_conference(read, task) if "conference" in task.offer.asked else None,
         keys_at_hand(read, task.offer.subject),
         frozenset(text for name in sources for text in typed[name]),
@@ -93,7 +93,9 @@ def drafting(read: Reading, task: Task, typed: Typed) -> Drafting | None:
     )
 
 
-def begun(read: Reading, task: Task, open_tasks: Iterable[Task], members: Iterable[str]) -> Typed:
+def initial_draft_input(
+    read: Reading, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
+) -> FormInput:
     """
     Return the initial input of a secret ballot draft.
 
@@ -123,27 +125,27 @@ def begun(read: Reading, task: Task, open_tasks: Iterable[Task], members: Iterab
     if kept is not None:
         data |= {"keys_of": kept.ballot, "trustees": kept.groups}
     data["uuid"] = draw_base58(_UUID_LENGTH, secrets.randbelow)
-    return as_typed(asked_shapes(task), data)
+    return to_form_input(input_shapes(task), data)
 
 
 _NOMINATION_FIELDS: Final = ("nominees", "for_year", "previous")
 
 
-def closing(task: Task, now: datetime) -> Typed:
+def default_closing_time(task: Task, now: datetime) -> FormInput:
     """Return the default closing time of a secret ballot held at a conference, where attendees wait for the result."""
     data = task.offer.data
     if not isinstance(data, b.BallotOpened) or data.mode != "secret" or data.conference is None:
         return {}
-    return {"closes": (written("moment", format_instant(now + _CONFERENCE_VOTING_PERIOD)),)}
+    return {"closes": (format_input("moment", format_instant(now + _CONFERENCE_VOTING_PERIOD)),)}
 
 
-def with_kept_keys(read: Reading, task: Task, typed: Typed) -> Typed:
+def with_reused_keys(read: Reading, task: Task, typed: FormInput) -> FormInput:
     """Return the submitted input, with the selected trustees replaced by those whose keys are reused."""
-    kept = keys_at_hand(read, task.offer.subject) if task.event == DRAFTED else None
+    kept = keys_at_hand(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed
     rest = {name: texts for name, texts in typed.items() if not name.startswith("trustees/")}
-    return {**rest, **as_typed(asked_shapes(task), {"trustees": kept.groups})}
+    return {**rest, **to_form_input(input_shapes(task), {"trustees": kept.groups})}
 
 
 def _convened_conference(read: Reading, task: Task) -> Conference | None:

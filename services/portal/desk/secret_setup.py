@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.secret_queries import TrusteeShare
     from services.reporting.reading import Reading
 
-Step = Literal["makes", "waits", "tries", "ready"]
+TrusteeStep = Literal["makes", "waits", "tries", "ready"]
 """A trustee's next step: generate its key, wait for the other trustees, verify and test its share, or nothing."""
 _ROUNDS: Final = ("committed", "published", "sealed", "confirmed")
 
@@ -22,10 +22,10 @@ class Trustee(NamedTuple):
 
     source: str
     office: str
-    step: Step
+    step: TrusteeStep
 
 
-class SetUp(NamedTuple):
+class BallotSetup(NamedTuple):
     """A secret ballot in preparation; ``missing`` lists unregistered members, ``least`` is the minimum turnout."""
 
     ballot: str
@@ -42,13 +42,13 @@ class SetUp(NamedTuple):
         return sum(trustee.step == "ready" for trustee in self.trustees)
 
 
-def set_ups(read: Reading, cycle: str, members: Sequence[str]) -> dict[str, SetUp]:
+def ballot_setups(read: Reading, cycle: str, members: Sequence[str]) -> dict[str, BallotSetup]:
     """Return the latest drafted but unopened secret ballot for each title or office."""
     setups = {}
     for row in sorted(elections_ahead(read, cycle), key=lambda item: item["position"]):
         shares = key_generation(read, cycle, row["ballot"]) or []
         has_keys, registered = row["fingerprint"] is not None, row["registered"]
-        setups[row["about"]] = SetUp(
+        setups[row["about"]] = BallotSetup(
             row["ballot"],
             row["about"],
             has_keys,
@@ -63,7 +63,9 @@ def set_ups(read: Reading, cycle: str, members: Sequence[str]) -> dict[str, SetU
     return setups
 
 
-def _trustee_step(share: TrusteeShare, shares: Sequence[TrusteeShare], *, has_keys: bool) -> Step:
+def _trustee_step(
+    share: TrusteeShare, shares: Sequence[TrusteeShare], *, has_keys: bool
+) -> TrusteeStep:
     if share.drilled:
         return "ready"
     if has_keys:

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import APIRouter, Path, Request, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.duties import Task
+from services.portal.desk.display_names import task_title
 from services.portal.desk.excel_files import (
-    ACCEPTED,
-    STATUS,
+    ACCEPTED_EXTENSIONS,
+    HTTP_STATUS_BY_ERROR,
     XLSX,
     WorkbookReader,
-    marked_file,
+    annotated_workbook_url,
 )
-from services.portal.desk.names import title_of
-from services.portal.desk.visit import ROOT, DeskPages, Visit
-from services.portal.desk.workbooks import brought, rules_for
+from services.portal.desk.request_context import ROOT, DeskPages, DeskRequest
+from services.portal.desk.tasks import Task
+from services.portal.desk.workbooks import match_to_tasks, rules_for
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from thidua.excel.checking import Report, check
 from thidua.excel.container import MAX_FILE
 from thidua.excel.evidence import FoundFile
@@ -29,7 +29,7 @@ from thidua.excel.faults import WorkbookError
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.reading import Reading
     from thidua.excel.rules import Rules
@@ -40,7 +40,7 @@ _MAX_ERRORS_SHOWN: Final = 200
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
 
 
-def workbook_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def workbook_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the Excel pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     reader = WorkbookReader()
@@ -56,7 +56,7 @@ def workbook_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> AP
 class _TaskContext(NamedTuple):
     """The context of an Excel page: its task, the form's rules and all open tasks, with this task first."""
 
-    visit: Visit
+    visit: DeskRequest
     task: Task
     rules: Rules
     open_tasks: tuple[Task, ...]
@@ -103,7 +103,7 @@ class _Pages(DeskPages):
             status = 422 if report.faults else 200
         except WorkbookError as error:
             report = Report((error.fault,))
-            status = STATUS.get(error.fault.code, 408)
+            status = HTTP_STATUS_BY_ERROR.get(error.fault.code, 408)
         return await asyncio.to_thread(self._render_report, code, task, report, files, status)
 
     def _rules(self, code: str, name: str) -> tuple[Rules, str | None]:
@@ -114,7 +114,7 @@ class _Pages(DeskPages):
     def _render_report(
         self, code: str, name: str, report: Report, files: _FileNameCollector, status: int
     ) -> Response:
-        marked = marked_file(report) if report.faults else None
+        marked = annotated_workbook_url(report) if report.faults else None
         with self.moments.reading() as read:
             response = self._page(
                 self._task_context(read, code, name), report, tuple(files.names), marked
@@ -132,9 +132,9 @@ class _Pages(DeskPages):
         visit, task = context.visit, context.task
 
         def title(item: Task) -> str:
-            return title_of(item, visit.names(item))
+            return task_title(item, visit.names(item))
 
-        matches = brought(report, context.open_tasks) if report else []
+        matches = match_to_tasks(report, context.open_tasks) if report else []
         return self.page(
             "workbook.html",
             f"{ROOT}/{visit.code}/{task.name}/excel",
@@ -148,7 +148,7 @@ class _Pages(DeskPages):
             shown=_MAX_ERRORS_SHOWN,
             events=[(item, title(item.task) if item.task else None) for item in matches],
             files=files,
-            accept=ACCEPTED,
+            accept=ACCEPTED_EXTENSIONS,
             most=MAX_FILE // 1_000_000,
         )
 
@@ -156,10 +156,10 @@ class _Pages(DeskPages):
         """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
         visit = self.visit(code, read)
         open_tasks = visit.tasks(visit.now)
-        task = found(
+        task = require_found(
             next((candidate for candidate in open_tasks if candidate.name == name), None), name
         )
-        rules = found(rules_for(read, task, code), name)
+        rules = require_found(rules_for(read, task, code), name)
         return _TaskContext(
             visit,
             task,

@@ -5,29 +5,29 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.desk.excel_rules import form_rules
-from services.portal.desk.filling import asked_shapes
-from services.portal.desk.typed import NAMED, as_typed
+from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, to_form_input
+from services.portal.desk.form_validation import input_shapes
 from thidua.contracts import event_of
 from thidua.excel.forms import FORMS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.portal.desk.duties import Task
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.tasks import Task
     from services.reporting.reading import Reading
     from thidua.excel.checking import Draft, Report
     from thidua.excel.forms import Form
     from thidua.excel.rules import Rules
 
 
-class FromWorkbook(NamedTuple):
+class WorkbookEvent(NamedTuple):
     """An event read from a workbook; ``task`` is ``None`` if no open task matches or an earlier row used it."""
 
     draft: Draft
     task: Task | None
-    typed: Typed
+    typed: FormInput
 
 
 def form_for(task: Task) -> Form | None:
@@ -46,23 +46,23 @@ def rules_for(read: Reading, task: Task, code: str) -> Rules | None:
     return rules.model_copy(update={"units": own})
 
 
-def brought(report: Report, tasks: Iterable[Task]) -> list[FromWorkbook]:
+def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]:
     """Match each event in a workbook to an open task."""
     unmatched = list(tasks)
     matches = []
     for draft in report.drafts:
         task = next((candidate for candidate in unmatched if _matches_task(draft, candidate)), None)
-        typed: Typed = {}
+        typed: FormInput = {}
         if task is not None:
             unmatched.remove(task)
             data = draft.data.model_dump(mode="json", exclude_none=True)
-            shapes = asked_shapes(task)
-            typed = {**as_typed(shapes, data), **_pending_files(shapes, draft)}
-        matches.append(FromWorkbook(draft, task, typed))
+            shapes = input_shapes(task)
+            typed = {**to_form_input(shapes, data), **_pending_files(shapes, draft)}
+        matches.append(WorkbookEvent(draft, task, typed))
     return matches
 
 
-def _pending_files(shapes: Iterable[Shape], draft: Draft) -> Typed:
+def _pending_files(shapes: Iterable[FieldSpec], draft: Draft) -> FormInput:
     """Return the file names listed in a workbook, keyed by the form field to attach them to."""
     named: dict[str, tuple[str, ...]] = {}
     for shape in shapes:
@@ -75,7 +75,7 @@ def _pending_files(shapes: Iterable[Shape], draft: Draft) -> Typed:
             else:
                 continue
             if names:
-                named[NAMED + at] = (*named.get(NAMED + at, ()), *names)
+                named[PENDING_FILE_PREFIX + at] = (*named.get(PENDING_FILE_PREFIX + at, ()), *names)
     return named
 
 

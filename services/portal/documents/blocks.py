@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from datetime import datetime
 
-FEW: Final = "…" * 2
+SHORT_BLANK: Final = "…" * 2
 """A short blank for a number or a date."""
 DOTS: Final = "…" * 10
 """A long blank to be filled in by hand."""
@@ -27,13 +27,13 @@ def _punctuate(texts: Iterable[str]) -> tuple[str, ...]:
     )
 
 
-def dated(place: str | None) -> str:
+def place_and_date(place: str | None) -> str:
     """Return the place-and-date line of a document, with blanks for the signing date."""
-    return f"{place or FEW * 3}, ngày {FEW} tháng {FEW} năm {FEW}"
+    return f"{place or SHORT_BLANK * 3}, ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
 
 
 @dataclass(frozen=True, slots=True)
-class Head:
+class Letterhead:
     """
     A letterhead: parent body, issuer and number on the left; state name, motto, place and date on the right.
 
@@ -45,7 +45,7 @@ class Head:
     issuer: str
     number: str
     about: str | None = None
-    place: str = dated(None)
+    place: str = place_and_date(None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +66,7 @@ class Title:
 
 
 @dataclass(frozen=True, slots=True)
-class To:
+class Addressees:
     """The addressees of a letter, report or submission."""
 
     shape: ClassVar[str] = "to"
@@ -81,7 +81,7 @@ class To:
 
 
 @dataclass(frozen=True, slots=True)
-class Bases:
+class LegalBases:
     """A document's legal bases, each without the leading “Căn cứ” (pursuant to)."""
 
     shape: ClassVar[str] = "bases"
@@ -124,7 +124,7 @@ class Items:
 
 
 @dataclass(frozen=True, slots=True)
-class Signs:
+class CodeList:
     """A label followed by long strings such as hashes, set in small type and broken wherever necessary."""
 
     shape: ClassVar[str] = "signs"
@@ -187,11 +187,22 @@ class Annex:
     @property
     def reference(self) -> str:
         """The line that refers to the main document."""
-        return f"(Kèm theo {self.of} số {FEW} ngày {FEW} tháng {FEW} năm {FEW})"
+        return f"(Kèm theo {self.of} số {SHORT_BLANK} ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK})"
 
 
 Block: TypeAlias = (
-    Head | Notice | Title | To | Bases | Heading | Line | Items | Signs | Table | Signatures | Annex
+    Letterhead
+    | Notice
+    | Title
+    | Addressees
+    | LegalBases
+    | Heading
+    | Line
+    | Items
+    | CodeList
+    | Table
+    | Signatures
+    | Annex
 )
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.documents.blocks import Column, Heading, Items, Line, Paper, Table, Title
 from services.portal.documents.files import File, files_of
-from services.portal.documents.packing import packed
+from services.portal.documents.packing import reproducible_zip
 from services.portal.documents.papers import KINDS
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.dossiers import dossiers_of
@@ -58,10 +58,10 @@ class Dossier:
         """Return the ZIP archive; *contents* are the attached files' bytes in order, and may be omitted."""
         files = [(item.name, item.content) for item in self.files]
         sent = zip((item.name for item in self.attached), contents, strict=False)
-        return packed([*files, *sent])
+        return reproducible_zip([*files, *sent])
 
 
-def sent_by(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]:
+def uploaded_files(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]:
     """Return the files uploaded with a unit's dossier, with later additions last."""
     dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
     documents = [*dossier.documents, *dossier.added] if dossier else []
@@ -76,7 +76,7 @@ def sent_by(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]:
     return tuple(attached)
 
 
-def missing_of(read: Reading, cycle: str, unit: str) -> tuple[str, ...] | None:
+def missing_documents(read: Reading, cycle: str, unit: str) -> tuple[str, ...] | None:
     """Return the names of the documents missing from a unit's dossier, or ``None`` if the authority has no checklist."""
     required = required_papers(read, cycle)
     if required is None:
@@ -113,7 +113,7 @@ def dossier_of(
     drafts = [*_drafts(read, boxes, cycle, footing, _UNIT_DOCUMENTS, unit), *common]
     from services.portal.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
-    attached, missing = sent_by(read, cycle, unit), missing_of(read, cycle, unit)
+    attached, missing = uploaded_files(read, cycle, unit), missing_documents(read, cycle, unit)
     papers = [file for _, file in drafts]
     hashes = [(item.name, sha256(item.content).hexdigest()) for item in papers]
     labelled_hashes = [

@@ -31,12 +31,12 @@ class File:
     content: bytes
 
 
-def endings(kind: Kind) -> tuple[str, ...]:
+def file_extensions(kind: Kind) -> tuple[str, ...]:
     """Return the file extensions in which a kind of document is available."""
     return tuple(MEDIA) if kind.is_list else ("docx",)
 
 
-def file_of(
+def render_file(
     paper: Paper, kind: Kind, cycle: str, about: str, footing: Footing, ending: str
 ) -> File:
     """Render a document as a file, named after its kind, subject and log position."""
@@ -62,5 +62,5 @@ def files_of(
         for about in abouts if code in (None, kind.code) else ():
             paper = paper_of(read, boxes, kind, cycle, about) if only in (None, about) else None
             if paper is not None:
-                for ending in endings(kind):
-                    yield file_of(paper, kind, cycle, about, footing, ending)
+                for ending in file_extensions(kind):
+                    yield render_file(paper, kind, cycle, about, footing, ending)

@@ -14,7 +14,7 @@ _ZIP_EPOCH: Final = (1980, 1, 1, 0, 0, 0)
 """The timestamp of every archive member, which is the earliest that ZIP supports."""
 
 
-def clean(text: str) -> str:
+def xml_safe(text: str) -> str:
     """
     Return *text* on one line, with characters that XML forbids replaced by U+FFFD.
 
@@ -30,7 +30,7 @@ def clean(text: str) -> str:
     )
 
 
-def packed(members: Iterable[tuple[str, bytes]]) -> bytes:
+def reproducible_zip(members: Iterable[tuple[str, bytes]]) -> bytes:
     """
     Return a reproducible ZIP archive of *members*, given as name and content.
 
@@ -45,7 +45,7 @@ def packed(members: Iterable[tuple[str, bytes]]) -> bytes:
     return buffer.getvalue()
 
 
-def timeless(content: bytes) -> bytes:
+def strip_timestamps(content: bytes) -> bytes:
     """Repack an office file with fixed timestamps, so that its bytes are reproducible."""
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        return packed((name, archive.read(name)) for name in archive.namelist())
+        return reproducible_zip((name, archive.read(name)) for name in archive.namelist())

@@ -11,8 +11,8 @@ from docx.enum.text import WD_ALIGN_PARAGRAPH, WD_LINE_SPACING
 from docx.shared import Length, Mm, Pt, RGBColor
 
 from services.portal.documents import blocks as a
-from services.portal.documents.packing import clean, timeless
-from services.portal.documents.sheet import WIDTH, blank, element
+from services.portal.documents.packing import strip_timestamps, xml_safe
+from services.portal.documents.word_template import WIDTH, blank_document, element
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -42,9 +42,9 @@ class _WordWriter:
     """A writer that appends a document's blocks to a Word file."""
 
     def __init__(self, paper: a.Paper, footing: Footing) -> None:
-        self._word: Word = Document(io.BytesIO(blank()))
+        self._word: Word = Document(io.BytesIO(blank_document()))
         about = self._word.core_properties
-        about.title, about.created, about.modified = clean(paper.title), paper.made, paper.made
+        about.title, about.created, about.modified = xml_safe(paper.title), paper.made, paper.made
         self._add_header_and_footer(
             self._word.sections[0], footing.lines(paper.source), footing.mark
         )
@@ -52,27 +52,27 @@ class _WordWriter:
     def draw(self, block: a.Block) -> None:
         """Append *block* to the document."""
         match block:
-            case a.Head():
+            case a.Letterhead():
                 self._head(block)
             case a.Notice(text):
                 _add_run(self._word.add_paragraph(), text, size=11, italic=True, red=True)
             case a.Title(kind, subject):
-                self._word.add_paragraph(clean(kind), "Title")
-                self._word.add_paragraph(clean(subject), "Subtitle")
+                self._word.add_paragraph(xml_safe(kind), "Title")
+                self._word.add_paragraph(xml_safe(subject), "Subtitle")
                 _make_rule(self._word.add_paragraph(), Mm(55))
-            case a.To():
+            case a.Addressees():
                 for line in block.lines:
                     _add_run(self._word.add_paragraph(), line)
                 self._add_gap()
-            case a.Bases() | a.Items():
+            case a.LegalBases() | a.Items():
                 for line in block.lines:
-                    self._line(line).runs[0].italic = isinstance(block, a.Bases) or None
+                    self._line(line).runs[0].italic = isinstance(block, a.LegalBases) or None
             case a.Heading(text, centred):
-                heading = self._word.add_paragraph(clean(text), "Heading 1")
+                heading = self._word.add_paragraph(xml_safe(text), "Heading 1")
                 heading.alignment = _CENTRE if centred else _LEFT
             case a.Line(text):
                 self._line(text)
-            case a.Signs():
+            case a.CodeList():
                 self._add_codes(block)
             case a.Table():
                 self._add_data_table(block)
@@ -80,12 +80,12 @@ class _WordWriter:
                 self._signatures(places, recipients)
             case a.Annex(title, about):
                 self._word.add_paragraph(
-                    clean(title), "Title"
+                    xml_safe(title), "Title"
                 ).paragraph_format.page_break_before = True
-                self._word.add_paragraph(clean(about), "Subtitle")
+                self._word.add_paragraph(xml_safe(about), "Subtitle")
                 _add_run(self._word.add_paragraph(), block.reference, italic=True)
 
-    def _head(self, head: a.Head) -> None:
+    def _head(self, head: a.Letterhead) -> None:
         # The number and date get their own row, so that they stay level however long the issuer's name is.
         (left, right), (number, day) = (
             row.cells for row in self._table(2, _LETTERHEAD_WIDTHS).rows
@@ -106,7 +106,7 @@ class _WordWriter:
         self._add_gap()
 
     def _line(self, text: str) -> Paragraph:
-        line = self._word.add_paragraph(clean(text), "Body Text")
+        line = self._word.add_paragraph(xml_safe(text), "Body Text")
         if text.endswith(":"):
             line.paragraph_format.keep_with_next = True
         if a.DOTS in text:
@@ -114,18 +114,18 @@ class _WordWriter:
             line.alignment = _LEFT
         return line
 
-    def _add_codes(self, signs: a.Signs) -> None:
+    def _add_codes(self, signs: a.CodeList) -> None:
         is_single = len(signs.texts) == 1
         line = self._line(signs.label + (" " if is_single else ""))
         for text in signs.texts:
             line = line if is_single else self._line("- ")
             line.alignment = _LEFT
-            line.add_run(clean(text)).font.size = Pt(11)
+            line.add_run(xml_safe(text)).font.size = Pt(11)
 
     def _add_data_table(self, table: a.Table) -> None:
         above: Any = self._word.paragraphs[-1].style
         if above.name != "Heading 1":
-            self._word.add_paragraph(clean(table.caption), "Caption")
+            self._word.add_paragraph(xml_safe(table.caption), "Caption")
         widths = [Mm(each.width) for each in table.columns]
         grid: Any = self._table(1, widths, "Table Grid")
         for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):
@@ -167,7 +167,7 @@ class _WordWriter:
         """Return the finished ``.docx`` file."""
         buffer = io.BytesIO()
         self._word.save(buffer)
-        return timeless(buffer.getvalue())
+        return strip_timestamps(buffer.getvalue())
 
     def _table(self, rows: int, widths: Sequence[int], style: str | None = None) -> Table:
         grid: Table = self._word.add_table(rows, len(widths), style)
@@ -204,7 +204,7 @@ def _add_run(
     red: bool = False,
 ) -> None:
     """Add a formatted run to a paragraph with no space after it, centred unless *left* is set."""
-    run = line.add_run(clean(text))
+    run = line.add_run(xml_safe(text))
     run.font.size, run.bold, run.italic = Pt(size), bold or None, italic or None
     if red:
         run.font.color.rgb = _RED

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import xlsxwriter
 
 from services.portal.documents import blocks as a
-from services.portal.documents.packing import clean, timeless
+from services.portal.documents.packing import strip_timestamps, xml_safe
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -40,7 +40,7 @@ def to_workbook(paper: a.Paper, footing: Footing) -> bytes:
     book = xlsxwriter.Workbook(buffer, {"in_memory": True})
     # Drop the time zone, because the library writes every timestamp as if it were UTC.
     created = paper.made.replace(tzinfo=None)
-    book.set_properties({"title": clean(paper.title), "created": created})
+    book.set_properties({"title": xml_safe(paper.title), "created": created})
     with_table = None
     for number, blocks in enumerate(_split_into_sheets(paper.blocks), 1):
         sheet = _SheetWriter(book, f"Trang {number}", blocks, footing.mark)
@@ -52,7 +52,7 @@ def to_workbook(paper: a.Paper, footing: Footing) -> bytes:
     if with_table:
         with_table.open_first()
     book.close()
-    return timeless(buffer.getvalue())
+    return strip_timestamps(buffer.getvalue())
 
 
 def _split_into_sheets(blocks: Iterable[a.Block]) -> Iterator[list[a.Block]]:
@@ -89,7 +89,7 @@ class _SheetWriter:
     def draw(self, block: a.Block) -> None:
         """Append *block* to the sheet."""
         match block:
-            case a.Head():
+            case a.Letterhead():
                 self._head(block)
             case a.Notice(text):
                 self._text(text, font_size=11, italic=True, font_color=_RED, align="center")
@@ -102,9 +102,9 @@ class _SheetWriter:
                     align="center",
                 )
                 self._end_row(_GAP)
-            case a.To():
+            case a.Addressees():
                 self._lines(block.lines, align="center")
-            case a.Bases():
+            case a.LegalBases():
                 self._lines(block.lines, italic=True)
             case a.Heading(text, centred):
                 self._text(text, bold=True, align="center" if centred else "left")
@@ -112,7 +112,7 @@ class _SheetWriter:
                 self._text(text)
             case a.Items():
                 self._lines(block.lines)
-            case a.Signs(label, texts):
+            case a.CodeList(label, texts):
                 self._lines((label, *texts))
             case a.Table():
                 self._table(block)
@@ -138,7 +138,7 @@ class _SheetWriter:
         """Show this sheet when the file is opened."""
         self._sheet.activate()
 
-    def _head(self, head: a.Head) -> None:
+    def _head(self, head: a.Letterhead) -> None:
         plain: dict[str, Any] = {"font_size": 12}
         bold: dict[str, Any] = {"font_size": 12, "bold": True}
         left = [
@@ -178,7 +178,7 @@ class _SheetWriter:
         last = len(self._widths) - 1
         for pair in zip_longest(left, right):
             heights = [
-                self._write_merged(clean(item[0]), first, end, align="center", **item[1])
+                self._write_merged(xml_safe(item[0]), first, end, align="center", **item[1])
                 for item, first, end in zip(pair, (0, split), (split - 1, last), strict=True)
                 if item is not None
             ]
@@ -199,13 +199,13 @@ class _SheetWriter:
         self._text(table.caption, bold=True, align="center")
         head = self._format(border=1, bold=True, font_size=12, align="center")
         for index, column in enumerate(table.columns):
-            self._sheet.write_string(self._row, index, clean(column.heading), head)
+            self._sheet.write_string(self._row, index, xml_safe(column.heading), head)
         self._heading = self._row
         # Bold text is wider, so measure it one size larger.
         self._end_row(max(_height(item.heading, item.width, 13) for item in table.columns))
         for row in table.rows:
             for index, (column, text) in enumerate(zip(table.columns, row, strict=True)):
-                self._cell(index, clean(text), figures=column.figures)
+                self._cell(index, xml_safe(text), figures=column.figures)
             heights = (
                 _height(text, width, 12) for text, width in zip(row, self._widths, strict=True)
             )
@@ -227,7 +227,7 @@ class _SheetWriter:
 
     def _text(self, text: str, **cell_format: Any) -> None:
         """Write a paragraph across all columns."""
-        self._end_row(self._write_merged(clean(text), 0, len(self._widths) - 1, **cell_format))
+        self._end_row(self._write_merged(xml_safe(text), 0, len(self._widths) - 1, **cell_format))
 
     def _write_merged(
         self, text: str, first: int, last: int, height: int = 0, **cell_format: Any

@@ -8,13 +8,13 @@ from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import lamps, read_checks
-from services.portal.api.receipts import MOST, checked_receipt
-from services.portal.api.sealed import qr_of, sealed_entry
-from services.portal.pages.said import said
+from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
+from services.portal.api.sealed import checkpoint_qr_code, sealed_entry
+from services.portal.pages.event_fields import describe_event
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
-from services.portal.rendering.speech import Speech
 from services.reporting.fingerprint import Figures, are_of_this_release
 from services.reporting.projections import ALL
 from services.reporting.projections.parked import parked_entries
@@ -23,7 +23,7 @@ from services.reporting.projections.timeline import entries_by_outcome, happenin
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 LONG_LOG: Final = 20_000
@@ -31,7 +31,7 @@ LONG_LOG: Final = 20_000
 
 
 def audit_pages(
-    moments: Moments, archive: SealedLog, renderer: Renderer, language: str
+    moments: ReadModelProvider, archive: SealedLog, renderer: Renderer, language: str
 ) -> APIRouter:
     """Return the routes of the audit pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
@@ -39,14 +39,14 @@ def audit_pages(
     @routes.get("/su-kien/{position}")
     def entry(position: given.Position) -> HTMLResponse:
         with moments.reading() as read:
-            record = found(happening(read, position=position), position)
+            record = require_found(happening(read, position=position), position)
             proven = sealed_entry(archive, position)
             payload = proven.payload if proven and record.outcome == "recorded" else None
             context: dict[str, Any] = {
                 "entry": record,
                 "refusal": refused_at(read, position),
                 "proven": proven,
-                "said": said(payload, Speech(language, read, record.subject)),
+                "said": describe_event(payload, Formatter(language, read, record.subject)),
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
@@ -70,7 +70,7 @@ def audit_pages(
                 called={model.name: (model.vi, model.en) for model in ALL},
                 gate=archive.gate(),
                 checkpoint=checkpoint,
-                qr=qr_of(checkpoint, label) if checkpoint else None,
+                qr=checkpoint_qr_code(checkpoint, label) if checkpoint else None,
                 checks=checks,
                 lamps=lamps(checks[0] if checks else None),
                 counted=entries_by_outcome(read),
@@ -79,10 +79,10 @@ def audit_pages(
 
     @routes.get("/bien-nhan")
     def receipt(
-        hash: Annotated[str, Query(max_length=MOST)] = "",  # noqa: A002 - the query parameter's name
+        hash: Annotated[str, Query(max_length=MAX_RECEIPT_LENGTH)] = "",  # noqa: A002 - the query parameter's name
     ) -> HTMLResponse:
         with moments.reading() as read:
-            checked = checked_receipt(read, archive, hash) if hash.strip() else None
+            checked = check_receipt(read, archive, hash) if hash.strip() else None
             return renderer.page(
                 "receipt.html", language, "/bien-nhan", read, given=hash, checked=checked
             )

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.documents.dossier import missing_of
+from services.portal.documents.dossier import missing_documents
 from services.portal.pages.bars import Figure, bars
-from services.portal.pages.year_line import year_line
+from services.portal.pages.cycle_stages import cycle_stages
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
     from typing import Any, TypeAlias
 
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.projections.dossiers import Dossier
 
@@ -59,7 +59,7 @@ RECENT_EVENTS_SHOWN = 10
 _MAX_QUERY_LENGTH: Final = 200
 
 
-def cycle_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the cycle pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -71,7 +71,7 @@ def cycle_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
         load_context: Callable[[Reading], dict[str, Any]],
     ) -> HTMLResponse:
         with moments.reading() as read:
-            of_year = found(cycle_of(read, cycle), cycle)
+            of_year = require_found(cycle_of(read, cycle), cycle)
             return renderer.page(
                 template,
                 language,
@@ -101,7 +101,7 @@ def _missing_documents(
     for dossier in dossiers:
         if dossier.state == "returned":
             missing[dossier.unit] = list(dossier.missing)
-        elif not dossier.appraised and (absent := missing_of(read, cycle, dossier.unit)):
+        elif not dossier.appraised and (absent := missing_documents(read, cycle, dossier.unit)):
             missing[dossier.unit] = list(absent)
     return missing
 
@@ -116,7 +116,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "board": of_units,
                 "steps": STEPS,
                 "milestones": passed,
-                "line": year_line(of_units, passed, closed=bool(year and year.closed)),
+                "line": cycle_stages(of_units, passed, closed=bool(year and year.closed)),
                 "ballots": ballots_of(read, cycle),
                 "awards": awards_of(read, cycle).rows,
                 "officers": officers_of(read, cycle),
@@ -132,7 +132,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
         def ask(read: Reading) -> dict[str, Any]:
             found_ranking = ranking(read, cycle, version)
             if version is not None:
-                found(found_ranking, version)
+                require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
             lines = found_ranking.rows if found_ranking else []
             return {
@@ -150,7 +150,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
     @routes.get(f"{YEAR}/don-vi/{{code}}")
     def unit_page(cycle: given.Cycle, code: given.Code) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
-            found(unit_of(read, code), code)
+            require_found(unit_of(read, code), code)
             ranked = ranking(read, cycle)
             lines = ranked.rows if ranked else []
             rules = rulebook(read, cycle)
@@ -199,7 +199,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
 
     @routes.get(f"{YEAR}/dien-hinh")
     def examples_page(
-        cycle: given.Cycle, field: given.Words = None, place: given.Words = None
+        cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
             every = examples_of(read, cycle)
@@ -244,7 +244,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
         ma: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "",
     ) -> HTMLResponse:
         def ask(read: Reading) -> dict[str, Any]:
-            full = found(ballot_in_full(read, cycle, ballot), ballot)
+            full = require_found(ballot_in_full(read, cycle, ballot), ballot)
             prefix = read_beginning(ma)
             search = find_tracker(read, cycle, ballot, prefix) if prefix else None
             item = full.ballot

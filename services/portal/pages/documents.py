@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path
 from fastapi.responses import HTMLResponse, Response
 
-from services.portal.api.sealed import qr_of
-from services.portal.documents.dossier import dossier_of, missing_of
-from services.portal.documents.files import MEDIA, endings, file_of
+from services.portal.api.sealed import checkpoint_qr_code
+from services.portal.documents.dossier import dossier_of, missing_documents
+from services.portal.documents.files import MEDIA, file_extensions, render_file
 from services.portal.documents.footing import footing
 from services.portal.documents.papers import KINDS, paper_of, papers_of
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.file_signatures import signatures_of
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from services.archive.store import SealedLog
     from services.portal.documents.boxes import Boxes
     from services.portal.documents.footing import Footing
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
@@ -35,7 +35,7 @@ About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
 
 
 def document_pages(
-    moments: Moments, archive: SealedLog, boxes: Boxes, renderer: Renderer, language: str
+    moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, renderer: Renderer, language: str
 ) -> APIRouter:
     """Return the routes of the draft pages in ``vi`` or ``en``; the document itself is always in Vietnamese."""
     routes = APIRouter()
@@ -44,8 +44,10 @@ def document_pages(
     def render(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
         checkpoint = archive.checkpoint()
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
-            paper = found(paper_of(read, boxes, KINDS[kind], cycle, about), f"{kind}/{about}")
+            require_found(cycle_of(read, cycle), cycle)
+            paper = require_found(
+                paper_of(read, boxes, KINDS[kind], cycle, about), f"{kind}/{about}"
+            )
             return renderer.page(
                 "paper.html",
                 language,
@@ -54,17 +56,17 @@ def document_pages(
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}/ballots/{about}/minutes" if kind == _COUNTING else None,
                 kind=KINDS[kind],
-                endings=endings(KINDS[kind]),
+                endings=file_extensions(KINDS[kind]),
                 about=about,
                 paper=paper,
                 under=_build_footer(archive, read.position, sandbox=renderer.sandbox),
-                qr=qr_of(checkpoint, label) if checkpoint else None,
+                qr=checkpoint_qr_code(checkpoint, label) if checkpoint else None,
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban")
     def papers(cycle: given.Cycle) -> HTMLResponse:
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
+            require_found(cycle_of(read, cycle), cycle)
             proposed = dict.fromkeys(award.unit for award in awards_of(read, cycle).rows)
             return renderer.page(
                 "papers.html",
@@ -75,7 +77,7 @@ def document_pages(
                 papers=list(papers_of(read, boxes, cycle)),
                 signed=signed_papers_of(read, cycle),
                 signatures=signatures_of(read, cycle),
-                dossiers={unit: missing_of(read, cycle, unit) for unit in proposed},
+                dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
             )
 
     @routes.get(_PAPER)
@@ -90,7 +92,7 @@ def document_pages(
 
 
 def document_files(
-    moments: Moments, archive: SealedLog, boxes: Boxes, *, sandbox: bool
+    moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, *, sandbox: bool
 ) -> APIRouter:
     """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
@@ -99,11 +101,11 @@ def document_files(
     def paper(cycle: given.Cycle, kind: Paper, about: About, ending: Ending) -> Response:
         document_kind, name = KINDS[kind], f"{kind}/{about}"
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
-            document = found(paper_of(read, boxes, document_kind, cycle, about), name)
+            require_found(cycle_of(read, cycle), cycle)
+            document = require_found(paper_of(read, boxes, document_kind, cycle, about), name)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
-        found(ending in endings(document_kind) or None, f"{name}.{ending}")
-        file = file_of(document, document_kind, cycle, about, footer, ending)
+        require_found(ending in file_extensions(document_kind) or None, f"{name}.{ending}")
+        file = render_file(document, document_kind, cycle, about, footer, ending)
         return Response(
             file.content,
             media_type=MEDIA[ending],
@@ -118,9 +120,9 @@ def document_files(
     def dossier(cycle: given.Cycle, code: given.Code) -> Response:
         """Return the public part of a dossier; the desk adds the unit's uploads for users whose key permits it."""
         with moments.reading() as read:
-            found(cycle_of(read, cycle), cycle)
+            require_found(cycle_of(read, cycle), cycle)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
-            document = found(dossier_of(read, boxes, cycle, code, footer), code)
+            document = require_found(dossier_of(read, boxes, cycle, code, footer), code)
         headers = {"content-disposition": f'attachment; filename="{document.name}"'}
         return Response(document.archive(), media_type="application/zip", headers=headers)
 

@@ -11,15 +11,15 @@ from fastapi import APIRouter, Request, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.excel_files import (
-    ACCEPTED,
-    STATUS,
+    ACCEPTED_EXTENSIONS,
+    HTTP_STATUS_BY_ERROR,
     XLSX,
     WorkbookReader,
-    held,
-    marked_file,
+    annotated_workbook_url,
+    data_url,
 )
 from services.portal.desk.excel_rules import form_rules
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import all_cycles
 from thidua.excel.checking import Report, check
 from thidua.excel.container import MAX_FILE
@@ -28,7 +28,7 @@ from thidua.excel.forms import FORMS, form_of
 from thidua.excel.rules import KINDS, Kind, Rules
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/nop-excel"
@@ -36,7 +36,7 @@ _MAX_ERRORS_SHOWN: Final = 200
 NO_DOWNLOADS: Final[dict[str, str | None]] = {"marked": None, "events": None}
 
 
-def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the upload page and its template downloads for one language."""
     routes = APIRouter()
     reader = WorkbookReader()
@@ -55,7 +55,7 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
                 read,
                 offered=offered,
                 most=MAX_FILE // 1_000_000,
-                accept=ACCEPTED,
+                accept=ACCEPTED_EXTENSIONS,
                 **{"report": None, "files": NO_DOWNLOADS, "shown": _MAX_ERRORS_SHOWN, **given},
             )
         response.status_code = status
@@ -75,7 +75,7 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
             report = await reader.read(request, partial(check, known=known))
         except WorkbookError as error:
             report = Report((error.fault,))
-            return page(STATUS.get(error.fault.code, 408), report=report)
+            return page(HTTP_STATUS_BY_ERROR.get(error.fault.code, 408), report=report)
         files = await asyncio.to_thread(_download_urls, report)
         return page(422 if report.faults else 200, report=report, files=files)
 
@@ -83,13 +83,13 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
     def form(kind: str, authority: str, cluster: str, year: str) -> Response:
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        item = found(form_of(kind), kind)
+        item = require_found(form_of(kind), kind)
         with moments.reading() as read:
             cycle = f"{authority}/{cluster}/{year}"
             rules = form_rules(read, item.kind, cycle)
         name = f"{item.kind}-{cluster}-{year}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
-        return Response(template(found(rules, cycle)), media_type=XLSX, headers=headers)
+        return Response(template(require_found(rules, cycle)), media_type=XLSX, headers=headers)
 
     return routes
 
@@ -97,7 +97,7 @@ def excel_pages(moments: Moments, renderer: Renderer, language: str) -> APIRoute
 def _download_urls(report: Report) -> dict[str, str | None]:
     """Return the download URL of either the annotated workbook or the events to sign."""
     if report.faults:
-        return {**NO_DOWNLOADS, "marked": marked_file(report)}
+        return {**NO_DOWNLOADS, "marked": annotated_workbook_url(report)}
     events = report.events()
     content = json.dumps(events[0] if len(events) == 1 else events, ensure_ascii=False, indent=1)
-    return {**NO_DOWNLOADS, "events": held("application/json", content.encode())}
+    return {**NO_DOWNLOADS, "events": data_url("application/json", content.encode())}

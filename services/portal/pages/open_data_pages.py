@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from fastapi import APIRouter, Path
 from fastapi.responses import HTMLResponse, Response
 
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.columns import MEANING
 from services.reporting.projections import ALL
 from services.reporting.projections.timeline import newest_moment
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/du-lieu-mo"
@@ -25,7 +25,7 @@ _TABLES: Final = {table.name: table for model in ALL for table in model.tables}
 Name = Annotated[str, Path(pattern="^[a-z_]{1,60}$")]
 
 
-def open_data_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the table list and the data dictionary for one language."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -43,7 +43,7 @@ def open_data_pages(moments: Moments, renderer: Renderer, language: str) -> APIR
 
     @routes.get(PATH + "/{name}")
     def columns(name: Name) -> HTMLResponse:
-        table = found(_TABLES.get(name), name)
+        table = require_found(_TABLES.get(name), name)
         with moments.reading() as read:
             context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
@@ -54,7 +54,7 @@ def open_data_pages(moments: Moments, renderer: Renderer, language: str) -> APIR
     return routes
 
 
-def open_data_files(moments: Moments) -> APIRouter:
+def open_data_files(moments: ReadModelProvider) -> APIRouter:
     """Return the language-independent download routes of the tables and the data dictionary."""
     routes = APIRouter()
 
@@ -68,9 +68,9 @@ def open_data_files(moments: Moments) -> APIRouter:
     def table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        wanted = found(_TABLES.get(name), name)
+        wanted = require_found(_TABLES.get(name), name)
         with moments.reading() as read:
-            found(read.count(wanted) <= MAX_ROWS or None, name)
+            require_found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), newest_moment(read)
         if kind == "csv":
             return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")

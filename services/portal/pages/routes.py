@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Depends, FastAPI
 from fastapi.responses import HTMLResponse
 
-from services.portal.history_cache import ask
+from services.portal.history_cache import capture_as_of
 from services.portal.pages.audit_pages import audit_pages
 from services.portal.pages.cycle_pages import cycle_pages
 from services.portal.pages.documents import document_files, document_pages
@@ -15,7 +15,7 @@ from services.portal.pages.excel_pages import excel_pages
 from services.portal.pages.open_data_pages import open_data_files, open_data_pages
 from services.portal.pages.search_pages import search_pages
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import ballots_of
@@ -36,7 +36,7 @@ from thidua.words.terms import CLUSTER
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
     from services.portal.documents.boxes import Boxes
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.projections.awards import Award
     from services.reporting.projections.ballot_queries import Ballot
@@ -49,7 +49,7 @@ _MAX_DETAILED_CYCLES: Final = 12
 """The number of cycles whose status the home page shows; each needs several queries."""
 
 
-class YearAtAGlance(NamedTuple):
+class CycleSummary(NamedTuple):
     """A cycle's summary on the home page; ``board`` is ``None`` for older cycles."""
 
     of: Cycle
@@ -67,7 +67,7 @@ class YearAtAGlance(NamedTuple):
 
 
 def add_pages(
-    app: FastAPI, moments: Moments, archive: SealedLog, boxes: Boxes, renderer: Renderer
+    app: FastAPI, moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, renderer: Renderer
 ) -> None:
     """Add all public pages, each of which accepts an ``as_of`` parameter."""
 
@@ -78,7 +78,7 @@ def add_pages(
             prefix=prefix,
             default_response_class=HTMLResponse,
             include_in_schema=False,
-            dependencies=[Depends(ask)],
+            dependencies=[Depends(capture_as_of)],
         )
 
     # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.
@@ -95,7 +95,7 @@ def add_pages(
         add(open_data_pages(moments, renderer, language), prefix)
 
 
-def _registry_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/")
@@ -125,7 +125,7 @@ def _registry_pages(moments: Moments, renderer: Renderer, language: str) -> APIR
     @routes.get("/don-vi/{code}")
     def unit(code: given.Code) -> HTMLResponse:
         with moments.reading() as read:
-            record = found(unit_of(read, code), code)
+            record = require_found(unit_of(read, code), code)
             clusters = {(m.authority, m.cluster) for m in record.memberships}
             cycles = [c for c in all_cycles(read) if (c.authority, c.cluster) in clusters]
             latest = happenings(read, unit=code, most=RECENT_EVENTS_SHOWN)
@@ -150,7 +150,7 @@ def _registry_pages(moments: Moments, renderer: Renderer, language: str) -> APIR
                 read,
                 cluster=cluster,
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
-                about=found(record, f"{authority}/{cluster}"),
+                about=require_found(record, f"{authority}/{cluster}"),
                 officers=officers_through_years(read, authority, cluster),
                 cycles=cycles,
                 held=titles_held(read, cycles),
@@ -159,7 +159,7 @@ def _registry_pages(moments: Moments, renderer: Renderer, language: str) -> APIR
     return routes
 
 
-def _cycle_summaries(read: Reading) -> list[YearAtAGlance]:
+def _cycle_summaries(read: Reading) -> list[CycleSummary]:
     """Return the summaries of all cycles, newest first, with those that have results before the others."""
     years = []
     for index, cycle in enumerate(all_cycles(read)):
@@ -170,7 +170,7 @@ def _cycle_summaries(read: Reading) -> list[YearAtAGlance]:
             else set()
         )
         years.append(
-            YearAtAGlance(
+            CycleSummary(
                 cycle,
                 ballots_of(read, cycle.cycle) if is_detailed else [],
                 board(read, cycle.cycle) if is_detailed else None,
@@ -181,11 +181,11 @@ def _cycle_summaries(read: Reading) -> list[YearAtAGlance]:
     return sorted(years, key=lambda year: not year.finished)
 
 
-def _log_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter:
+def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien")
-    def timeline(part: given.AnyPart) -> HTMLResponse:
+    def timeline(part: given.ListParameters) -> HTMLResponse:
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
         wanted = {name: value for name, value in filters.items() if value is not None}
         with moments.reading() as read:
@@ -213,7 +213,7 @@ def _log_pages(moments: Moments, renderer: Renderer, language: str) -> APIRouter
             )
 
     @routes.get("/tu-choi")
-    def refused(part: given.AnyPart) -> HTMLResponse:
+    def refused(part: given.ListParameters) -> HTMLResponse:
         with moments.reading() as read:
             entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             more = entries[-1].position if len(entries) == part.most else None

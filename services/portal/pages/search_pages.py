@@ -8,8 +8,8 @@ from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.portal.documents.papers import papers_of
+from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
-from services.portal.rendering.speech import Speech
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.projections.timeline import Happening, happenings
 from services.reporting.projections.unit_queries import Unit, all_units
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from services.portal.documents.boxes import Boxes
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.reading import Reading
 
@@ -42,7 +42,9 @@ class FoundPaper(NamedTuple):
     called: str
 
 
-def search_pages(moments: Moments, boxes: Boxes, renderer: Renderer, language: str) -> APIRouter:
+def search_pages(
+    moments: ReadModelProvider, boxes: Boxes, renderer: Renderer, language: str
+) -> APIRouter:
     """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -89,7 +91,7 @@ def _unit_names(unit: Unit) -> Iterator[str]:
 
 def _recent_documents(read: Reading, boxes: Boxes, language: str) -> Iterator[FoundPaper]:
     for summary in all_cycles(read)[:_CYCLES_SEARCHED]:
-        speech = Speech(language, read, summary.cycle)
+        speech = Formatter(language, read, summary.cycle)
         for kind, abouts in papers_of(read, boxes, summary.cycle):
             for about in abouts:
                 called = speech.called(about) or ""

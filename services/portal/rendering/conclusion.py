@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.rendering.speech import Speech
+    from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.ballot_queries import Ballot
     from services.reporting.projections.ties import Tie
 
 
-def conclusion(ballot: Ballot, speech: Speech, name_of: Callable[[str], str]) -> str:
+def conclusion(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str]) -> str:
     """Describe who passed, how a tie was broken and what happens next; *name_of* returns a unit's name."""
 
     def units(codes: list[str]) -> str:
@@ -39,7 +39,7 @@ def conclusion(ballot: Ballot, speech: Speech, name_of: Callable[[str], str]) ->
     return " ".join(sentences)
 
 
-def threshold(ballot: Ballot, speech: Speech) -> str:
+def threshold(ballot: Ballot, speech: Formatter) -> str:
     """Describe the number of votes required and the number of places."""
     share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
     base = speech.word("base", ballot.base_of)
@@ -50,7 +50,7 @@ def threshold(ballot: Ballot, speech: Speech) -> str:
     )
 
 
-def _describe_winners(ballot: Ballot, speech: Speech, name_of: Callable[[str], str]) -> str:
+def _describe_winners(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str]) -> str:
     if ballot.passed:
         votes = speech.t("phiếu", "votes")
         listed = "; ".join(
@@ -67,7 +67,7 @@ def _describe_winners(ballot: Ballot, speech: Speech, name_of: Callable[[str], s
     return speech.t("Không đơn vị nào đạt.", "Nobody was chosen.")
 
 
-def _describe_tie(tie: Tie, speech: Speech, units: Callable[[list[str]], str]) -> str:
+def _describe_tie(tie: Tie, speech: Formatter, units: Callable[[list[str]], str]) -> str:
     """Describe a tie: the tied units, and who has broken it or must break it."""
     among = units(tie.among)
     equal = speech.t(

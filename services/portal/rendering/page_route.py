@@ -11,8 +11,8 @@ from urllib.parse import quote, urlencode
 from fastapi.responses import HTMLResponse, Response
 from fastapi.routing import APIRoute
 
-from services.portal.rendering.faults import found
-from services.portal.rendering.page_tables import tables_in
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_tables import extract_tables
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine
@@ -49,7 +49,7 @@ class Address:
 _CURRENT_ADDRESS: Final[ContextVar[Address | None]] = ContextVar("address", default=None)
 
 
-def asked_address() -> Address | None:
+def current_address() -> Address | None:
     """Return the current request's URL, or ``None`` if the request is not for a shareable page."""
     return _CURRENT_ADDRESS.get()
 
@@ -88,10 +88,10 @@ def _request_address(request: Request) -> Address:
 def _table_download(page: Response, wanted: str, path: str) -> Response:
     from services.reporting import spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-    file = found(_FILE.fullmatch(wanted), wanted)
-    tables = tables_in(bytes(page.body).decode()) if isinstance(page, HTMLResponse) else []
+    file = require_found(_FILE.fullmatch(wanted), wanted)
+    tables = extract_tables(bytes(page.body).decode()) if isinstance(page, HTMLResponse) else []
     number, kind = int(file[1]), file[2]
-    table = found(tables[number - 1] if number <= len(tables) else None, wanted)
+    table = require_found(tables[number - 1] if number <= len(tables) else None, wanted)
     if kind == "csv":
         content, media = spreadsheets.csv_file(table.head, table.rows), spreadsheets.CSV
     else:

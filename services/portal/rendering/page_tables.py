@@ -9,7 +9,7 @@ from decimal import Decimal
 from html.parser import HTMLParser
 from typing import TYPE_CHECKING, Final
 
-from services.portal.rendering.speech import NOTHING
+from services.portal.rendering.formatting import NOTHING
 
 if TYPE_CHECKING:
     from services.reporting.spreadsheets import Cell
@@ -39,7 +39,7 @@ class PageTable:
     rows: list[list[Cell]] = field(default_factory=list)
 
 
-def tables_in(html: str) -> list[PageTable]:
+def extract_tables(html: str) -> list[PageTable]:
     """Return the tables of an HTML page, in document order."""
     reader = _TableParser()
     reader.feed(html)
@@ -47,7 +47,7 @@ def tables_in(html: str) -> list[PageTable]:
     return reader.tables
 
 
-def value_of(shown: str, kind: str, language: str) -> Cell:
+def parse_cell(shown: str, kind: str, language: str) -> Cell:
     """
     Parse a cell's text back into a value, reversing the formatting done by ``Speech``.
 
@@ -116,7 +116,7 @@ class _TableParser(HTMLParser):
         if tag == "caption":
             table.caption = shown
         elif "tbody" in self._open:
-            table.rows[-1].append(value_of(shown, self._kind, self._language))
+            table.rows[-1].append(parse_cell(shown, self._kind, self._language))
         else:
             table.head.append(shown.replace("\n", ", "))
 

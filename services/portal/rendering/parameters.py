@@ -20,7 +20,7 @@ Year = Annotated[str, Path(pattern=r"^[0-9]{4}$")]
 Slug = Annotated[str, Path(pattern=r"^[a-z0-9][a-z0-9.-]{0,63}$")]
 Position = Annotated[int, Path(ge=1, le=_MAX_POSITION)]
 Version = Annotated[int | None, Query(ge=1, le=_MAX_POSITION)]
-Words = Annotated[str | None, Query(max_length=300)]
+FilterText = Annotated[str | None, Query(max_length=300)]
 
 
 def _cycle(authority: Code, cluster: Code, year: Year) -> str:
@@ -32,7 +32,7 @@ Cycle = Annotated[str, Depends(_cycle)]
 
 
 @dataclass(frozen=True, slots=True)
-class Slice:
+class ListQuery:
     """Filter and paging parameters for a newest-first list: up to *most* entries before position *before*."""
 
     subject: str | None
@@ -48,10 +48,10 @@ def _parse_list_query(
     type: Annotated[str | None, Query(max_length=80, examples=sorted(CONTRACTS)[:1])] = None,  # noqa: A002 - the query parameter's name
     before: Annotated[int | None, Query(ge=1, le=_MAX_POSITION)] = None,
     most: Annotated[int, Query(ge=1, le=500)] = 100,
-) -> Slice:
+) -> ListQuery:
     # An unknown type matches no entries, so keep untrusted text out of the database query.
     known = type if not type or type in CONTRACTS else "-"
-    return Slice(subject or None, unit or None, known or None, before, most)
+    return ListQuery(subject or None, unit or None, known or None, before, most)
 
 
-AnyPart = Annotated[Slice, Depends(_parse_list_query)]
+ListParameters = Annotated[ListQuery, Depends(_parse_list_query)]

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi.responses import HTMLResponse
 from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
 
+from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.navigation import CYCLE_PAGES
-from services.portal.rendering.page_route import asked_address
-from services.portal.rendering.speech import Speech
+from services.portal.rendering.page_route import current_address
 from services.reporting.projections.timeline import newest_moment
 from thidua.clock import format_instant
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -73,16 +73,16 @@ class Renderer:
             "cycle": cycle,
             "source": source,
             "sealed": self._latest_checkpoint(),
-            "address": asked_address(),
+            "address": current_address(),
         }
-        speech = Speech(language, read, cycle, cluster)
+        speech = Formatter(language, read, cycle, cluster)
         html = self._render(template, speech, path, **common, **context)
         return HTMLResponse(_pin_links(html, read.position) if read.is_earlier else html)
 
     def fault(self, path: str, document: dict[str, Any]) -> HTMLResponse:
         """Render a problem document as an error page."""
         english = path == "/en" or path.startswith("/en/")
-        speech = Speech("en" if english else "vi")
+        speech = Formatter("en" if english else "vi")
         html = self._render("fault.html", speech, "/", problem=document)
         return HTMLResponse(html, document["status"])
 
@@ -92,7 +92,7 @@ class Renderer:
             return self._archive.checkpoint()
         return None
 
-    def _render(self, template: str, speech: Speech, path: str, **context: Any) -> str:
+    def _render(self, template: str, speech: Formatter, path: str, **context: Any) -> str:
         common = dict.fromkeys(("followed", "cycle", "source", "sealed", "address"))
         return self._templates.get_template(template).render(
             {

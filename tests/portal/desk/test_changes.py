@@ -5,15 +5,15 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.changes import BEFORE, Change, changes
+from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD, Change, changed_fields
+from services.portal.desk.field_specs import field_specs
 from services.portal.desk.forms import Field
-from services.portal.desk.shapes import shapes_of
 from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmitted
 
 if TYPE_CHECKING:
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.form_parsing import FormInput
 
-MARKS: Final = shapes_of(ScoreSheetSubmitted)
+MARKS: Final = field_specs(ScoreSheetSubmitted)
 FIELDS: Final = (
     Field(
         "marks",
@@ -24,12 +24,12 @@ FIELDS: Final = (
 )
 
 
-def sent(before: Typed, now: Typed) -> Typed:
+def sent(before: FormInput, now: FormInput) -> FormInput:
     pairs = [(name, text) for name, texts in before.items() for text in texts]
-    return {**now, BEFORE: (json.dumps(pairs),)}
+    return {**now, PREVIOUS_INPUT_FIELD: (json.dumps(pairs),)}
 
 
-def row(place: int, criterion: str, points: str) -> Typed:
+def row(place: int, criterion: str, points: str) -> FormInput:
     return {f"marks/{place}/criterion": (criterion,), f"marks/{place}/points": (points,)}
 
 
@@ -37,7 +37,7 @@ def test_other_points_are_a_change_and_an_empty_line_is_none() -> None:
     before = {**row(0, "I.1", "12"), **row(1, "I.2", "5,5")}
     now = {**row(0, "I.1", "11,5"), **row(2, "I.2", "5,5")}
 
-    told = changes(MARKS, sent(before, now), FIELDS, {})
+    told = changed_fields(MARKS, sent(before, now), FIELDS, {})
 
     assert told == (Change("I.1 Văn hóa, Điểm", "12", "11,5"),)
 
@@ -45,7 +45,7 @@ def test_other_points_are_a_change_and_an_empty_line_is_none() -> None:
 def test_a_line_that_was_taken_out_is_told_by_its_table() -> None:
     before = {**row(0, "I.1", "12"), **row(1, "I.2", "5")}
 
-    told = changes(MARKS, sent(before, row(0, "I.1", "12")), FIELDS, {"I.2": "Gia đình"})
+    told = changed_fields(MARKS, sent(before, row(0, "I.1", "12")), FIELDS, {"I.2": "Gia đình"})
 
     assert told == (Change("Bảng điểm", "Gia đình", ""), Change("Bảng điểm", "5", ""))
 
@@ -54,12 +54,12 @@ def test_a_file_is_told_by_what_its_owner_calls_it() -> None:
     file = json.dumps({"sha256": "a" * 64, "bytes": 9, "name": "Báo cáo.pdf"})
     evidence = (Field("evidence", "files", "Tệp"),)
     given = sent({"summary": ("Đủ",)}, {"summary": ("Đủ",), "evidence": (file,)})
-    assert changes(shapes_of(ReportSubmittedV2), given, evidence, {}) == (
+    assert changed_fields(field_specs(ReportSubmittedV2), given, evidence, {}) == (
         Change("Tệp", "", "Báo cáo.pdf"),
     )
 
 
 def test_a_form_that_nobody_else_has_seen_or_whose_earlier_text_is_damaged_has_no_changes() -> None:
     now = row(0, "I.1", "12")
-    assert changes(MARKS, now, FIELDS, {}) == ()
-    assert changes(MARKS, {**now, BEFORE: ("[[",)}, FIELDS, {}) == ()
+    assert changed_fields(MARKS, now, FIELDS, {}) == ()
+    assert changed_fields(MARKS, {**now, PREVIOUS_INPUT_FIELD: ("[[",)}, FIELDS, {}) == ()

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.portal.desk.conference import keyless
+from services.portal.desk.conference import members_without_keys
 from tests.portal.desk.stopped import stopped_before
 from tests.portal.pages.html import Page
 
@@ -125,12 +125,12 @@ def test_members_without_a_signing_key_are_named_before_they_are_to_vote(
 ) -> None:
     year = stopped_before(tmp_path_factory.getbasetemp() / chair_opens.__name__, chair_opens)
     registry = year.ledger.registry("BVHTTDL")
-    assert keyless(registry, ("LCA", "LCH")) == []
+    assert members_without_keys(registry, ("LCA", "LCH")) == []
     lost = {kid: replace(one, status="revoked") for kid, one in registry.keys.items()}
     of_unit = {
         kid: lost[kid] if one.owner == "/units/LCA" else one for kid, one in registry.keys.items()
     }
-    assert keyless(replace(registry, keys=of_unit), ("LCA", "LCH")) == ["LCA"]
+    assert members_without_keys(replace(registry, keys=of_unit), ("LCA", "LCH")) == ["LCA"]
 
 
 @pytest.mark.parametrize("language", ["", "/en"])

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.portal.desk.forms import Field
-from services.portal.desk.persons import Person, persons_in
+from services.portal.desk.personal_data import PersonalDataMatch, find_personal_data
 from tests.conftest import SEED
 
 PERSONS: Final = [
@@ -33,19 +33,22 @@ OTHERS: Final = [
 @pytest.mark.parametrize(("text", "found"), PERSONS)
 def test_a_name_a_telephone_and_an_identity_number_are_found(text: str, found: str) -> None:
     field = Field("summary", "text", "Tóm tắt", typed=(text,))
-    assert persons_in([field]) == (Person("Tóm tắt", found),)
+    assert find_personal_data([field]) == (PersonalDataMatch("Tóm tắt", found),)
 
 
 @pytest.mark.parametrize("text", OTHERS)
 def test_offices_places_figures_and_dates_are_nobodys_data(text: str) -> None:
-    assert persons_in([Field("summary", "text", "Tóm tắt", typed=(text,))]) == ()
+    assert find_personal_data([Field("summary", "text", "Tóm tắt", typed=(text,))]) == ()
 
 
 def test_a_whole_year_of_reports_raises_no_question() -> None:
     told = [json.loads(line) for line in SEED.read_text(encoding="utf-8").splitlines()]
     texts = [text for line in told for text in strings(line.get("data"))]
     assert len(texts) > 1000
-    assert persons_in([Field("summary", "text", "Tóm tắt", typed=(text,)) for text in texts]) == ()
+    assert (
+        find_personal_data([Field("summary", "text", "Tóm tắt", typed=(text,)) for text in texts])
+        == ()
+    )
 
 
 def strings(value: object) -> list[str]:

@@ -11,8 +11,8 @@ from urllib.parse import urljoin
 import httpx
 import pytest
 
-from services.portal.desk.shapes import shapes_of
-from services.portal.desk.typed import as_typed
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.form_parsing import to_form_input
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 from tests.portal.desk.test_screens import CYCLE, DESK, says
 from tests.tools.scenarios.many_units import year_of
@@ -95,7 +95,7 @@ def test_any_screen_brings_at_most_100_kb_in_a_cluster_of_64_units(tmp_path: Pat
             line = desk.play_on(says(kind))
             form = visitor.looks_around(line)
             if kind == "score-sheet-submitted":
-                typed = as_typed(shapes_of(CONTRACTS[line.type].data), line.data)
+                typed = to_form_input(field_specs(CONTRACTS[line.type].data), line.data)
                 assert 'id="review"' in visitor.opens(form, dict(typed))
         visitor.decides_all()
 

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, cast
 
 import pytest
 
-from services.portal.desk.ahead import Ahead, ahead
-from services.portal.desk.duties import tasks
-from services.portal.desk.filling import fill
+from services.portal.desk.form_validation import validate_form
+from services.portal.desk.initial_rules import InitialRules, initial_rules, templates_for
 from services.portal.desk.ledger import Ledger, empty_ledger, installed_judges
-from services.portal.desk.starting import Start, started, templates_for
+from services.portal.desk.next_year_setup import NextYearChecklist, next_year_checklist
+from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import founded
 from tests.conftest import SEED
@@ -27,7 +27,7 @@ from thidua.deciding.genesis import founding_events
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.tasks import Task
 
 NOW = datetime(2026, 12, 21, 3, tzinfo=UTC)
 TODAY = NOW.date()
@@ -70,7 +70,9 @@ def said(ledger: Ledger, *events: EventData, subject: str = MINISTRY) -> Ledger:
     )
 
 
-def start_of(ledger: Ledger, event: type[EventData], source: str = "", **known: object) -> Start:
+def start_of(
+    ledger: Ledger, event: type[EventData], source: str = "", **known: object
+) -> InitialRules:
     """Where the form of that task starts."""
     found = tasks(ledger, source or f"/authorities/{MINISTRY}", NOW)
     task = next(
@@ -78,7 +80,7 @@ def start_of(ledger: Ledger, event: type[EventData], source: str = "", **known: 
         for one in found
         if one.event == event.word() and known.items() <= dict(one.offer.data).items()
     )
-    start = started(ledger, task, NOW)
+    start = initial_rules(ledger, task, NOW)
     assert start is not None
     return start
 
@@ -91,7 +93,7 @@ def test_a_regulation_starts_from_last_years_with_its_dates_a_year_on(ledger: Le
         for one in tasks(ledger, f"/authorities/{MINISTRY}", later)
         if isinstance(one.offer.data, u.RegulationIssued) and one.offer.data.year == 2028
     )
-    start = started(ledger, task, later)
+    start = initial_rules(ledger, task, later)
     assert start is not None
     assert start.year == 2027
     assert start.typed["deadlines/registration/date"] == ("25/03/2028",)
@@ -119,9 +121,9 @@ def test_lines_without_a_figure_are_to_be_mended_and_their_table_is_not_called_e
     ledger = said(ledger, regulation(2026))
     found = tasks(ledger, f"/authorities/{MINISTRY}", NOW)
     task = next(one for one in found if dict(one.offer.data).get("titles") and is_next(one))
-    start = started(ledger, task, NOW)
+    start = initial_rules(ledger, task, NOW)
     assert start is not None
-    filled = fill(ledger, task, {**start.typed, "basis": ("QĐ 1",)}, NOW)
+    filled = validate_form(ledger, task, {**start.typed, "basis": ("QĐ 1",)}, NOW)
     lines = {f"titles/{place}/multiple" for place in range(3)}
     assert {fault.field for fault in filled.faults} == {*lines, "reward_step"}
 
@@ -184,9 +186,11 @@ def test_a_first_rulebook_names_what_is_voted_and_leaves_points_and_shares_to_th
     assert not [name for name in start.typed if name.endswith(("/maximum", "/num", "/den"))]
 
 
-def next_year(ledger: Ledger, today: date = TODAY) -> Ahead | None:
+def next_year(ledger: Ledger, today: date = TODAY) -> NextYearChecklist | None:
     """What the authority sees of the next year on a day."""
-    return ahead(ledger, MINISTRY, tasks(ledger, f"/authorities/{MINISTRY}", NOW), today)
+    return next_year_checklist(
+        ledger, MINISTRY, tasks(ledger, f"/authorities/{MINISTRY}", NOW), today
+    )
 
 
 def test_the_steps_of_the_next_year_stand_in_order_with_their_forms(ledger: Ledger) -> None:
@@ -224,7 +228,7 @@ def test_a_form_starts_from_the_kind_of_cluster_that_was_chosen(ledger: Ledger) 
     ):
         task = found[event]
         assert "khoi-xa" in templates_for(task)
-        start = started(ledger, task, NOW, "khoi-xa")
+        start = initial_rules(ledger, task, NOW, "khoi-xa")
         assert start is not None
         assert start.typed[name] == (expected,)
 

@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import json
 
+from services.portal.desk.dry_run import try_event
 from services.portal.desk.ledger import empty_ledger, installed_judges
-from services.portal.desk.trial import try_event
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import SEED
 from thidua.contracts import CONTRACTS

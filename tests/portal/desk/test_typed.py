@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.portal.desk.duties import ELSEWHERE
-from services.portal.desk.forms import SPARE_ROWS, FormWriter
-from services.portal.desk.shapes import shapes_of
-from services.portal.desk.typed import as_typed, read_typed
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.form_parsing import parse_form, to_form_input
+from services.portal.desk.forms import SPARE_ROWS, FormBuilder
+from services.portal.desk.tasks import NON_TASK_EVENTS
 from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -17,15 +17,15 @@ from thidua.contracts.base import Role
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.forms import Field
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
     from thidua.contracts import EventData
 
 
 def test_figures_days_and_texts_are_read_as_vietnamese_write_them() -> None:
     typed = {"value": ("1.250.000,5",), "as_of": ("25/3/2020",), "note": (" Đã rà soát \r\n",)}
-    read = read_typed(shapes_of(p.TargetResultReportedV2), typed)
+    read = parse_form(field_specs(p.TargetResultReportedV2), typed)
     assert read.faults == ()
     assert read.data == {"value": "1250000.5", "as_of": "2020-03-25", "note": "Đã rà soát"}
 
@@ -34,7 +34,7 @@ def test_figures_days_and_texts_are_read_as_vietnamese_write_them() -> None:
     ("name", "text"), [("value", "1.250"), ("value", "mười"), ("as_of", "31/2/2020")]
 )
 def test_what_cannot_be_read_is_a_fault_at_its_own_field(name: str, text: str) -> None:
-    read = read_typed(shapes_of(p.TargetResultReportedV2), {name: (text,)})
+    read = parse_form(field_specs(p.TargetResultReportedV2), {name: (text,)})
     assert [fault.field for fault in read.faults] == [name]
 
 
@@ -47,7 +47,7 @@ def test_empty_lines_of_a_table_are_left_out_and_faults_still_point_at_the_line_
         "aims/2/title": ("co-bo",),
         "aims/2/number": ("1",),
     }
-    read = read_typed(shapes_of(u.ParticipationRegistered), typed)
+    read = parse_form(field_specs(u.ParticipationRegistered), typed)
     assert read.data == {"aims": [{"title": "co-bo", "number": 1}]}
     assert read.field("/aims/0/number") == "aims/2/number"
     assert read.field("/aims/0/who") == "aims/2/who"
@@ -56,27 +56,27 @@ def test_empty_lines_of_a_table_are_left_out_and_faults_still_point_at_the_line_
 SAID: Final = [
     one.data
     for one in CONTRACTS.values()
-    if one.data.ROLES != (Role.SERVICE,) and one.data.word() not in ELSEWHERE | {"log-opened"}
+    if one.data.ROLES != (Role.SERVICE,) and one.data.word() not in NON_TASK_EVENTS | {"log-opened"}
 ]
 
 
 @pytest.mark.parametrize("event", SAID, ids=lambda event: event.TYPE)
 def test_every_event_has_a_form_with_a_label_at_each_field(event: type[EventData]) -> None:
-    assert list(_unnamed(shapes_of(event))) == []
+    assert list(_unnamed(field_specs(event))) == []
 
 
 def test_what_commits_to_a_persons_name_is_for_programs_and_asked_of_nobody() -> None:
     committed = [
         (event.word(), one.name, one.kind)
         for event in SAID
-        for one in shapes_of(event)
+        for one in field_specs(event)
         if "cam kết" in one.words.vi
     ]
     assert committed
     assert [one for one in committed if one[2] != "secret"] == []
 
 
-def _unnamed(shapes: Iterable[Shape]) -> Iterator[str]:
+def _unnamed(shapes: Iterable[FieldSpec]) -> Iterator[str]:
     """Members that a form would call as the contract does."""
     for one in (one for one in shapes if one.kind not in {"secret", "file", "files"}):
         if one.words.vi == one.name.replace("_", " "):
@@ -89,25 +89,25 @@ def _unnamed(shapes: Iterable[Shape]) -> Iterator[str]:
 
 def test_what_stands_in_the_log_is_written_into_a_form_as_it_is_read_from_one() -> None:
     data = {"value": "1250000.5", "as_of": "2020-03-25", "note": "Đã rà soát"}
-    shapes = shapes_of(p.TargetResultReportedV2)
-    typed = as_typed(shapes, data)
+    shapes = field_specs(p.TargetResultReportedV2)
+    typed = to_form_input(shapes, data)
     assert typed["value"] == ("1250000,5",)
     assert typed["as_of"] == ("25/03/2020",)
-    assert read_typed(shapes, typed).data == data
+    assert parse_form(shapes, typed).data == data
 
 
 def test_a_count_is_asked_for_by_unit_and_answer() -> None:
     def called(_kind: str, code: str) -> str:
         return code
 
-    writer = FormWriter(
+    writer = FormBuilder(
         english=False,
         names=lambda _kind: {},
         word=called,
         heading=called,
         typed={"marks/LCA/yes": ("",)},
     )
-    fields = {one.name: one for one in writer.fields(shapes_of(b.CountRecorded))}
+    fields = {one.name: one for one in writer.fields(field_specs(b.CountRecorded))}
     [(unit, cells)] = fields["marks"].rows
     assert unit == "LCA"
     assert [one.name for one in cells] == ["marks/LCA/yes", "marks/LCA/no", "marks/LCA/none"]
@@ -123,14 +123,14 @@ def test_a_count_is_asked_for_by_unit_and_answer() -> None:
     ],
 )
 def test_a_share_is_written_as_rulebooks_say_it(text: str, share: dict[str, object]) -> None:
-    shapes = shapes_of(u.RulebookAdopted)
-    read = read_typed(shapes, {"voting/quorum": (text,)})
+    shapes = field_specs(u.RulebookAdopted)
+    read = parse_form(shapes, {"voting/quorum": (text,)})
     assert read.data["voting"] == {"quorum": share}
-    assert read_typed(shapes, as_typed(shapes, read.data)).data == read.data
+    assert parse_form(shapes, to_form_input(shapes, read.data)).data == read.data
 
 
 def test_what_is_no_share_is_a_fault_at_its_own_field() -> None:
-    read = read_typed(shapes_of(u.RulebookAdopted), {"voting/quorum": ("đa số",)})
+    read = parse_form(field_specs(u.RulebookAdopted), {"voting/quorum": ("đa số",)})
     assert [fault.field for fault in read.faults] == ["voting/quorum"]
 
 
@@ -145,14 +145,14 @@ def test_a_table_inside_a_line_gets_more_lines_only_when_they_are_asked_for(
 ) -> None:
     typed = {f"{LADDER}/0/days": ("3",), f"{LADDER}/1/days": ("",)}
     found = {
-        one.name: one for one in _all(_writer(typed, more).fields(shapes_of(u.RulebookAdopted)))
+        one.name: one for one in _all(_writer(typed, more).fields(field_specs(u.RulebookAdopted)))
     }
     assert len(found[LADDER].rows) == lines
 
 
-def _writer(typed: Typed, more: str = "") -> FormWriter:
+def _writer(typed: FormInput, more: str = "") -> FormBuilder:
     """Writes forms of a year that has no names yet."""
-    return FormWriter(
+    return FormBuilder(
         english=False,
         names=lambda _: {},
         word=lambda _, code: code,
@@ -176,7 +176,7 @@ def test_a_limit_of_which_no_day_is_written_is_not_set() -> None:
         "deadlines/dossier/kind": ("before",),
         "deadlines/dossier/date": ("15/12/2020",),
     }
-    read = read_typed(shapes_of(u.RegulationIssued), typed)
+    read = parse_form(field_specs(u.RegulationIssued), typed)
     assert read.data["deadlines"] == {"dossier": {"kind": "before", "date": "2020-12-15"}}
 
 
@@ -186,7 +186,7 @@ def test_lines_of_a_table_can_be_chosen_in_each_other_by_their_names() -> None:
         "titles/0/name_vi": ("Cờ thi đua của Bộ",),
         "titles/1/name_vi": ("Bằng khen của Bộ trưởng",),
     }
-    found = {one.name: one for one in _all(_writer(typed).fields(shapes_of(u.RegulationIssued)))}
+    found = {one.name: one for one in _all(_writer(typed).fields(field_specs(u.RegulationIssued)))}
     assert [(one.value, one.name) for one in found["titles/1/excludes"].options] == [
         ("co-bo", "Cờ thi đua của Bộ"),
         ("danh-hieu-1", "Bằng khen của Bộ trưởng"),
@@ -194,7 +194,7 @@ def test_lines_of_a_table_can_be_chosen_in_each_other_by_their_names() -> None:
 
 
 def test_members_of_one_kind_are_the_lines_of_a_table() -> None:
-    fields = _writer({}).fields(shapes_of(u.RegulationIssued))
+    fields = _writer({}).fields(field_specs(u.RegulationIssued))
     deadlines = next(one for one in fields if one.name == "deadlines")
     assert deadlines.heads == ("Ngày", "Nghĩa là", "Tính theo")
     assert [heading for heading, _ in deadlines.rows][:2] == ["Đăng ký thi đua", "Gửi giao ước"]

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.portal.desk.duties import tasks
-from services.portal.desk.filling import asked_shapes, fill
+from services.portal.desk.dry_run import try_event
+from services.portal.desk.form_parsing import to_form_input
+from services.portal.desk.form_validation import input_shapes, validate_form
 from services.portal.desk.ledger import empty_ledger, installed_judges
-from services.portal.desk.trial import try_event
-from services.portal.desk.typed import as_typed
+from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import founded
 from tests.conftest import SEED
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from services.portal.desk.duties import Task
     from services.portal.desk.ledger import Ledger
+    from services.portal.desk.tasks import Task
     from services.tools.scenarios.format import Line
 
 AT: Final = from_ms(0)
@@ -59,7 +59,7 @@ def _filled(ledger: Ledger, source: str, line: Line, want: Mapping[str, Any]) ->
     for task in tasks(ledger, source, line.arrival):
         if not _is_about(task, line, want):
             continue
-        filled = fill(ledger, task, as_typed(asked_shapes(task), want), line.arrival)
+        filled = validate_form(ledger, task, to_form_input(input_shapes(task), want), line.arrival)
         if filled.event is not None and filled.refused is None:
             free = {name: want[name] for name in FREE & want.keys()}
             return {**filled.event.data, **free, **_files(want)}

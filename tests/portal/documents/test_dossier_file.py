@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.portal.desk.files import STATIC
+from services.portal.desk.scripts import STATIC
 from services.portal.documents.boxes import Boxes
 from services.portal.documents.dossier import Dossier, dossier_of
 from services.portal.documents.footing import Footing

@@ -17,8 +17,8 @@ from hypothesis import strategies as st
 from services.portal.documents import blocks as a
 from services.portal.documents.footing import SANDBOX_MARK, Footing
 from services.portal.documents.papers.facts import paragraphs
-from services.portal.documents.sheet import blank
 from services.portal.documents.word import clean, to_word
+from services.portal.documents.word_template import blank_document
 from tests.portal.documents.word_files import WordFile, read_word
 
 if TYPE_CHECKING:
@@ -29,14 +29,14 @@ MADE = datetime(2020, 11, 21, 2, 0, tzinfo=UTC)
 
 def made(text: str = "Sở", *, sandbox: bool = False) -> bytes:
     blocks = (
-        a.Head(text, text, text, text),
+        a.Letterhead(text, text, text, text),
         a.Notice(text),
         a.Title("BIÊN BẢN", text),
-        a.To((text,)),
-        a.Bases((text, text)),
+        a.Addressees((text,)),
+        a.LegalBases((text, text)),
         a.Heading(text),
         a.Items((text, text)),
-        a.Signs(text, ("ab" * 32,)),
+        a.CodeList(text, ("ab" * 32,)),
         a.Table(text, (a.Column("TT", 10, figures=True), a.Column(text, 100)), (("1", text),)),
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
@@ -119,7 +119,7 @@ def test_equal_content_gives_equal_bytes_whatever_the_clock_says(
 
     found, as_it_comes = made(), plain()
     monkeypatch.setattr(time, "time", lambda: 2_000_000_000.0)
-    blank.cache_clear()
+    blank_document.cache_clear()
     assert plain() != as_it_comes, "the changed clock changes nothing, so this test proves nothing"
     assert made() == found
     assert made("Sở khác") != found
@@ -164,8 +164,8 @@ def of_blocks(*blocks: a.Block) -> WordFile:
 
 
 def test_number_and_day_are_level_under_an_issuer_of_any_length() -> None:
-    [[_, level]] = of_blocks(a.Head("Bộ", "Cụm thi đua " * 9, "Số: 05/BC")).tables
-    assert level == ["Số: 05/BC", a.dated(None)]
+    [[_, level]] = of_blocks(a.Letterhead("Bộ", "Cụm thi đua " * 9, "Số: 05/BC")).tables
+    assert level == ["Số: 05/BC", a.place_and_date(None)]
 
 
 def test_the_line_that_opens_a_list_stays_on_its_sheet() -> None:

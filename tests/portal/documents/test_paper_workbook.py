@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from services.portal.documents import blocks as a
 from services.portal.documents.footing import SANDBOX_MARK, Footing
-from services.portal.documents.packing import clean
+from services.portal.documents.packing import xml_safe
 from services.portal.documents.workbook import to_workbook
 
 if TYPE_CHECKING:
@@ -29,14 +29,14 @@ def made(text: str = "Sở", figure: str = "1", rows: int = 1, *, sandbox: bool 
         a.Column("Điểm", 50, figures=True),
     )
     blocks = (
-        a.Head(text, text, text, text),
+        a.Letterhead(text, text, text, text),
         a.Notice(text),
         a.Title("DANH SÁCH", text),
-        a.To((text,)),
-        a.Bases((text, text)),
+        a.Addressees((text,)),
+        a.LegalBases((text, text)),
         a.Heading(text),
         a.Items((text, text)),
-        a.Signs(text, ("ab" * 32,)),
+        a.CodeList(text, ("ab" * 32,)),
         a.Table(text, columns, (("1", text, figure),) * rows),
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
@@ -120,4 +120,4 @@ def test_any_text_stays_text(text: str) -> None:
     found = cells(made(text))
     assert [cell for cell in found if cell.data_type == "f"] == []
     assert [cell for cell in found if cell.hyperlink] == []
-    assert clean(text) in [cell.value for cell in found]
+    assert xml_safe(text) in [cell.value for cell in found]

@@ -6,15 +6,15 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.typed import as_typed, written
-from services.portal.desk.visit import ROOT, SANDBOX_TIME
+from services.portal.desk.form_parsing import format_input, to_form_input
+from services.portal.desk.request_context import ROOT, SANDBOX_TIME
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
     from pathlib import Path
 
-    from services.portal.desk.duties import Task
-    from services.portal.desk.shapes import Shape
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.tasks import Task
     from services.tools.scenarios.format import Line
     from tests.shared.browser.chromium import Browser
 
@@ -57,7 +57,7 @@ _ELSE: Final = """((meant) => [...new Set([...document.getElementById("form").el
 """What is filled in beside what is meant."""
 
 
-def _named_lines(shapes: Sequence[Shape], data: Mapping[str, Any]) -> dict[str, str]:
+def _named_lines(shapes: Sequence[FieldSpec], data: Mapping[str, Any]) -> dict[str, str]:
     """The names that lines of tables get in *data*, each with the field that holds it."""
     return {
         row[part.name]: f"{shape.name}/{place}/{part.name}"
@@ -79,7 +79,7 @@ class Person:
     files: Path
     _has_key: bool = field(default=False)
 
-    def says(self, line: Line, task: Task, shapes: Sequence[Shape]) -> None:
+    def says(self, line: Line, task: Task, shapes: Sequence[FieldSpec]) -> None:
         """Say what *line* says, by the form of *task*."""
         self.browser.profile(self.code)
         if not self._has_key:
@@ -89,7 +89,7 @@ class Person:
         if not shapes:
             # It is ready to be signed at once; the sandbox's time stands in its form.
             self._press("Sửa lại")
-        typed = as_typed(shapes, line.data)
+        typed = to_form_input(shapes, line.data)
         lines = _named_lines(shapes, line.data)
         for name, texts in typed.items():
             if lines.keys().isdisjoint(texts):
@@ -98,7 +98,7 @@ class Person:
         for name, texts in typed.items():
             if lines.keys() & set(texts) and name not in lines.values():
                 self._fill(name, tuple(self._value(lines[one]) for one in texts))
-        self._fill(SANDBOX_TIME, (written("moment", line.time.isoformat()),))
+        self._fill(SANDBOX_TIME, (format_input("moment", line.time.isoformat()),))
         self._press("Kiểm tra và xem lại")
         self.browser.until(
             "document.getElementById('sign')?.disabled === false || document.getElementById('wrong')"

@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.archive.store import SealedLog
-from services.portal.desk.duties import tasks
-from services.portal.desk.filling import asked_shapes
+from services.portal.desk.form_validation import input_shapes
 from services.portal.desk.ledger import LiveLedger
+from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import UNIT_REGISTERED
 from services.tools.scenarios.sandbox import sandbox
@@ -34,8 +34,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
-    from services.portal.desk.duties import Task
-    from services.portal.desk.shapes import Shape
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.tasks import Task
     from services.tools.scenarios.format import Line
     from services.tools.scenarios.player import Player
     from services.tools.scenarios.sandbox import Sandbox
@@ -91,7 +91,7 @@ class Year:
                 key.write_bytes(self.player.root.to_pem())
             person = Person(self.browser, self.box.site, line.publisher, key, self.files)
             self.people[line.publisher] = person
-        person.says(line, task, asked_shapes(task))
+        person.says(line, task, input_shapes(task))
         if line.type in UNIT_REGISTERED:
             self._play_on([])
             self.player._register_key(line)
@@ -100,7 +100,7 @@ class Year:
         if name is not None:
             self.called[line.data[name]] = getattr(data, name)
         told = data.model_dump(mode="json")
-        for shape, made in _made(asked_shapes(task)):
+        for shape, made in _made(input_shapes(task)):
             for row, said_ in zip(line.data.get(shape, ()), told[shape], strict=False):
                 self.called[row[made]] = said_[made]
 
@@ -158,7 +158,7 @@ class Year:
         return self.called.get(value, value) if isinstance(value, str) else value
 
 
-def _made(shapes: Iterable[Shape]) -> Iterator[tuple[str, str]]:
+def _made(shapes: Iterable[FieldSpec]) -> Iterator[tuple[str, str]]:
     """Tables of new things, each with the member that the desk names them by."""
     for shape in shapes:
         yield from ((shape.name, one.name) for one in shape.parts if one.words.made)

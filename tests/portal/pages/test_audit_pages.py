@@ -14,7 +14,12 @@ import pytest
 from services.archive.check_results import Check, check_of, keep_check, lamps, read_checks
 from services.archive.store import SealedLog
 from services.portal.desk.pages import ROOT as DESK
-from services.portal.history_cache import MOST_KEPT, Moments, NoSuchMomentError, ask
+from services.portal.history_cache import (
+    MAX_CACHED,
+    InvalidAsOfError,
+    ReadModelProvider,
+    capture_as_of,
+)
 from services.reporting.projections.timeline import timeline
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
@@ -229,20 +234,20 @@ async def test_a_moment_that_the_log_does_not_have_is_not_found(
 async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
     engine_2020: Engine, sealed: Path
 ) -> None:
-    moments = Moments(engine_2020, SealedLog(sealed), most_entries=100)
-    await ask("50")
+    moments = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
+    await capture_as_of("50")
     with moments.reading() as read:
-        for position in range(1, MOST_KEPT + 3):
-            await ask(str(position))
+        for position in range(1, MAX_CACHED + 3):
+            await capture_as_of(str(position))
             with moments.reading() as other:
                 assert other.position == position
-        assert len(moments._cache) == MOST_KEPT
+        assert len(moments._cache) == MAX_CACHED
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
-    await ask("101")
-    with pytest.raises(NoSuchMomentError, match="thidua replay"), moments.reading():
+    await capture_as_of("101")
+    with pytest.raises(InvalidAsOfError, match="thidua replay"), moments.reading():
         pass
-    await ask(None)
+    await capture_as_of(None)
     moments.dispose()
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.portal.pages.bars import Figure, bars
-from services.portal.pages.year_line import year_line
+from services.portal.pages.cycle_stages import cycle_stages
 from services.reporting.projections.board import STEPS, Board, BoardRow, Cell, State
 from services.reporting.projections.cycles import Milestone
 from tests.portal.pages.html import Page
@@ -86,4 +86,4 @@ def test_the_line_of_a_year_shows_where_it_stands_and_what_was_left_out(
         "A/B/2020", "2020-11-01", [BoardRow("X", False, [cell(one) for one in STEPS])], []
     )
     concluded = Milestone("pledge-concluded", "2020-03-25", "2020-03-25T01:00:00.000Z", 1, 1, 1)
-    assert [one.state for one in year_line(board, [concluded])[:6]] == line
+    assert [one.state for one in cycle_stages(board, [concluded])[:6]] == line

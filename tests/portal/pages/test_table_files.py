@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import openpyxl
 import pytest
 
-from services.portal.rendering.page_tables import value_of
+from services.portal.rendering.page_tables import parse_cell
 from services.reporting.columns import MEANING, METADATA
 from services.reporting.following import Projector
 from tests.portal.pages.conftest import site_on
@@ -105,7 +105,7 @@ async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_file
 def test_only_what_is_shown_as_a_figure_becomes_one(
     shown: str, kind: str, language: str, value: object
 ) -> None:
-    assert value_of(shown, kind, language) == value
+    assert parse_cell(shown, kind, language) == value
 
 
 async def test_text_that_looks_like_a_formula_stays_text(

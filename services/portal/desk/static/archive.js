@@ -1,10 +1,10 @@
-/** Puts further files into a ZIP that the server made, byte for byte as the server would: not compressed, and without a time. */
+/** Appending of files to a server-made ZIP, byte for byte as the server would write them: uncompressed, with a fixed timestamp. */
 
 const LOCAL = 0x04034b50;
 const LISTED = 0x02014b50;
 const END = 0x06054b50;
 const END_SIZE = 22;
-/** 1 January 1980, the first day that the format can say. */
+/** 1 January 1980, the earliest date that ZIP supports. */
 const DAY = 0x21;
 const VERSION = 20;
 const UNIX = 3;
@@ -22,7 +22,7 @@ function checksum(bytes) {
   return (sum ^ 0xffffffff) >>> 0;
 }
 
-/** The numbers one after another, little end first, each of 2 or 4 bytes. */
+/** Pack numbers as consecutive little-endian integers of 2 or 4 bytes. */
 function packed(...numbers) {
   const view = new DataView(new ArrayBuffer(numbers.reduce((size, [bytes]) => size + bytes, 0)));
   let at = 0;
@@ -34,7 +34,7 @@ function packed(...numbers) {
   return new Uint8Array(view.buffer);
 }
 
-/** The archive with *files* behind its own, each a name in ASCII and its bytes. */
+/** Return the archive with *files* appended, each given as an ASCII name and its bytes. */
 export function withFiles(archive, files) {
   const end = new DataView(archive.buffer, archive.byteOffset + archive.length - END_SIZE);
   const [size, start] = [end.getUint32(12, true), end.getUint32(16, true)];

@@ -1,4 +1,4 @@
-/** Data that a page cannot do without: asked for until it comes, and the page says that it waits. */
+/** Fetching of data that a page requires, with retries and a status message while it waits. */
 
 const AGAIN_MS = 2000;
 const english = document.documentElement.lang === "en";
@@ -6,7 +6,7 @@ const AWAY = english
   ? "The server does not answer. This page tries again by itself and goes on when the line is back."
   : "Máy chủ chưa trả lời. Trang tự thử lại và chạy tiếp khi có mạng.";
 
-/** The JSON document at an address of this site; `say` is called with what to tell while it does not come, and then with "". */
+/** Fetch a JSON document, retrying until it arrives; `say` receives a status message while waiting, then "". */
 export async function askUntilAnswered(address, say) {
   for (let tries = 0; ; tries += 1) {
     try {
@@ -17,7 +17,7 @@ export async function askUntilAnswered(address, say) {
         return told;
       }
     } catch {
-      // The line is cut, or was while the answer came.
+      // The connection is down or dropped during the response.
     }
     say(AWAY);
     await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));

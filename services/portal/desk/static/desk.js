@@ -1,4 +1,4 @@
-/** The page of what is to be done: the key, drafts that wait, and what was signed and not answered yet. */
+/** The task list page: key status, drafts awaiting a signature, and signed events without a response yet. */
 
 import { draftOf, tidyDrafts } from "./drafts.js";
 import { tellKey } from "./key_state.js";

@@ -1,4 +1,4 @@
-/** What was typed into a form and not signed yet, kept in this browser alone. */
+/** Drafts of unsigned forms, stored only in this browser. */
 
 const NAME = "thidua/draft/";
 const KEPT_MS = 400 * 24 * 3600 * 1000;
@@ -11,7 +11,7 @@ function read(form) {
   }
 }
 
-/** Whether it is kept: a browser may be full, or forbid it. */
+/** Store a draft and return whether that succeeded; storage may be full or disabled. */
 function write(form, draft) {
   try {
     localStorage.setItem(NAME + form, JSON.stringify(draft));
@@ -30,16 +30,16 @@ function forms() {
 }
 
 /**
- * The draft of a form as `{ id, at, fields, handed }`, or null; `fields` are pairs of name and text.
+ * Return a form's draft as `{ id, at, fields, handed }`, or null; `fields` are pairs of name and text.
  *
- * `handed` is there once it was handed to somebody else: `{ version, by, at, reason, before }`.
+ * `handed` is set once the draft was handed to another person: `{ version, by, at, reason, before }`.
  */
 export function draftOf(form) {
   const draft = read(form);
   return draft.fields === undefined ? null : draft;
 }
 
-/** The id of the event that a form makes: one in all tabs that show the form, until it is signed. */
+/** Return the id of a form's event, which all tabs share until the event is signed. */
 export function idOf(form) {
   const known = read(form).id;
   const id = known ?? crypto.randomUUID();
@@ -47,26 +47,26 @@ export function idOf(form) {
   return id;
 }
 
-/** Keeps the fields of a form, whose event is `id`; gives that, or null where the browser keeps nothing. */
+/** Save a form's fields under the event id `id`; return the id, or null if storage is unavailable. */
 export const keepDraft = (form, fields, id = idOf(form)) => (write(form, { ...draftOf(form), id, at: Date.now(), fields }) ? id : null);
 
-/** What a form is sent with beside its fields. */
+/** The control fields submitted with a form, which are not part of its draft. */
 const BESIDE = ["sua", "truoc", "gio-cua-so"];
 export const withoutBeside = (fields) => fields.filter(([name]) => !BESIDE.includes(name));
 
-/** Keeps how a draft stands between two people; with `id` and `fields` it takes the place of what was typed here. */
+/** Save a draft's handover status; if it includes `id` and `fields`, they replace the local input. */
 export const keepHanded = (form, told) => write(form, { ...draftOf(form), ...told });
 
 export const dropDraft = (form) => localStorage.removeItem(NAME + form);
 
-/** What is recorded is no draft any more, whichever page hears of it. */
+/** Delete the draft of a recorded event, whichever page receives the receipt. */
 export const dropSigned = (id) => forms().filter((form) => read(form).id === id).forEach(dropDraft);
 
-/** Makes another event of what is typed: the first is recorded as it was before. */
+/** Give a draft a new event id, because an earlier version was recorded under the old one. */
 export const renewDraft = (form) => write(form, { ...read(form), id: crypto.randomUUID() });
 
-/** Drops what nobody has touched for more than a year. */
+/** Delete drafts that have not been modified for more than a year. */
 export const tidyDrafts = () => forms().filter((form) => !(read(form).at > Date.now() - KEPT_MS)).forEach(dropDraft);
 
-/** The forms of an office that have a draft here. */
+/** Return the forms of a unit or authority that have a draft in this browser. */
 export const formsWithDraft = (code) => forms().filter((form) => form.startsWith(`${code}/`) && draftOf(form) !== null);

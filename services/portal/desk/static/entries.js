@@ -1,7 +1,7 @@
-/** What was signed, as a link to the page that tells it in words. */
+/** Links from signed events to their log entry pages. */
 
 const root = document.documentElement.lang === "en" ? "/en" : "";
 
-/** An entry of the log by its position, after the words that say what it is. */
+/** Return a link to the log entry at a position, with a label before the number. */
 export const entryLink = (words, position) =>
   Object.assign(document.createElement("a"), { href: `${root}/su-kien/${position}`, textContent: `${words} ${position}` });

@@ -1,4 +1,4 @@
-/** Files of a form: hashed here, sent to the evidence store with the unit's key, and kept in the form by their hash. */
+/** File fields: files are hashed locally, uploaded to the evidence store with the unit's key and referenced by hash. */
 
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
@@ -6,11 +6,11 @@ import { storeFile } from "./uploading.js";
 
 const english = document.documentElement.lang === "en";
 
-/** What was chosen in each field and is not stored yet; in the field itself a second choice takes the place of the first. */
+/** The selected files not yet uploaded, by field; the input element itself keeps only the latest selection. */
 const unsent = new WeakMap();
 const isUnsent = (input) => unsent.get(input)?.length > 0;
 
-/** A size as people read it. */
+/** Format a file size for display. */
 function sizeOf(bytes) {
   const [unit, name] = bytes < 1e6 ? [1e3, "kB"] : [1e6, "MB"];
   return `${(bytes / unit).toLocaleString(english ? "en" : "vi", { maximumFractionDigits: 1 })} ${name}`;
@@ -30,7 +30,7 @@ function line(place, name, text, words) {
   return item;
 }
 
-/** Shows the files that a form holds already: those of a draft in `texts`, or those that came with the page. */
+/** Show the files already attached to a form: those of a draft in `texts`, or those rendered by the server. */
 export function showFiles(form, texts = null) {
   for (const place of form.querySelectorAll(".files")) {
     const { name } = place.dataset;
@@ -40,11 +40,11 @@ export function showFiles(form, texts = null) {
   }
 }
 
-/** Says that what was chosen waits for a key; it stays chosen. */
+/** Show that the selected files are waiting for a key to be unlocked, and keep them selected. */
 function waits(input, { closed, unlock, remove }) {
   const files = unsent.get(input);
   const item = Object.assign(document.createElement("li"), { className: "fault", textContent: `${files.map(({ name }) => name).join("; ")}: ${closed} ` });
-  // A draft keeps no files, but it can say which are to be chosen again.
+  // A draft cannot store files, but it can list the ones to select again.
   const name = `can-tep/${input.closest(".files").dataset.name}`;
   item.append(...files.map((file) => Object.assign(document.createElement("input"), { type: "hidden", name, value: file.name })));
   const button = (textContent, work) => {
@@ -61,16 +61,16 @@ function waits(input, { closed, unlock, remove }) {
   return item;
 }
 
-/** What is being sent now, by field. */
+/** The uploads in progress, by field. */
 const underway = new Map();
 
-/** Waits for the files that are on their way; whether all that were chosen are stored then. */
+/** Wait for the uploads in progress and return whether all selected files are stored. */
 export async function arrived(form) {
   await Promise.allSettled(underway.values());
   return !hasUnsent(form) && form.querySelector(".files li.fault") === null;
 }
 
-/** Whether files were chosen that are not stored yet. */
+/** Return whether any selected file has not been uploaded yet. */
 export const hasUnsent = (form) => [...form.querySelectorAll(".files input[type=file]")].some(isUnsent);
 
 async function take(form, place, input) {
@@ -105,8 +105,8 @@ async function take(form, place, input) {
 }
 
 /**
- * Sends what is chosen at once; `changed` is called whenever the form holds other files. Gives what sends those that waited
- * for a key.
+ * Upload files as soon as they are selected, and call `changed` whenever the form's attachments change.
+ * Return a function that uploads the files that were waiting for a key.
  */
 export function attendFiles(form, changed) {
   const send = async (input) => {
@@ -120,7 +120,7 @@ export function attendFiles(form, changed) {
     changed();
   };
   showFiles(form);
-  // A browser that goes back to a page may bring what was chosen there.
+  // After back navigation, the browser may restore the earlier selection.
   for (const input of form.querySelectorAll(".files input[type=file]")) unsent.set(input, [...input.files]);
   form.addEventListener("change", ({ target }) => {
     if (target.type !== "file") return;

@@ -1,4 +1,4 @@
-/** A form: what is typed is saved as it is typed, found again after a crash, and looked at for names of persons. */
+/** Form behaviour: autosave, recovery after a crash, and a check for personal data. */
 
 import { draftOf, idOf, keepDraft } from "./drafts.js";
 import { arrived, attendFiles, hasUnsent, showFiles } from "./files.js";
@@ -11,29 +11,29 @@ const { draft, until, saved, unsaved, unsent, away, found, over, person } = form
 const SAVE_MS = 400;
 const AGAIN_MS = 1000;
 const RESTORED = "#nhap";
-/** What looks like a person's data; the server asks about the same before anything is signed. */
+/** The pattern for personal data; the server applies the same one before signing. */
 const PERSON = new RegExp(form.dataset.looks, "u");
 
 const pairs = () => [...new FormData(form)].filter(([, text]) => typeof text === "string");
 const clock = (ms) => new Date(ms).toLocaleTimeString(document.documentElement.lang, { hour: "2-digit", minute: "2-digit" });
 
 /**
- * The fields that somebody has filled in while this script was on its way: it comes late, and under a number, after a cut line.
+ * The fields filled in before this script loaded; after a dropped connection it loads late, from a numbered URL.
  *
- * A browser that goes back to a page fills them in too; then the draft knows more.
+ * Back navigation also fills in fields, but in that case the draft is more complete.
  */
 const isLate = /\/tep\/\d+\//.test(import.meta.url);
 const isTouched = (field) => field.type !== "hidden" && (field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value);
 const touched = new Set(isLate ? [...form.elements].filter(isTouched).map(({ name }) => name) : []);
 
-/** Whether lines were written that a new form does not have. */
+/** Return whether the draft has table rows that a new form lacks. */
 function lacks(fields) {
   const here = new Set([...form.querySelectorAll(".files")].map(({ dataset }) => dataset.name));
   for (const { name } of form.elements) here.add(name);
   return fields.some(([name, text]) => text && name.includes("/") && !here.has(name));
 }
 
-/** Has the server write the form again with everything that stands in the draft. */
+/** Ask the server to render the form again with all of the draft's rows. */
 function askForLines(fields) {
   const again = Object.assign(document.createElement("form"), { method: "post", action: RESTORED, hidden: true });
   for (const [name, value] of [...fields, ["sua", ""]]) again.append(Object.assign(document.createElement("input"), { name, value }));
@@ -45,7 +45,7 @@ function restore({ at, fields }) {
   const isNew = form.dataset.again === undefined;
   if (isNew && lacks(fields)) return askForLines(fields);
   if (isNew || location.hash === RESTORED) told.textContent = `${found} ${new Date(at).toLocaleString(document.documentElement.lang)}`;
-  // Any other page holds what was just sent in.
+  // Any other page already shows the input that was just submitted.
   if (isNew) write(fields);
   return undefined;
 }
@@ -59,7 +59,7 @@ function write(fields) {
     const typed = texts.get(field.name);
     if (field.type === "checkbox" || field.type === "radio") field.checked = typed?.includes(field.value) ?? false;
     else if (typed !== undefined) field.value = typed.shift() ?? "";
-    // What was changed is not folded away.
+    // Expand the sections that contain changes.
     if (isTouched(field)) field.closest("details")?.setAttribute("open", "");
   }
 }
@@ -76,9 +76,9 @@ function look(field) {
 
 const wrong = document.getElementById("wrong");
 const before = draftOf(draft);
-// The same in every tab that shows this form: what is signed in one of them is not said again by another.
+// All tabs with this form share the id, so an event signed in one tab is not submitted again from another.
 const id = idOf(draft);
-// A page that names faults holds what was just sent in.
+// A page with errors already shows the input that was just submitted.
 if (wrong !== null) wrong.focus();
 else if (before !== null) restore(before);
 if (touched.size > 0) save();
@@ -94,12 +94,12 @@ form.addEventListener("input", ({ target }) => {
   waiting = setTimeout(save, SAVE_MS);
   look(target);
 });
-/** In a list of members each stands in one column: the newest tick in a line takes the place of the others. */
+/** Each member belongs in one column, so ticking a box clears the others in its row. */
 form.addEventListener("change", ({ target }) => {
   if (!target.checked || target.closest("[data-one-a-line]") === null) return;
   for (const one of target.closest("tr").querySelectorAll("input")) one.checked = one === target;
 });
-/** Most shows of hands are unanimous: one click ticks all who take part. */
+/** Most shows of hands are unanimous, so one click ticks all participants. */
 form.addEventListener("click", ({ target }) => {
   if (target.dataset.all === undefined) return;
   const voters = new FormData(form).getAll("voters");
@@ -108,7 +108,7 @@ form.addEventListener("click", ({ target }) => {
   }
 });
 
-/** How far a table of points is filled in, and what they add up to; in hundredths, so that nothing is rounded. */
+/** Show the progress and total of a score table, computed in hundredths to avoid rounding. */
 function addUp() {
   const typed = [...form.querySelectorAll('input[name$="/points"]')].map(({ value }) => value.trim());
   if (typed.length === 0) return;
@@ -126,13 +126,13 @@ attendHanding(pairs);
 tellKey((key) => key !== null && sendWaiting());
 
 const reached = () => fetch(import.meta.url, { cache: "no-store" }).then(({ ok }) => ok, () => false);
-/** Leaves the page only for a site that answers, so that what was typed stays before one's eyes. */
+/** Submit only when the server is reachable, so that the input stays on screen otherwise. */
 let answers = false;
 form.addEventListener("submit", async (event) => {
   clearTimeout(waiting);
   keepDraft(draft, pairs(), id);
   if (hasUnsent(form)) {
-    // They would be missing in what is signed.
+    // The pending files would be missing from the signed event.
     event.preventDefault();
     const { submitter } = event;
     told.textContent = `${form.dataset.sending}…`;
@@ -143,7 +143,7 @@ form.addEventListener("submit", async (event) => {
   if (answers) return;
   event.preventDefault();
   const { submitter } = event;
-  // A machine that changes its network loses what is on the way, and reaches the site a moment later.
+  // A network change drops requests in flight, so retry after a moment.
   answers = (await reached()) || (await new Promise((resolve) => setTimeout(resolve, AGAIN_MS)).then(reached));
   if (answers) form.requestSubmit(submitter);
   else told.textContent = away;

@@ -1,11 +1,11 @@
-/** Drafts that wait at the door for whoever signs them; each request is signed by a key of their office. */
+/** The client for drafts stored at the door until they are signed; each request is signed with a key of the unit. */
 
 import { Refused, Unanswered } from "./faults.js";
 import { signDocument } from "./signing.js";
 import { hashOf } from "./uploading.js";
 
 const GOOD_SECONDS = 600;
-/** After these pauses a question is asked again: a machine that changes its network loses what is on the way. */
+/** The delays between retries; a network change drops requests in flight. */
 const AGAIN_MS = [500, 2000, 5000];
 const AWAY = {
   code: "DOOR_AWAY",
@@ -17,11 +17,11 @@ const AWAY = {
   fix_en: "See to the connection and press again in some minutes.",
 };
 
-/** All that wait, newest first: `{ id, task, title, version, by, key, at, reason }`. */
+/** List the waiting drafts, newest first: `{ id, task, title, version, by, key, at, reason }`. */
 export const waitingDrafts = async (origin, signer) => (await ask(origin, signer, "GET")).drafts;
-/** One with its `fields`, and those `before` somebody else changed it. */
+/** Fetch a draft with its `fields`, and its fields `before` another person changed them. */
 export const waitingDraft = (origin, signer, id) => ask(origin, signer, "GET", `/${id}`);
-/** Hands over `{ task, title, fields, after }`, or returns it for a `reason`. */
+/** Hand over `{ task, title, fields, after }`, or return the draft with a `reason`. */
 export const putDraft = (origin, signer, id, draft) => ask(origin, signer, "PUT", `/${id}`, JSON.stringify(draft));
 export const removeDraft = (origin, signer, id) => ask(origin, signer, "DELETE", `/${id}`);
 
@@ -43,7 +43,7 @@ async function ask(origin, signer, method, name = "", body = "") {
     const told = await answer?.json().catch(() => null);
     if (!told) throw new Unanswered(AWAY);
     if (answer.ok) return told;
-    // A machine whose clock is wrong goes by the door's.
+    // Use the door's clock if the local one is wrong.
     const now = Date.parse(answer.headers.get("date"));
     if (told.code !== "STATEMENT_EXPIRED" || ahead !== 0 || Number.isNaN(now)) throw new Refused(told);
     ahead = now - Date.now();

@@ -1,4 +1,4 @@
-/** A draft between two people, on its form and on its review: who prepared it, handing it over, returning it. */
+/** Draft handover on the form and review pages: showing the author, handing over and returning a draft. */
 
 import { draftOf, dropDraft, idOf, keepDraft, keepHanded, withoutBeside } from "./drafts.js";
 import { putDraft, waitingDraft } from "./handed.js";
@@ -16,7 +16,7 @@ function tell(text, wrong = false) {
   outcome.focus();
 }
 
-/** Says who prepared what is on this page, or why it came back; only somebody else can return it. */
+/** Show who prepared the draft or why it was returned; only another person can return it. */
 function show({ open }) {
   const { handed } = draftOf(draft) ?? {};
   const came = document.getElementById("came");
@@ -29,7 +29,7 @@ function show({ open }) {
   came.textContent = `${words.replace("{kid}", handed.by)} ${momentOf(handed.at)}${handed.reason ? `: ${handed.reason}` : "."}`;
 }
 
-/** Keeps the draft at the door; when somebody else was faster, the next try takes the place of theirs. */
+/** Store the draft at the door; after a conflict, the next attempt replaces the other person's version. */
 async function put(fields, reason) {
   const signer = await openStoredKey(root);
   if (signer === null || signer.source !== source) {
@@ -60,9 +60,9 @@ async function put(fields, reason) {
   return undefined;
 }
 
-/** Lets people hand over what `pairs` gives: the fields of this page with their texts. */
+/** Enable handing over the fields that `pairs` returns as names and texts. */
 export function attendHanding(pairs) {
-  // What is done for many at once is not handed over.
+  // Batches cannot be handed over.
   if (at === null) return;
   watchKey(root, show);
   const once = (button, work) => button.addEventListener("click", async () => {
@@ -78,12 +78,12 @@ export function attendHanding(pairs) {
   });
 }
 
-/** Whether whoever prepared this has not changed it since; if they have, that is said. */
+/** Return whether the draft is still its author's latest version, and show a message if it is not. */
 export async function isNewest(signer) {
   const { id, handed } = draftOf(draft) ?? {};
   if (handed === undefined) return true;
   const now = await waitingDraft(origin, signer, id).catch((error) => {
-    // One that the door has lost may be signed as it stands here.
+    // If the door has lost the draft, the version shown here may be signed.
     if (error.problem?.code === "NOT_FOUND") return null;
     throw error;
   });

@@ -1,4 +1,4 @@
-/** On a page of keys that needs one of somebody's own: says which is open, and opens one there, so that what was typed stays. */
+/** Key status on key pages that need the user's own key, with in-place unlocking so that the input is preserved. */
 
 import { attendOpening, offerKeys } from "./key_opening.js";
 import { at, registered, tell, words } from "./key_parts.js";
@@ -9,7 +9,7 @@ attendOpening({
   opened: () => at("own-key").focus(),
 });
 
-/** Shows what `watchKey` tells. */
+/** Show the key state reported by `watchKey`. */
 export function showOwnKey({ open, kept }) {
   at("own-key").textContent = open === null ? words.closed : `${words.open}: ${open.kid} ✓`;
   at("closed").hidden = open !== null;

@@ -1,21 +1,21 @@
-/** The line in which somebody asks for a new key to be registered, and its check code; as `thidua.client.key_request` has them. */
+/** The one-line key registration request and its check code, as defined in `thidua.client.key_request`. */
 
 import { need, shown } from "./faults.js";
 import { signText } from "./signing.js";
 
 const MARK = "thidua-key-1";
-/** Without I and O, which look like figures. */
+/** The check code's alphabet, without I and O, which look like digits. */
 const LETTERS = "ABCDEFGHJKLMNPQRSTUVWXYZ";
 const MEMBERS = ["origin", "owner", "kid", "use", "alg", "spki", "proof"];
 const KID = /^[A-Za-z0-9._/-]{1,64}$/;
 
-/** What a new key signs to show that its owner holds it; `key` is `{ kid, spki, alg, key }`. */
+/** Sign the proof of possession for a new key; `key` is `{ kid, spki, alg, key }`. */
 export const possession = (origin, key) => signText(key, `thidua-key-possession\n${origin}\n${key.kid}\n${key.spki}`);
 
-/** The line for a new key `{ origin, owner, kid, use, alg, spki, proof }`. */
+/** Format the request line for a new key `{ origin, owner, kid, use, alg, spki, proof }`. */
 export const lineOf = (asked) => [MARK, ...MEMBERS.map((name) => asked[name])].join(" ");
 
-/** The key that a line asks for; throws the fault at "line" for another text or another log. */
+/** Parse a request line; throw an error on the "line" field if it is malformed or for another log. */
 export function readLine(text, origin) {
   const [mark, ...told] = text.trim().split(/\s+/);
   need(mark === MARK && told.length === MEMBERS.length, "line", `${MARK} …`, shown(text.trim()));
@@ -25,7 +25,7 @@ export function readLine(text, origin) {
   return asked;
 }
 
-/** Twelve letters for two people to compare by telephone. */
+/** Return the twelve-letter check code that two people compare by telephone. */
 export async function checkCode(asked) {
   const told = [MARK, ...MEMBERS.slice(0, -1).map((name) => asked[name])].join("\n");
   const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(told)));

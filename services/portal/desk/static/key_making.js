@@ -1,4 +1,4 @@
-/** A new key: made here, saved as a file under a passphrase, and told on a slip that asks for its registration. */
+/** Key creation: the key is generated locally, saved as a passphrase-protected file and printed on a registration slip. */
 
 import { checkCode, lineOf, possession } from "./key_line.js";
 import { at, onSubmit, origin, registered, root, tell, words } from "./key_parts.js";
@@ -22,7 +22,7 @@ const prefix = () => {
 form.elements.owner.addEventListener("change", prefix);
 prefix();
 
-/** What is wrong with the form, by its field. */
+/** Validate the form and return the error, by field. */
 function faultIn({ owner, name, first, second }) {
   if (owner.value === "") return [owner, words.noOwner];
   if (!NAME.test(name.value.trim())) return [name, words.badName];
@@ -31,7 +31,7 @@ function faultIn({ owner, name, first, second }) {
   return first.value === second.value ? null : [second, words.differ];
 }
 
-/** Who registers the key, in words. */
+/** Return the name of the party that registers the key. */
 function registrar(source) {
   const signing = keys.filter((one) => one.source === source && one.use === "sign" && one.status === "active");
   const own = signing.filter(({ kid }) => !kid.endsWith("/root"));
@@ -86,7 +86,7 @@ at("copy").addEventListener("click", async () => {
     await navigator.clipboard.writeText(at("slip-line").textContent);
     at("copied").textContent = words.copied;
   } catch {
-    // The browser does not let pages copy; the line is selected.
+    // The browser denies clipboard access, so the line is only selected.
     at("copied").textContent = words.selected;
   }
 });

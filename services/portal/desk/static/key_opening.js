@@ -1,4 +1,4 @@
-/** The two ways to open a key, wherever somebody is to sign: the copy that this browser keeps, or its file. */
+/** The two ways to unlock a key on any signing page: from this browser's stored copy or from the key file. */
 
 import { openKeyFile, openStoredKey, SHORTEST } from "./keys.js";
 import { isSealed } from "./pkcs8.js";
@@ -6,7 +6,7 @@ import { sentences } from "./problems.js";
 
 const at = (id) => document.getElementById(id);
 
-/** Offers the copies in `kept`, by what `called` makes of each; without any, a file is asked for. */
+/** List the stored keys in `kept`, labelled by `called`; if there are none, ask for a key file. */
 export function offerKeys(kept, called) {
   at("stored").hidden = kept.length === 0;
   at("no-key").hidden = kept.length > 0;
@@ -16,8 +16,8 @@ export function offerKeys(kept, called) {
 }
 
 /**
- * Attends both forms. `registered` gives every key of the log, `say(text, isWrong)` tells what is wrong, and `opened` is
- * called when a key is open.
+ * Set up both unlock forms. `registered` returns all keys in the log, `say(text, isWrong)` shows a message,
+ * and `opened` is called once a key is unlocked.
  */
 export function attendOpening({ registered, say, opened }) {
   const { root, ...words } = at("closed").dataset;
@@ -35,7 +35,7 @@ export function attendOpening({ registered, say, opened }) {
         if (wrong) say(wrong, true);
         else opened();
       } catch (error) {
-        // A file that cannot be read, since its stick is gone, is none.
+        // Treat an unreadable file, such as one on a removed USB stick, as an invalid key.
         const path = error instanceof DOMException ? "key" : error.path;
         say(faults[path] ?? sentences(error), true);
       } finally {
@@ -43,7 +43,7 @@ export function attendOpening({ registered, say, opened }) {
       }
     });
 
-  /** Why the log would not take what a key signs, if it would not. */
+  /** Return the reason why the log would refuse this key's signatures, if there is one. */
   const useless = (key) => (key === undefined ? words.unregistered : key.status === "active" ? "" : words.ended);
 
   attend("stored", async ({ "stored-kid": kid, "stored-words": typed }) => {
@@ -58,7 +58,7 @@ export function attendOpening({ registered, say, opened }) {
     const [chosen] = file.files;
     if (chosen === undefined) return words.noFile;
     const pem = await chosen.text();
-    // The copy that this browser keeps is as safe as its passphrase.
+    // The stored copy is only as secure as its passphrase.
     if (!isSealed(pem) && typed.value.normalize("NFC").length < SHORTEST) return words.setWords;
     if (typed.value === "") return words.noWords;
     const known = (await registered()).filter((one) => useless(one) === "");

@@ -1,13 +1,13 @@
-/** What the pages of keys share: what the server says of the log, and how an outcome is told. */
+/** Helpers shared by the key pages: log data from the server, and status messages. */
 
 import { askUntilAnswered } from "./asking.js";
 import { Fault } from "./faults.js";
 import { maySign } from "./keys.js";
 import { sentences } from "./problems.js";
 
-/** The element with an id. */
+/** Return the element with the given id. */
 export const at = (id) => document.getElementById(id);
-/** The log, and the page's words by their names. */
+/** The log's parameters and the page's labels. */
 export const { origin, root, list, time } = at("keys").dataset;
 export const words = at("keys").dataset;
 
@@ -17,10 +17,10 @@ if (!maySign()) {
   throw new Error("no secure context");
 }
 
-/** Every key that is registered: `{ kid, source, alg, spki, use, status, authority, name }`; and everybody who may have one. */
+/** Fetch the possible key owners and all registered keys: `{ kid, source, alg, spki, use, status, authority, name }`. */
 export const registered = () => askUntilAnswered(list, (text) => tell("outcome", text, text !== ""));
 
-/** Says in an element what happened, and puts the focus there. */
+/** Show a status message in an element and focus it. */
 export function tell(id, text, wrong = false) {
   const node = at(id);
   node.textContent = text;
@@ -29,7 +29,7 @@ export function tell(id, text, wrong = false) {
   if (text) node.focus();
 }
 
-/** Tells why something did not go on; what is no fault of the person's is thrown on. */
+/** Show an error that the user can fix; rethrow any other error. */
 export function tellFault(id, error, faults = {}) {
   if (error instanceof Fault && faults[error.path] !== undefined) return tell(id, faults[error.path], true);
   if (error.problem === undefined) {
@@ -39,7 +39,7 @@ export function tellFault(id, error, faults = {}) {
   return tell(id, sentences(error), true);
 }
 
-/** Does a form's work when it is sent, and never twice at a time. */
+/** Run a handler when a form is submitted, ignoring submissions while it runs. */
 export function onSubmit(id, work) {
   const form = at(id);
   form.addEventListener("submit", async (event) => {
@@ -55,5 +55,5 @@ export function onSubmit(id, work) {
   });
 }
 
-/** A choice in a list. */
+/** Create an option for a drop-down list. */
 export const option = (value, text) => Object.assign(document.createElement("option"), { value, textContent: text });

@@ -1,4 +1,4 @@
-/** Somebody else's new key is registered by its line, once the check code was read out by telephone. */
+/** Registration of another person's key from its request line, after the check code is confirmed by telephone. */
 
 import { checkCode, readLine } from "./key_line.js";
 import { showOwnKey } from "./key_here.js";
@@ -41,7 +41,7 @@ onSubmit("confirm", async ({ heard }) => {
   const byAuthority = signer.source === `/authorities/${asked.authority}`;
   if (!byAuthority && signer.source !== asked.owner) return tell("outcome", words.notYours, true);
   const { owner, kid, use, alg, spki, proof } = asked;
-  // What the first version says is taken by every judge.
+  // Every judge version accepts version 1 of the event.
   const first = byAuthority && use === "sign";
   const data = { kid, owner, alg, spki, proof, ...(first ? {} : { use }) };
   const event = { id, type: first ? V1 : V2, subject: asked.authority, time, data };

@@ -1,4 +1,4 @@
-/** A key that was lost, copied or handed in ends: revoked by another key of its owner, or by the authority. */
+/** Revocation of a lost, copied or surrendered key, by another key of its owner or by the authority. */
 
 import { showOwnKey } from "./key_here.js";
 import { at, onSubmit, option, origin, registered, root, tell, tellFault, time, words } from "./key_parts.js";
@@ -9,7 +9,7 @@ const REVOKED = "thidua.units.key-revoked.v1";
 let id = crypto.randomUUID();
 let keys = [];
 
-/** The keys that whoever has opened `open` may end. */
+/** List the keys that the holder of the unlocked key `open` may revoke. */
 async function offer({ open }) {
   keys = (await registered()).keys.filter(({ status }) => status === "active");
   const mine = open === null ? [] : keys.filter(({ source, authority }) =>

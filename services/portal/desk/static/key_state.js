@@ -1,4 +1,4 @@
-/** Says on each page of the desk which key is open, and whose it is; where none is, it opens one without leaving the page. */
+/** The key status on every desk page: the unlocked key and its owner, or a form to unlock one in place. */
 
 import { askUntilAnswered } from "./asking.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
@@ -8,10 +8,10 @@ const WRONG_MS = 5 * 60_000;
 const shown = document.getElementById("key");
 const opening = document.getElementById("closed");
 const told = document.getElementById("key-told");
-/** By so much the server's clock is ahead of this machine's, which may be wrong. */
+/** The offset of the server's clock from the local one, which may be wrong. */
 const ahead = Date.parse(shown.dataset.now) - Date.now();
 
-/** Now, by the server's clock. */
+/** Return the current time according to the server's clock. */
 export const now = () => Date.now() + ahead;
 
 const element = (name, given) => Object.assign(document.createElement(name), given);
@@ -24,13 +24,13 @@ function say(text, wrong = false) {
 
 const registered = async () => (await askUntilAnswered(opening.dataset.list, say)).keys;
 
-/** Unfolds the ways to open a key. */
+/** Expand the forms for unlocking a key. */
 export function askKey() {
   opening.hidden = false;
   opening.querySelector("form:not([hidden]) :is(input, select)").focus();
 }
 
-/** Calls `changed` with the open key, if it is one of this office's, now and whenever that changes. */
+/** Call `changed` with the unlocked key, if it belongs to this unit, now and on every change. */
 export function tellKey(changed = () => {}) {
   const { code, root, keys, open, closed, other, close, unlock, ask, insecure, clock } = shown.dataset;
   if (!maySign()) {
@@ -51,7 +51,7 @@ export function tellKey(changed = () => {}) {
     const does = [];
     if (key !== null) does.push(button(close, () => closeKey(root)));
     if (!mine && !ask) does.push(button(unlock, askKey));
-    // What had the focus is about to go: whoever works by keyboard goes on from the same place.
+    // The focused element is about to be hidden; keep keyboard users at the same place.
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));
     shown.replaceChildren(link, mine ? " ✓ " : " ", ...does);
     shown.className = mine ? "open" : "";

@@ -1,4 +1,4 @@
-/** The keys of this browser: which one is open, and how another is opened. */
+/** The page of this browser's keys: the unlocked key, and unlocking another. */
 
 import { attendOpening, offerKeys } from "./key_opening.js";
 import { at, registered, root, tell, words } from "./key_parts.js";

@@ -1,4 +1,4 @@
-/** Texts to send to others: with this site's address in them, and copied by a click. */
+/** Reminder texts on the chair's dashboard, which include this site's URL and are copied with a click. */
 
 import { tellKey } from "./key_state.js";
 
@@ -10,7 +10,7 @@ for (const button of document.querySelectorAll("[data-copy]")) {
       await navigator.clipboard.writeText(text.innerText);
       button.textContent = button.dataset.done;
     } catch {
-      // Where the browser does not let a page copy, the text is marked for the keyboard.
+      // If clipboard access is denied, select the text so that it can be copied by keyboard.
       getSelection().selectAllChildren(text);
     }
   });

@@ -1,4 +1,4 @@
-/** A page that others look at while it changes: it is asked for anew every three seconds, and what was opened in it stays open. */
+/** Live updates: the page is refetched every three seconds, and expanded sections stay expanded. */
 
 import { tellKey } from "./key_state.js";
 
@@ -17,7 +17,7 @@ function take(html) {
   }
   const [before, after] = [place, fresh].map((one) => one.querySelector("#stage").innerHTML);
   const stage = place.querySelector("#stage");
-  // What is read aloud is touched only when it has changed.
+  // Replace the live region only if it changed, so that screen readers do not repeat it.
   if (before === after) fresh.querySelector("#stage").replaceWith(stage);
   place.replaceChildren(...fresh.childNodes);
   if (focus) document.getElementById(focus)?.focus({ preventScroll: true });

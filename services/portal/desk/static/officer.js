@@ -1,4 +1,4 @@
-/** The officer's page of dossiers: the key, and the papers that it opens. */
+/** The officer's dossier page: key status and access to the stored documents. */
 
 import { tellKey } from "./key_state.js";
 import "./stored_files.js";

@@ -1,4 +1,4 @@
-/** Says what became of what was signed here before, and sends it again while nobody knows. */
+/** The status of events signed earlier in this browser, which are resent until their outcome is known. */
 
 import { dropSigned } from "./drafts.js";
 import { entryLink } from "./entries.js";
@@ -9,7 +9,7 @@ import { watchPending } from "./sending.js";
 const shown = document.getElementById("pending");
 const { origin, root, signed, entry } = shown.dataset;
 
-/** What became of one event, in words, with a link to it once it is recorded. */
+/** Describe an event's outcome, with a link to its entry once it is recorded. */
 function told({ event, called, receipt, problem }) {
   const line = Object.assign(document.createElement("p"), { className: "result" });
   const what = `${called ?? event.type.split(".")[2]}, ${signed} ${momentOf(event.time)}: `;
@@ -17,7 +17,7 @@ function told({ event, called, receipt, problem }) {
   return line;
 }
 
-/** Keeps one line for each such event, its last word; what a page tells of an event itself is left to it by `isToldHere`. */
+/** Show the latest status of each pending event, except those for which `isToldHere` says that the page reports them. */
 export function tellPending(isToldHere = () => false) {
   if (!maySign()) return null;
   const lines = new Map();

@@ -1,8 +1,8 @@
-/** What went wrong, in the page's language. */
+/** Error messages in the page's language. */
 
 const english = document.documentElement.lang === "en";
 
-/** The sentences of a fault that says what to do; any other error is thrown on. */
+/** Return the messages of an error that the user can fix; rethrow any other error. */
 export function sentences(error) {
   const { problem } = error;
   if (problem === undefined) throw error;
@@ -11,13 +11,13 @@ export function sentences(error) {
   return said.map((one) => (/[.!?]$/.test(one) ? one : `${one}.`)).join(" ");
 }
 
-/** What has to be answered on the page before anything is signed, or null. */
+/** Return the confirmation that must be answered before signing, or null. */
 export function questionLeft() {
   const box = document.getElementById("nobodys");
   return box === null || box.checked ? null : box.dataset.asks;
 }
 
-/** A moment as the page's readers write it. */
+/** Format a timestamp in the page's language. */
 export const momentOf = (time) =>
   new Date(time).toLocaleString(english ? "en-GB" : "vi-VN", {
     timeZone: "Asia/Ho_Chi_Minh", day: "2-digit", month: "2-digit", year: "numeric", hour: "2-digit", minute: "2-digit",

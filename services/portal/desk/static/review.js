@@ -1,4 +1,4 @@
-/** Check and sign: what is shown is read from the very event that is signed. */
+/** The review page, which displays its values from the exact event that is signed. */
 
 import { dropSigned, idOf, renewDraft } from "./drafts.js";
 import { entryLink } from "./entries.js";
@@ -21,7 +21,7 @@ const event = { id: idOf(draft), ...said };
 const button = document.getElementById("sign");
 const outcome = document.getElementById("outcome");
 
-/** A value as people read it; a file can be opened, so that nobody signs what they have not read. */
+/** Render a value for display; a file becomes a link, so that the signer can read it first. */
 function parts(value, kind) {
   const text = written(value, kind);
   const sha256 = value?.sha256 ?? (/^files?$/.test(kind) ? value : undefined);
@@ -37,14 +37,14 @@ function show() {
   const places = new Map([...at.querySelectorAll("[data-at]")].map((one) => [one.dataset.at, one]));
   const list = at.querySelector("dl");
   for (const [place, value] of leaves(event.data)) {
-    // A list of names or lines has one place on the page.
+    // All items of a list share one element on the page.
     const shown = places.get(place) ?? places.get(place.replace(/\/\d+$/, ""));
     if (shown !== undefined) {
       if (shown.hasChildNodes()) shown.append("\n");
       shown.append(...parts(value, shown.dataset.kind));
       continue;
     }
-    // Nothing is signed that is not shown.
+    // Every signed value must be shown, so add a row for this one.
     const row = document.createElement("div");
     row.append(Object.assign(document.createElement("dt"), { textContent: `${more}: ${place}` }));
     const said = document.createElement("dd");
@@ -85,7 +85,7 @@ async function sign() {
 }
 
 function tellProblem(problem) {
-  // Whoever goes on from here says something new.
+  // Any further submission from here is a new event.
   if (problem.code === "SIGNED_BEFORE") renewDraft(draft);
   tell(sentences({ problem }), true);
 }
@@ -94,7 +94,7 @@ function recorded(receipt) {
   dropSigned(event.id);
   tell("✓ ");
   outcome.append(entryLink(entry, receipt.position));
-  // What is printed now is no longer a review.
+  // The event is recorded, so a printout should no longer be headed as a review.
   document.querySelector("h1").textContent = done;
   outcome.className = "result";
   for (const one of document.querySelectorAll("#buttons, #tried, #handing, .key")) one.hidden = true;
@@ -104,7 +104,7 @@ function recorded(receipt) {
   document.getElementById("after").hidden = false;
 }
 
-/** What was signed here and is answered later, after a cut line or while the door is busy, is told here. */
+/** Report an event signed on this page whose response came late, after a dropped connection or a busy door. */
 function toldHere(one) {
   if (one.event.id !== event.id) return false;
   if (one.receipt) recorded(one.receipt);

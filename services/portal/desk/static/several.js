@@ -1,4 +1,4 @@
-/** Several events in one review: all are shown from what is signed, and then signed one after the other. */
+/** The batch review page, which displays the exact events to be signed and then signs them in order. */
 
 import { dropDraft } from "./drafts.js";
 import { entryLink } from "./entries.js";
@@ -16,7 +16,7 @@ const written = writer({ names: JSON.parse(at.dataset.names), yes, no });
 const button = document.getElementById("sign");
 const outcome = document.getElementById("outcome");
 
-/** The same event has the same id however often this page is opened. */
+/** The storage key of the event ids, which stay the same when the page is reopened. */
 const NAME = `thidua/several/${draft}`;
 const ids = JSON.parse(localStorage.getItem(NAME) ?? "{}");
 const events = JSON.parse(at.dataset.events).map((said) => {
@@ -33,7 +33,7 @@ const row = (name, texts) => {
   return made;
 };
 
-/** All events of a type: what they have in common once, the rest a line each. */
+/** Show the events of one type: their shared values once, then one row per event. */
 function show(type, some) {
   const lines = some.map(({ data }) => new Map([...leaves(data)].map(([place, value]) => [place, written(value, typeof value)])));
   const places = [...new Set(lines.flatMap((line) => [...line.keys()]))];

@@ -1,6 +1,6 @@
 /**
- * Kept papers: fetched with the open key, held against their hash, and saved under a name that says what they are; and whom the
- * digital signatures inside name.
+ * Stored documents: download with the unlocked key, hash verification, descriptive file names,
+ * and the signers named in their digital signatures.
  */
 
 import { withFiles } from "./archive.js";
@@ -21,7 +21,7 @@ const TOO_LARGE = {
 };
 const fault = (problem) => Object.assign(new Error(problem.title_en), { problem });
 
-/** How a file's name ends, by what its bytes begin with or hold: the store keeps no names. */
+/** Detect a file's extension from its content, because the store keeps no names. */
 async function endingOf(blob) {
   const text = new TextDecoder("latin1").decode(await blob.arrayBuffer());
   const begins = { "%PDF": "pdf", "\x89PNG": "png", "ÿØÿ": "jpg" };
@@ -43,7 +43,7 @@ async function one({ sha256, file }, signer) {
   return download(blob, `${file}.${await endingOf(blob)}`);
 }
 
-/** The part that the server makes, and behind it the files that the unit sent, which only those concerned may see. */
+/** Build the full dossier: the server's public archive plus the unit's access-restricted uploads. */
 async function whole({ archive, parts, most }, signer) {
   const answer = await fetch(archive, { cache: "no-store" }).catch(() => null);
   const made = answer?.ok ? await answer.arrayBuffer().catch(() => null) : null;
@@ -60,7 +60,7 @@ async function whole({ archive, parts, most }, signer) {
   return download(await withFiles(new Uint8Array(made), files), name);
 }
 
-/** Each signature in words; what a certificate says of its owner is text from a stranger's file. */
+/** Describe each signature; a certificate's owner name is untrusted text from the file. */
 async function signers({ signatures }, signer) {
   const found = await fetchSignatures({ door: "", origin }, signatures, signer);
   const words = JSON.parse(states);
@@ -79,7 +79,7 @@ async function save(button) {
   return work(button.dataset, signer);
 }
 
-// A review writes its buttons when it shows what will be signed.
+// Use event delegation, because the review page creates its buttons later.
 document.addEventListener("click", async ({ target }) => {
   const button = target.closest("button:is([data-sha256], [data-archive], [data-signatures])");
   if (button === null) return;

@@ -1,10 +1,10 @@
-/** Values of an event, read from the very bytes that are signed, as people write them. */
+/** Display formatting of an event's values, read from the exact bytes that are signed. */
 
 import { momentOf } from "./problems.js";
 
 const english = document.documentElement.lang === "en";
 
-/** What writes a value of an event as people do; `names` are those of its codes and files. */
+/** Return a formatter for event values; `names` maps codes and file hashes to display names. */
 export const writer = ({ names, yes, no }) => (value, kind) => {
   if (typeof value === "boolean") return value ? yes : no;
   if (isShare(value)) return `${value.op === "more-than" ? (english ? "more than " : "trên ") : english ? "at least " : "từ "}${value.num}${value.den === 100 ? " %" : `/${value.den}`}`;
@@ -25,7 +25,7 @@ const holds = (value, ...names) => typeof value === "object" && value !== null &
 const isFile = (value) => holds(value, "sha256", "bytes");
 const isShare = (value) => holds(value, "num", "den");
 
-/** Every single value of the event with its place. */
+/** Yield every scalar value of an event with its path. */
 export function* leaves(value, place = "") {
   if (value === null || typeof value !== "object" || isFile(value) || isShare(value)) yield [place, value];
   else for (const [name, one] of Object.entries(value)) yield* leaves(one, place ? `${place}/${name}` : name);

@@ -1,4 +1,4 @@
-/** The list of drafts that wait to be signed, or came back: shown to whoever has opened a key of the office. */
+/** The list of drafts awaiting a signature or returned to their author, shown once a key of the unit is unlocked. */
 
 import { draftOf, dropDraft, formsWithDraft, keepHanded, withoutBeside } from "./drafts.js";
 import { Unanswered } from "./faults.js";
@@ -18,7 +18,7 @@ const node = (name, given, ...inside) => {
   return made;
 };
 
-/** Sends a draft in as if it had just been filled in here: to its review, or to its form when it came back. */
+/** Submit a draft as if it had just been filled in: to the review page, or to its form if it was returned. */
 function send({ task, reason, fields, before }) {
   const form = node("form", { method: "post", action: `${desk}/${code}/${task}`, hidden: true });
   const beside = [...(reason ? [["sua", "1"]] : []), ...(before ? [["truoc", JSON.stringify(before)]] : [])];
@@ -32,7 +32,7 @@ async function open(signer, { id }) {
   const form = `${code}/${whole.task}`;
   const mine = draftOf(form);
   const { version, by, at: when, reason, before } = whole;
-  // What was typed here since it was handed over is newer than what waits.
+  // Local edits made since the handover are newer than the waiting draft.
   const goesOn = mine?.id === id && mine.handed?.version === version;
   const differs = mine !== null && JSON.stringify(mine.fields) !== JSON.stringify(whole.fields);
   if (!goesOn && differs && mine.fields.length > 0 && !confirm(replace.replace("{at}", momentOf(mine.at)))) return;
@@ -51,7 +51,7 @@ function line(signer, one) {
   const item = node("li", {}, node("strong", { textContent: one.title }), node("span", { textContent: `${words} ${momentOf(one.at)}${one.reason ? `: ${one.reason}` : ""}` }));
   if (one.key !== "active") item.append(node("span", { className: "fault", textContent: ended }));
   if (duty !== null) {
-    // Nobody is to begin anew what is prepared already.
+    // Point out the prepared draft, so that nobody starts the task again.
     duty.textContent = at.dataset.there;
     duty.hidden = false;
     const see = node("button", { type: "button", className: "main", textContent: at.dataset[one.reason ? "mend" : "see"] });
@@ -71,7 +71,7 @@ function line(signer, one) {
   return item;
 }
 
-/** What was handed over here and is signed by now needs no copy in this browser. */
+/** Delete the local copies of handed-over drafts that have since been signed. */
 async function tidy(signer, waiting) {
   for (const form of formsWithDraft(code)) {
     const { id, handed } = draftOf(form);
@@ -96,7 +96,7 @@ async function show() {
   if (mine) await tidy(signer, waiting);
 }
 
-/** Keeps the list as the open key has it; while the door does not answer it is asked again. */
+/** Keep the list current for the unlocked key, retrying while the door is unreachable. */
 export function tellWaitingDrafts() {
   let timer = 0;
   const look = async () => {

@@ -1,4 +1,4 @@
-/** Whose desk it is: remembered in this browser, so that nobody chooses twice. */
+/** The selected unit or authority, remembered in this browser. */
 
 const PLACE = "thidua/desk";
 

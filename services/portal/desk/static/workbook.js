@@ -1,4 +1,4 @@
-/** A workbook that was read: what it says becomes the drafts of its forms, in this browser alone. */
+/** Conversion of an uploaded workbook's events into form drafts, stored only in this browser. */
 
 import { draftOf, keepDraft } from "./drafts.js";
 
@@ -8,13 +8,13 @@ const file = upload.querySelector("input");
 for (const form of document.querySelectorAll("form[data-draft]")) {
   const { draft } = form.dataset;
   const keep = () => keepDraft(draft, [...new FormData(form)]);
-  // What was typed before stays until somebody goes on with the workbook.
+  // Keep an existing draft until the user continues with the workbook.
   if (draftOf(draft) === null) keep();
   form.addEventListener("submit", keep);
 }
 document.getElementById("wrong")?.focus();
 
-// The whole page takes the file: a small field is easily missed.
+// Accept drops on the whole page, because a small target is easy to miss.
 addEventListener("dragover", (event) => event.preventDefault());
 addEventListener("drop", (event) => {
   event.preventDefault();

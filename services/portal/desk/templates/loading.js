@@ -1,7 +1,7 @@
 /**
- * Stands in the page itself, where no cut line can lose it: scripts that were lost on their way are asked for again.
+ * An inline script, which a dropped connection cannot lose, that retries scripts that failed to load.
  *
- * A browser may remember that a script could not be loaded; under another address it and all that it loads are asked for anew.
+ * Browsers may cache a failed load; a different URL makes them refetch the script and all its imports.
  */
 (() => {
   const AGAIN_MS = 2000;

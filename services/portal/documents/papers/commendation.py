@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Column,
     Heading,
     Items,
@@ -14,25 +14,25 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import signed
+from services.portal.documents.papers.facts import signature_block
 from services.reporting.projections.commendations import commendations_of
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.commendations import Commendation
 
 _KINDS: Final = {"sudden": "đột xuất", "thematic": "theo chuyên đề"}
 _ACTIVE_STATES: Final = ("proposed", "decided")
 
 
-def commended(facts: Facts) -> list[str]:
+def proposing_units(facts: DocumentData) -> list[str]:
     """Return the units with a commendation proposal that has been neither refused nor revoked."""
     proposals = commendations_of(facts.read, facts.cycle)
     return sorted({proposal.unit for proposal in proposals if proposal.state in _ACTIVE_STATES})
 
 
-def commendation_submission(facts: Facts) -> Paper | None:
+def commendation_submission(facts: DocumentData) -> Paper | None:
     """Build a unit's request for ad hoc or thematic commendations, with the achievements."""
     proposed = _active_proposals(facts)
     if not proposed:
@@ -63,18 +63,18 @@ def commendation_submission(facts: Facts) -> Paper | None:
         Line(f"{unit} kính trình {authority} xem xét, {asked} cho:"),
         Table("Danh sách đề nghị", columns, rows),
         Line(f"Kính trình {authority} xem xét, quyết định."),
-        *signed(Signature((facts.head,)), recipients=("Như trên",)),
+        *signature_block(Signature((facts.head,)), recipients=("Như trên",)),
     )
 
 
-def commendation_decision(facts: Facts) -> Paper | None:
+def commendation_decision(facts: DocumentData) -> Paper | None:
     """Build the draft decision on a unit's commendation proposals."""
     proposed = _active_proposals(facts)
     if not proposed:
         return None
     grants = tuple(
         f"Tặng {facts.formatter.title(proposal.award or proposal.proposed)} cho {_recipient(proposal)}, tiền thưởng "
-        f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else FEW} đồng"
+        f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else SHORT_BLANK} đồng"
         for proposal in proposed
     )
     unit, decided = facts.unit(facts.about), _type_name(proposed)
@@ -90,7 +90,7 @@ def commendation_decision(facts: Facts) -> Paper | None:
             "Điều 3. Quyết định này có hiệu lực từ ngày ký và được công bố trong ngày. "
             f"{unit} và tập thể, cá nhân có tên tại Điều 1 chịu trách nhiệm thi hành."
         ),
-        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 3",)),
+        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 3",)),
     )
 
 
@@ -105,7 +105,7 @@ def _recipient(proposal: Commendation) -> str:
     return f"{PERSON}, {proposal.name_vi}" if proposal.who == "individual" else proposal.name_vi
 
 
-def _active_proposals(facts: Facts) -> list[Commendation]:
+def _active_proposals(facts: DocumentData) -> list[Commendation]:
     """Return the unit's proposals that were neither refused nor revoked, oldest first."""
     proposals = commendations_of(facts.read, facts.cycle)
     return [

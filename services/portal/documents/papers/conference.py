@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Column,
     Heading,
     Items,
@@ -19,10 +19,10 @@ from services.portal.documents.blocks import (
 )
 from services.portal.documents.papers.facts import (
     absentees,
-    at_hour,
-    in_full,
-    listed,
-    signed,
+    format_date,
+    format_time,
+    list_with_lead,
+    signature_block,
 )
 from services.reporting.projections.conferences import conferences_of
 from services.reporting.projections.timeline import happenings
@@ -33,7 +33,7 @@ from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.conferences import Conference
 
 _MAX_ENTRIES: Final = 2000
@@ -55,12 +55,12 @@ _OMITTED_EVENT_TYPES: Final = wire_names(
 _APPROVED: Final = wire_names(b.RankingApproved)
 
 
-def _conference(facts: Facts) -> Conference | None:
+def _conference(facts: DocumentData) -> Conference | None:
     conferences = conferences_of(facts.read, facts.cycle)
     return next((each for each in conferences if each.conference == facts.about), None)
 
 
-def invitation(facts: Facts) -> Paper | None:
+def invitation(facts: DocumentData) -> Paper | None:
     """Build the chair's invitation to a conference."""
     conference = _conference(facts)
     if conference is None or conference.starts is None:
@@ -71,15 +71,15 @@ def invitation(facts: Facts) -> Paper | None:
         Line(f"{facts.cluster} trân trọng kính mời: {DOTS}"),
         Line(f"Tới dự: hội nghị của {facts.cluster}, năm {facts.year_named}."),
         Line(f"Chủ trì: {facts.unit(facts.leading.chair) if facts.leading.chair else DOTS}."),
-        Line(f"Thời gian: {at_hour(conference.starts)}."),
+        Line(f"Thời gian: {format_time(conference.starts)}."),
         Line(f"Địa điểm: {conference.place or DOTS}."),
-        *listed(Line("Nội dung:"), conference.agenda),
+        *list_with_lead(Line("Nội dung:"), conference.agenda),
         Line(f"Liên hệ: {DOTS}"),
         *facts.signed_by_chair("Như trên"),
     )
 
 
-def conference_minutes(facts: Facts) -> Paper | None:
+def conference_minutes(facts: DocumentData) -> Paper | None:
     """Build the conference minutes in chronological order, leaving the discussion for the secretary to fill in."""
     conference = _conference(facts)
     if conference is None or conference.opened is None:
@@ -99,7 +99,7 @@ def conference_minutes(facts: Facts) -> Paper | None:
         "Biên bản hội nghị",
         *facts.by_cluster("BB", "BIÊN BẢN", f"Hội nghị của {facts.cluster} năm {facts.year_named}"),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Line(f"1. Thời gian bắt đầu: {at_hour(conference.opened)}."),
+        Line(f"1. Thời gian bắt đầu: {format_time(conference.opened)}."),
         Line(f"2. Địa điểm: {conference.place or DOTS}."),
         Line(f"3. Chủ trì: {PERSON}, {presiding}{absent}."),
         Line(f"4. Thư ký: {PERSON}."),
@@ -111,10 +111,10 @@ def conference_minutes(facts: Facts) -> Paper | None:
         Heading("III. Kết luận"),
         Line(DOTS),
         Line(
-            f"Hội nghị kết thúc vào {at_hour(conference.closed)}. Biên bản được lập thành {FEW} bản, "
+            f"Hội nghị kết thúc vào {format_time(conference.closed)}. Biên bản được lập thành {SHORT_BLANK} bản, "
             "đã đọc lại cho hội nghị nghe và thông qua."
         ),
-        *signed(
+        *signature_block(
             Signature(("Thư ký",)),
             Signature(("Chủ trì",)),
             recipients=(facts.formatter.full(facts.authority), facts.members),
@@ -123,7 +123,7 @@ def conference_minutes(facts: Facts) -> Paper | None:
     )
 
 
-def _proceedings(facts: Facts, conference: Conference) -> tuple[str, ...]:
+def _proceedings(facts: DocumentData, conference: Conference) -> tuple[str, ...]:
     """Return the events recorded between the conference's opening and closing, each with its time."""
     lines = []
     for entry in reversed(happenings(facts.read, subject=facts.cycle, most=_MAX_ENTRIES)):
@@ -137,12 +137,12 @@ def _proceedings(facts: Facts, conference: Conference) -> tuple[str, ...]:
     return tuple(lines)
 
 
-def _latest_start(facts: Facts) -> str | None:
+def _latest_start(facts: DocumentData) -> str | None:
     conferences = conferences_of(facts.read, facts.cycle)
     return conferences[-1].starts if conferences else None
 
 
-def ballot_slip(facts: Facts) -> Paper | None:
+def ballot_slip(facts: DocumentData) -> Paper | None:
     """Build a printable ballot paper from the nominations for one title or office."""
     rules = facts.rulebook
     nominations = [
@@ -176,7 +176,7 @@ def ballot_slip(facts: Facts) -> Paper | None:
     return facts.paper(
         f"Phiếu bầu {facts.about}",
         Title("PHIẾU BẦU", f"{facts.formatter.title(facts.about)} năm {year}"),
-        Line(f"{facts.cluster}, hội nghị {in_full(_latest_start(facts))}."),
+        Line(f"{facts.cluster}, hội nghị {format_date(_latest_start(facts))}."),
         Table("Danh sách đề cử", columns, rows),
         Line(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
         Signatures((Signature(("Ban kiểm phiếu",), 0, "(đóng dấu)"),)),

@@ -6,20 +6,25 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Block,
+    CodeList,
     Column,
     Heading,
     Items,
     Line,
     Paper,
     Signature,
-    Signs,
     Table,
 )
 from services.portal.documents.counting_minutes import counting_minutes
-from services.portal.documents.papers.facts import absentees, at_hour, in_full, signed
+from services.portal.documents.papers.facts import (
+    absentees,
+    format_date,
+    format_time,
+    signature_block,
+)
 from services.portal.rendering.conclusion import conclusion
 from thidua.clock import parse_instant
 
@@ -32,14 +37,14 @@ if TYPE_CHECKING:
         NomineeLine,
         SecretBox,
     )
-    from services.portal.documents.papers.facts import Facts
-    from services.portal.rendering.speech import Speech
+    from services.portal.documents.papers.facts import DocumentData
+    from services.portal.rendering.formatting import Formatter
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""
 
 
-def counting_minutes_paper(facts: Facts) -> Paper | None:
+def counting_minutes_paper(facts: DocumentData) -> Paper | None:
     """Build the counting minutes of a counted or voided ballot."""
     minutes = counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
     if minutes is None:
@@ -56,7 +61,7 @@ def counting_minutes_paper(facts: Facts) -> Paper | None:
     )
 
 
-def _opening(facts: Facts, minutes: CountingMinutes) -> tuple[Block, ...]:
+def _opening(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
     ballot = minutes.ballot
     about = f"{_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
     if ballot.round and ballot.round > 1:
@@ -71,7 +76,7 @@ def _procedure_name(minutes: CountingMinutes) -> str:
 class _MinutesBody:
     """A builder of the body of the counting minutes, section by section."""
 
-    def __init__(self, minutes: CountingMinutes, formatter: Speech) -> None:
+    def __init__(self, minutes: CountingMinutes, formatter: Formatter) -> None:
         self.minutes, self.ballot, self.formatter = minutes, minutes.ballot, formatter
         self.board = minutes.conference.board if minutes.conference else []
         self.blocks: list[Block] = []
@@ -98,8 +103,8 @@ class _MinutesBody:
         closed = ""
         if ballot.closed:
             why = f" ({formatter.word('closed by', ballot.closed_by)})" if ballot.closed_by else ""
-            closed = f" Kết thúc: {at_hour(ballot.closed)}{why}."
-        self._add(Line(f"1. Bắt đầu bỏ phiếu: {at_hour(ballot.opened)}.{closed}"))
+            closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
+        self._add(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
         if conference is None:
             self._add(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
         else:
@@ -125,7 +130,7 @@ class _MinutesBody:
         if self.ballot.mode == "paper":
             blank = (f"{PERSON}, {DOTS}, Trưởng ban", f"{PERSON}, {DOTS}")
             named = tuple(f"{PERSON}, {self._member(each['member'])}" for each in self.board)
-            self._add(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or FEW} người:"))
+            self._add(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:"))
             self._add(Items(named or blank))
         elif secret is not None:
             self._add(Line("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):"))
@@ -283,15 +288,17 @@ class _MinutesBody:
 
     def _add_secret_box(self, secret: SecretBox) -> None:
         self._add(
-            Heading("V. Hòm phiếu kín"), Signs("Mã băm nội dung phiếu:", (secret.fingerprint,))
+            Heading("V. Hòm phiếu kín"), CodeList("Mã băm nội dung phiếu:", (secret.fingerprint,))
         )
         if secret.bel_sha256:
             size = self.formatter.number(secret.bel_bytes)
-            self._add(Signs(f"Tệp hòm phiếu (.bel, {size} byte), SHA-256:", (secret.bel_sha256,)))
+            self._add(
+                CodeList(f"Tệp hòm phiếu (.bel, {size} byte), SHA-256:", (secret.bel_sha256,))
+            )
         replaced = f"; đã thay bằng phiếu sau: {secret.replaced}" if secret.replaced else ""
         counted = f"({len(secret.trackers)}{replaced})"
         label = f"Mã tra cứu của các phiếu được tính, xếp theo chữ {counted}:"
-        self._add(Signs(label, tuple(secret.trackers)))
+        self._add(CodeList(label, tuple(secret.trackers)))
         if secret.checked and secret.checked.of:
             self._add(
                 Line(
@@ -303,8 +310,8 @@ class _MinutesBody:
     def _add_signatures(self) -> None:
         self._add(
             Line(
-                f"Biên bản được lập xong lúc {FEW} giờ {FEW} phút, {in_full(None)}, "
-                f"thành {FEW} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
+                f"Biên bản được lập xong lúc {SHORT_BLANK} giờ {SHORT_BLANK} phút, {format_date(None)}, "
+                f"thành {SHORT_BLANK} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
             )
         )
         if self.ballot.mode == "paper":
@@ -315,4 +322,4 @@ class _MinutesBody:
             secret = self.minutes.secret is not None
             left = Signature(("Đại diện người giữ khóa" if secret else "Thư ký",))
             right = Signature(("Chủ trì",))
-        self._add(*signed(left, right))
+        self._add(*signature_block(left, right))

@@ -9,20 +9,20 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
-    Bases,
+    SHORT_BLANK,
+    Addressees,
     Block,
-    Head,
     Heading,
     Items,
+    LegalBases,
+    Letterhead,
     Line,
     Notice,
     Paper,
     Signature,
     Signatures,
     Title,
-    To,
-    dated,
+    place_and_date,
 )
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import nominations_of
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.portal.documents.boxes import Boxes
-    from services.portal.rendering.speech import Speech
+    from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.awards import Award
     from services.reporting.projections.rules import Rulebook
     from services.reporting.projections.unit_queries import Names
@@ -62,7 +62,7 @@ _LEGAL_DOCUMENT_TYPES: Final = {
 
 
 @dataclass(frozen=True)
-class Facts:
+class DocumentData:
     """
     The data source for building one document of a cycle.
 
@@ -73,7 +73,7 @@ class Facts:
     read: Reading
     cycle: str
     about: str
-    formatter: Speech
+    formatter: Formatter
     boxes: Boxes
 
     @cached_property
@@ -176,9 +176,9 @@ class Facts:
         self, sign: str, kind: str, subject: str, *, to: str | None = None
     ) -> tuple[Block, ...]:
         """Return the opening of a document issued by the cluster: letterhead, title and legal bases."""
-        number = f"Số: {FEW}/{sign}-{FEW}"
-        place = dated(letterhead(self.read, self.leading.chair).place)
-        head = Head(self.formatter.full(self.authority), self.cluster, number, place=place)
+        number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
+        place = place_and_date(letterhead(self.read, self.leading.chair).place)
+        head = Letterhead(self.formatter.full(self.authority), self.cluster, number, place=place)
         return self._opening(head, kind, subject, to)
 
     def by_unit(
@@ -187,58 +187,66 @@ class Facts:
         """Return the opening of a document issued by the subject unit, with blanks if it has set no letterhead."""
         details = letterhead(self.read, self.about)
         parent, number = (
-            details.parent or FEW * 5,
-            f"Số: {FEW}/{sign}-{details.symbol or FEW}",
+            details.parent or SHORT_BLANK * 5,
+            f"Số: {SHORT_BLANK}/{sign}-{details.symbol or SHORT_BLANK}",
         )
-        head = Head(parent, self.unit(self.about), number, place=dated(details.place))
+        head = Letterhead(
+            parent, self.unit(self.about), number, place=place_and_date(details.place)
+        )
         return self._opening(head, kind, subject, to)
 
     def by_authority(
         self, sign: str, kind: str, subject: str, *, issuer: str | None = None
     ) -> tuple[Block, ...]:
         """Return the opening of a document issued by the authority, or by another *issuer* under its regulation."""
-        head = Head("", issuer or self.formatter.full(self.authority), f"Số: {FEW}/{sign}-{FEW}")
-        bases = (in_words(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
-        return head, _DRAFT_NOTICE, Title(kind, subject), Bases(bases)
+        head = Letterhead(
+            "",
+            issuer or self.formatter.full(self.authority),
+            f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}",
+        )
+        bases = (expand_reference(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
+        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(bases)
 
     def letter(self, about: str, to: str) -> tuple[Block, ...]:
         """Return the opening of a letter from the authority, which has no title or legal bases."""
-        number = f"Số: {FEW}/{FEW}-{FEW}"
+        number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
         return (
-            Head("", self.formatter.full(self.authority), number, about),
+            Letterhead("", self.formatter.full(self.authority), number, about),
             _DRAFT_NOTICE,
-            To((to,)),
+            Addressees((to,)),
         )
 
-    def _opening(self, head: Head, kind: str, subject: str, to: str | None) -> tuple[Block, ...]:
+    def _opening(
+        self, head: Letterhead, kind: str, subject: str, to: str | None
+    ) -> tuple[Block, ...]:
         blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]
         if to is not None:
-            blocks.append(To((to,)))
+            blocks.append(Addressees((to,)))
         if self.bases:
-            blocks.append(Bases(self.bases))
+            blocks.append(LegalBases(self.bases))
         return tuple(blocks)
 
     @cached_property
     def bases(self) -> tuple[str, ...]:
         """The legal bases of the year: the regulation and the rulebook."""
         sources = (self.regulation, self.rulebook and self.rulebook.rules)
-        return tuple(in_words(each.basis) for each in sources if each)
+        return tuple(expand_reference(each.basis) for each in sources if each)
 
     def signed_by_chair(self, *recipients: str) -> tuple[Block, ...]:
         """Return the block in which the chair signs for the cluster."""
         chair = self.leading.chair
         ours = map(self.own, ("TM. Cụm thi đua", "Cụm trưởng"))
         roles = (*ours, *([self.unit(chair)] if chair else []))
-        return signed(Signature(roles), recipients=recipients)
+        return signature_block(Signature(roles), recipients=recipients)
 
 
-def signed(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
+def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
     """Return a signature block with its distribution list."""
     lines = [f"- {name};" for name in recipients or (DOTS,)]
-    return (Signatures(places, (*lines, f"- Lưu: VT, {FEW}.")),)
+    return (Signatures(places, (*lines, f"- Lưu: VT, {SHORT_BLANK}.")),)
 
 
-def listed(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
+def list_with_lead(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
     """Return a list preceded by its lead-in, or nothing if the list is empty."""
     items = tuple(texts)
     return (lead, Items(items)) if items else ()
@@ -250,7 +258,7 @@ def paragraphs(written: str | None) -> tuple[Line, ...]:
     return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
 
 
-def in_words(basis: str) -> str:
+def expand_reference(basis: str) -> str:
     """Expand the document type in a legal reference, such as ``TT 07/2019`` to ``Thông tư số 07/2019``."""
     kind, _, number = basis.partition(" ")
     return (
@@ -266,19 +274,19 @@ def absentees(units: Iterable[str], named: str) -> str:
     return f"Vắng {count} đơn vị: {named}" if count else "Vắng: không"
 
 
-def in_full(day: date | str | None) -> str:
+def format_date(day: date | str | None) -> str:
     """Format a date or timestamp as ``ngày 05 tháng 02 năm 2021``, with blanks for ``None``."""
     if day is None:
-        return f"ngày {FEW} tháng {FEW} năm {FEW}"
+        return f"ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
     if isinstance(day, str):
         day = local_day(parse_instant(day)) if "T" in day else date.fromisoformat(day)
     month = f"{day.month:02}" if day.month <= _TWO_DIGITS else f"{day.month}"
     return f"ngày {day.day:02} tháng {month} năm {day.year}"
 
 
-def at_hour(moment: str | None) -> str:
+def format_time(moment: str | None) -> str:
     """Format a timestamp as official documents do: ``08 giờ 00, ngày 21 tháng 11 năm 2020``."""
     if moment is None:
-        return f"{FEW} giờ {FEW}, {in_full(None)}"
+        return f"{SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}"
     local = parse_instant(moment).astimezone(LOCAL)
-    return f"{local:%H} giờ {local:%M}, {in_full(local.date())}"
+    return f"{local:%H} giờ {local:%M}, {format_date(local.date())}"

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Column,
     Heading,
     Items,
@@ -15,27 +15,27 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import in_full, paragraphs, signed
+from services.portal.documents.papers.facts import format_date, paragraphs, signature_block
 from services.reporting.projections.inspections import inspections_of
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.inspections import Inspection
 
 
-def planned(facts: Facts) -> list[str]:
+def inspection_codes(facts: DocumentData) -> list[str]:
     """Return the codes of the cycle's inspections, whether or not they have taken place."""
     return [inspection.inspection for inspection in inspections_of(facts.read, facts.cycle)]
 
 
-def inspection_plan(facts: Facts) -> Paper:
+def inspection_plan(facts: DocumentData) -> Paper:
     """Build an inspection plan: team, inspected units, date and scope."""
     inspection = _find_inspection(facts)
     return facts.paper(
         "Kế hoạch kiểm tra phong trào",
         *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra phong trào thi đua năm {facts.year_named}"),
-        *_details_and_scope(facts, inspection, f"từ {in_full(inspection.starts)}"),
+        *_details_and_scope(facts, inspection, f"từ {format_date(inspection.starts)}"),
         Heading("III. Tổ chức thực hiện"),
         Line(
             "Đơn vị được kiểm tra chuẩn bị báo cáo, tài liệu theo các nội dung trên. Đoàn kiểm tra lập biên bản và gửi kết quả vào sổ thi đua."
@@ -45,32 +45,34 @@ def inspection_plan(facts: Facts) -> Paper:
     )
 
 
-def inspection_minutes(facts: Facts) -> Paper:
+def inspection_minutes(facts: DocumentData) -> Paper:
     """Build the minutes with the team's findings and recommendations, or a blank form if none are recorded."""
     inspection = _find_inspection(facts)
     visited = (Signature(("Đại diện", facts.unit(unit))) for unit in inspection.inspected)
     return facts.paper(
         "Biên bản kiểm tra phong trào",
         *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra phong trào thi đua năm {facts.year_named}"),
-        *_details_and_scope(facts, inspection, in_full(inspection.held_on)),
+        *_details_and_scope(facts, inspection, format_date(inspection.held_on)),
         Heading("III. Kết quả kiểm tra"),
         *paragraphs(inspection.result),
         Heading("IV. Tồn tại, hạn chế và kiến nghị"),
         _shortcomings(facts, inspection),
         Heading("V. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
-        Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
-        *signed(*visited, Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
+        Line(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
+        *signature_block(
+            *visited, Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)
+        ),
         source=f"cuộc kiểm tra ở mục {inspection.recorded_at or inspection.planned_at}",
     )
 
 
-def _find_inspection(facts: Facts) -> Inspection:
+def _find_inspection(facts: DocumentData) -> Inspection:
     every = inspections_of(facts.read, facts.cycle)
     return next(inspection for inspection in every if inspection.inspection == facts.about)
 
 
-def _details_and_scope(facts: Facts, inspection: Inspection, when: str) -> tuple[Block, ...]:
+def _details_and_scope(facts: DocumentData, inspection: Inspection, when: str) -> tuple[Block, ...]:
     others = (
         f"{PERSON}, {facts.formatter.name(unit)}, thành viên"
         for unit in inspection.members
@@ -87,7 +89,7 @@ def _details_and_scope(facts: Facts, inspection: Inspection, when: str) -> tuple
     )
 
 
-def _shortcomings(facts: Facts, inspection: Inspection) -> Block:
+def _shortcomings(facts: DocumentData, inspection: Inspection) -> Block:
     if not inspection.shortcomings:
         return Line(
             "Đoàn kiểm tra không ghi nhận tồn tại, hạn chế." if inspection.held_on else DOTS

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
+    SHORT_BLANK,
     Column,
     Heading,
     Items,
@@ -15,17 +15,22 @@ from services.portal.documents.blocks import (
     Signatures,
     Table,
 )
-from services.portal.documents.papers.facts import in_full, listed, paragraphs, signed
+from services.portal.documents.papers.facts import (
+    format_date,
+    list_with_lead,
+    paragraphs,
+    signature_block,
+)
 from services.reporting.projections.board import last_valid_day
 from services.reporting.projections.pledge_queries import launch, pledge
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.pledge_queries import Pledge
 
 
-def movement_plan(facts: Facts) -> Paper | None:
+def movement_plan(facts: DocumentData) -> Paper | None:
     """Build the plan of the emulation movement that the chair launched, with its targets and deadlines."""
     launched = launch(facts.read, facts.cycle)
     if launched is None:
@@ -40,7 +45,7 @@ def movement_plan(facts: Facts) -> Paper | None:
         Line(f"1. Chủ đề: “{launched['theme']}”."),
         Line("2. Nội dung:"),
         Items(tuple(launched["contents"])),
-        *listed(Line("3. Các đợt thi đua:"), launched["waves"]),
+        *list_with_lead(Line("3. Các đợt thi đua:"), launched["waves"]),
         Heading("III. Chỉ tiêu thi đua"),
         targets(facts, agreed) if agreed else Line(DOTS),
         Heading("IV. Thời hạn"),
@@ -55,7 +60,7 @@ def movement_plan(facts: Facts) -> Paper | None:
     )  # fmt: skip
 
 
-def _deadline_blocks(facts: Facts) -> list[Block]:
+def _deadline_blocks(facts: DocumentData) -> list[Block]:
     rules = facts.regulation
     if rules is None:
         return [Line(DOTS)]
@@ -69,14 +74,14 @@ def _deadline_blocks(facts: Facts) -> list[Block]:
         ("Hồ sơ đề nghị khen thưởng", limits.dossier),
     )
     lines = tuple(
-        f"{what}: chậm nhất {in_full(last_valid_day(limit))}"
+        f"{what}: chậm nhất {format_date(last_valid_day(limit))}"
         for what, limit in deadlines
         if limit is not None
     )
     return [Items(lines)] if lines else [Line(DOTS)]
 
 
-def targets(facts: Facts, agreed: Pledge) -> Table:
+def targets(facts: DocumentData, agreed: Pledge) -> Table:
     """Build the table of the pledge's current targets."""
     rows = []
     for place, target in enumerate(agreed.targets, 1):
@@ -92,7 +97,7 @@ def targets(facts: Facts, agreed: Pledge) -> Table:
     return Table("Chỉ tiêu thi đua", columns, tuple(rows))
 
 
-def registration(facts: Facts) -> Paper | None:
+def registration(facts: DocumentData) -> Paper | None:
     """Build a unit's registration of the titles and goals that it competes for."""
     step = facts.step(facts.about, "registration")
     if step is None:
@@ -120,14 +125,14 @@ def registration(facts: Facts) -> Paper | None:
         Items(goals) if goals else Line(DOTS),
         Heading("II. Danh hiệu thi đua, hình thức khen thưởng đăng ký"),
         Table("Danh hiệu, hình thức đăng ký", columns, rows),
-        Line(f"Đã gửi đăng ký vào sổ thi đua {in_full(step['rx'])}."),
-        *signed(
+        Line(f"Đã gửi đăng ký vào sổ thi đua {format_date(step['rx'])}."),
+        *signature_block(
             Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
         ),
     )
 
 
-def pledge_paper(facts: Facts) -> Paper | None:
+def pledge_paper(facts: DocumentData) -> Paper | None:
     """Build the pledge document, with its targets and a signature field for each member."""
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
@@ -139,12 +144,12 @@ def pledge_paper(facts: Facts) -> Paper | None:
     }
     members = agreed.members or facts.units
     already = tuple(
-        f"{facts.unit(unit)}: ký số {in_full(signed_at[unit])}"
+        f"{facts.unit(unit)}: ký số {format_date(signed_at[unit])}"
         for unit in members
         if unit in signed_at
     )
     head, draft, title, *_ = facts.by_cluster(
-        FEW, "GIAO ƯỚC THI ĐUA", f"Năm {facts.year_named}, {facts.cluster}"
+        SHORT_BLANK, "GIAO ƯỚC THI ĐUA", f"Năm {facts.year_named}, {facts.cluster}"
     )
     places = tuple(Signature((facts.unit(unit), facts.head)) for unit in members)
     lasting = (
@@ -163,10 +168,10 @@ def pledge_paper(facts: Facts) -> Paper | None:
         Heading("Các chỉ tiêu thi đua"),
         targets(facts, agreed),
         *((Line(lasting),) if lasting else ()),
-        *listed(Heading("Đã ký trong sổ thi đua"), already),
+        *list_with_lead(Heading("Đã ký trong sổ thi đua"), already),
         Line(
             "Các đơn vị ký tên dưới đây cam kết thực hiện giao ước này. Giao ước được lập thành "
-            f"{FEW} bản, mỗi đơn vị giữ một bản."
+            f"{SHORT_BLANK} bản, mỗi đơn vị giữ một bản."
         ),
         Signatures(places),
     )

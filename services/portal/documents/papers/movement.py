@@ -9,10 +9,10 @@ from services.reporting.projections.examples import examples_of
 from services.reporting.projections.inspections import inspections_of
 
 if TYPE_CHECKING:
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
 
 
-def examples_told(facts: Facts, unit: str) -> tuple[str, ...]:
+def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the unit's own good examples and their adopters, then the examples that it adopted."""
     every = examples_of(facts.read, facts.cycle)
     own = tuple(
@@ -39,7 +39,7 @@ def examples_told(facts: Facts, unit: str) -> tuple[str, ...]:
     return own + learned
 
 
-def shortcomings_told(facts: Facts, unit: str) -> tuple[str, ...]:
+def describe_shortcomings(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the shortcomings that inspections found in the unit, and whether it corrected them."""
     return tuple(
         f"{_as_sentence(shortcoming.found)} "
@@ -54,7 +54,7 @@ def shortcomings_told(facts: Facts, unit: str) -> tuple[str, ...]:
     )
 
 
-def commendations_told(facts: Facts, unit: str) -> tuple[str, ...]:
+def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the ad hoc and thematic commendations granted on the unit's proposal."""
     return tuple(
         f"{commendation.name_vi}: {facts.formatter.title(commendation.award or commendation.proposed)}, "

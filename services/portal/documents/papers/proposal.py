@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Annex,
     Column,
     Heading,
@@ -16,7 +16,7 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import in_full, signed
+from services.portal.documents.papers.facts import format_date, signature_block
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.dossiers import dossiers_of
@@ -25,13 +25,13 @@ from services.reporting.projections.rules import conferred_by
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.awards import Award
 
 _YEARS_BACK: Final = 5
 
 
-def submission(facts: Facts) -> Paper | None:
+def submission(facts: DocumentData) -> Paper | None:
     """Build the cluster's submission of its award proposals to the authority, with the list as an annex."""
     proposed = facts.proposed
     if not proposed:
@@ -67,7 +67,7 @@ def submission(facts: Facts) -> Paper | None:
     )
 
 
-def _proposal_table(facts: Facts, proposed: list[Award]) -> Table:
+def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
     ranked = ranking(facts.read, facts.cycle)
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
     rows = []
@@ -89,11 +89,11 @@ def _proposal_table(facts: Facts, proposed: list[Award]) -> Table:
     return Table("Danh sách đề nghị", columns, tuple(rows))
 
 
-def _unit_proposals(facts: Facts) -> list[Award]:
+def _unit_proposals(facts: DocumentData) -> list[Award]:
     return [item for item in facts.proposed if item.unit == facts.about]
 
 
-def achievement_report(facts: Facts) -> Paper | None:
+def achievement_report(facts: DocumentData) -> Paper | None:
     """Build a unit's achievement report, prefilled with figures from the log."""
     proposed = _unit_proposals(facts)
     if not proposed:
@@ -124,35 +124,35 @@ def achievement_report(facts: Facts) -> Paper | None:
         Heading("III. Các hình thức đã được khen thưởng"),
         _earlier_awards(facts),
         Line(f"Trên đây là báo cáo thành tích của {facts.unit(facts.about)}."),
-        *signed(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.head,)), recipients=("Như trên",)),
+        *signature_block(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.head,)), recipients=("Như trên",)),
     )  # fmt: skip
 
 
-def _earlier_awards(facts: Facts) -> Table:
+def _earlier_awards(facts: DocumentData) -> Table:
     """Build the table of the unit's awards in earlier years, with a blank row for awards not in the log."""
     authority, cluster, _ = facts.cycle.split("/")
     rows = [
         (
             facts.formatter.terms.span(year),
             facts.formatter.of(f"{authority}/{cluster}/{year}").title(item.award),
-            item.decision or FEW,
+            item.decision or SHORT_BLANK,
         )
         for year in range(facts.year - _YEARS_BACK, facts.year)
         for item in awards_of(facts.read, f"{authority}/{cluster}/{year}").rows
         if item.unit == facts.about and item.paid
     ]
-    rows.append((FEW, DOTS, DOTS))
+    rows.append((SHORT_BLANK, DOTS, DOTS))
     columns = (Column("Năm", 20, figures=True), Column("Hình thức", 70), Column("Số, ngày quyết định", 70))  # fmt: skip
     return Table("Khen thưởng các năm trước", columns, tuple(rows))
 
 
-def council_minutes(facts: Facts) -> Paper | None:
+def council_minutes(facts: DocumentData) -> Paper | None:
     """Build the blank minutes of a meeting of the unit's own emulation council."""
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
     rows = tuple(
-        (f"{place}", facts.formatter.title(item.award), FEW, FEW)
+        (f"{place}", facts.formatter.title(item.award), SHORT_BLANK, SHORT_BLANK)
         for place, item in enumerate(proposed, 1)
     )
     columns = (
@@ -166,23 +166,25 @@ def council_minutes(facts: Facts) -> Paper | None:
         *facts.by_unit(
             "BB", "BIÊN BẢN", f"Họp Hội đồng Thi đua - Khen thưởng năm {facts.year_named}"
         ),
-        Line(f"Thời gian: {FEW} giờ {FEW}, {in_full(None)}. Địa điểm: {DOTS}."),
+        Line(f"Thời gian: {SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}. Địa điểm: {DOTS}."),
         Line(f"Chủ trì: {PERSON}, Chủ tịch Hội đồng. Thư ký: {PERSON}."),
-        Line(f"Có mặt: {FEW}/{FEW} thành viên. Vắng: {DOTS}."),
+        Line(f"Có mặt: {SHORT_BLANK}/{SHORT_BLANK} thành viên. Vắng: {DOTS}."),
         Line("Hội đồng đã nghe báo cáo thành tích, thảo luận và bỏ phiếu:"),
         Table("Kết quả bỏ phiếu của Hội đồng", columns, rows),
         Line(f"Hội đồng kết luận: {DOTS}"),
-        *signed(Signature(("Thư ký",)), Signature(("Chủ tịch Hội đồng",))),
+        *signature_block(Signature(("Thư ký",)), Signature(("Chủ tịch Hội đồng",))),
     )
 
 
-def return_letter(facts: Facts) -> Paper | None:
+def return_letter(facts: DocumentData) -> Paper | None:
     """Build the authority's letter that returns a dossier and lists the missing documents."""
     dossier = next((candidate for candidate in dossiers_of(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
     if dossier is None or dossier.returned is None:
         return None
     rules = facts.regulation
-    within = f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{FEW} ngày"
+    within = (
+        f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{SHORT_BLANK} ngày"
+    )
     unit = facts.unit(facts.about)
     about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_named}"
     blocks: list[Block] = [
@@ -196,13 +198,13 @@ def return_letter(facts: Facts) -> Paper | None:
         f"Công văn đề nghị bổ sung hồ sơ {facts.about}",
         *blocks,
         Line(
-            f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {in_full(dossier.returned)}."
+            f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {format_date(dossier.returned)}."
         ),
-        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như trên",)),
+        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như trên",)),
     )
 
 
-def notice(facts: Facts) -> Paper | None:
+def notice(facts: DocumentData) -> Paper | None:
     """Build the authority's notice of its award decisions."""
     decided = [item for item in facts.awards if item.state != "proposed"]
     if not decided:
@@ -229,11 +231,11 @@ def notice(facts: Facts) -> Paper | None:
         *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
         Table("Kết quả xét khen thưởng", columns, rows),
         Line(f"{facts.formatter.full(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
-        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
+        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
     )  # fmt: skip
 
 
-def decision(facts: Facts) -> Paper | None:
+def decision(facts: DocumentData) -> Paper | None:
     """Build the draft decision for one title, listing the recipients and their rewards."""
     awards = [
         item
@@ -247,7 +249,7 @@ def decision(facts: Facts) -> Paper | None:
         (
             f"{place}",
             facts.unit(item.unit),
-            facts.formatter.number(item.reward) if item.reward is not None else FEW,
+            facts.formatter.number(item.reward) if item.reward is not None else SHORT_BLANK,
         )
         for place, item in enumerate(awards, 1)
     )
@@ -270,7 +272,7 @@ def decision(facts: Facts) -> Paper | None:
         Line(f"Điều 1. Tặng {title} cho {len(awards)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
         Line(f"Điều 2. {money}"),
         Line("Điều 3. Quyết định này có hiệu lực từ ngày ký. Các đơn vị có tên trong danh sách chịu trách nhiệm thi hành."),
-        *signed(Signature((issuer or "Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
+        *signature_block(Signature((issuer or "Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
         Annex("DANH SÁCH", f"Các đơn vị được tặng {title} năm {facts.year_named}", "Quyết định"),
         Table("Danh sách được tặng", columns, rows),
     )  # fmt: skip

@@ -5,22 +5,22 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import Heading, Items, Line, Signature
-from services.portal.documents.papers.facts import signed
+from services.portal.documents.papers.facts import signature_block
 from services.portal.documents.papers.subjects import YEAR
 from services.reporting.projections.officers import officers_of
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.officers import OfficerStep
 
 
-def led(facts: Facts) -> list[str]:
+def year_if_officers(facts: DocumentData) -> list[str]:
     """Return the year as a subject if it has an officer whom the authority has not refused."""
     return [YEAR] if _officers(facts) else []
 
 
-def recognition_decision(facts: Facts) -> Paper:
+def recognition_decision(facts: DocumentData) -> Paper:
     """Build the draft decision that recognises the year's chair and deputies."""
     named = [
         (facts.formatter.word("office", officer.office), facts.unit(officer.unit))
@@ -39,11 +39,11 @@ def recognition_decision(facts: Facts) -> Paper:
         Line(
             f"Điều 2. Quyết định này có hiệu lực từ ngày ký. {facts.members} chịu trách nhiệm thi hành."
         ),
-        *signed(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 2",)),
+        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 2",)),
     )
 
 
-def _officers(facts: Facts) -> list[OfficerStep]:
+def _officers(facts: DocumentData) -> list[OfficerStep]:
     officers = officers_of(facts.read, facts.cycle)
     return [
         officer

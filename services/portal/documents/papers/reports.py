@@ -7,18 +7,18 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
+    SHORT_BLANK,
     Column,
     Heading,
     Line,
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import listed, paragraphs, signed
+from services.portal.documents.papers.facts import list_with_lead, paragraphs, signature_block
 from services.portal.documents.papers.movement import (
-    commendations_told,
-    examples_told,
-    shortcomings_told,
+    describe_commendations,
+    describe_examples,
+    describe_shortcomings,
 )
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.pledge_queries import pledge
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.documents.blocks import Block, Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.pledge_queries import PledgeTarget, TargetResult
     from services.reporting.rows import Row
 
@@ -40,17 +40,17 @@ _HEADINGS_BY_KIND: Final = {
 }
 
 
-def half_year_report(facts: Facts) -> Paper | None:
+def half_year_report(facts: DocumentData) -> Paper | None:
     """Build a unit's half-year report."""
     return _unit_report(facts, "half-year")
 
 
-def yearly_report(facts: Facts) -> Paper | None:
+def yearly_report(facts: DocumentData) -> Paper | None:
     """Build a unit's yearly report."""
     return _unit_report(facts, "yearly")
 
 
-def _unit_report(facts: Facts, kind: str) -> Paper | None:
+def _unit_report(facts: DocumentData, kind: str) -> Paper | None:
     """Build a report prefilled with the summary, figures and target results; the unit writes the rest."""
     if facts.about not in facts.units:
         return None
@@ -66,9 +66,9 @@ def _unit_report(facts: Facts, kind: str) -> Paper | None:
     # These items are not tracked per half-year, so only the yearly report lists them.
     examples, commended, lacking = (
         (
-            examples_told(facts, facts.about),
-            commendations_told(facts, facts.about),
-            shortcomings_told(facts, facts.about),
+            describe_examples(facts, facts.about),
+            describe_commendations(facts, facts.about),
+            describe_shortcomings(facts, facts.about),
         )
         if kind == "yearly"
         else ((), (), ())
@@ -102,7 +102,7 @@ def _unit_report(facts: Facts, kind: str) -> Paper | None:
         Line(DOTS),
         Heading("VII. Kiến nghị, đề xuất"),
         Line(DOTS),
-        *signed(
+        *signature_block(
             Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
         ),
     )
@@ -111,10 +111,10 @@ def _unit_report(facts: Facts, kind: str) -> Paper | None:
 def _list_or_blank(lead: str, lines: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
     """Return *lines* as a list under the lead-in, or a blank to fill in if there are none."""
     items = (text.removesuffix(".") for text in lines)
-    return listed(Line(f"{lead}:"), items) or (Line(empty or f"{lead}: {DOTS}"),)
+    return list_with_lead(Line(f"{lead}:"), items) or (Line(empty or f"{lead}: {DOTS}"),)
 
 
-def _half_year_ends(facts: Facts, sent: Row | None) -> date:
+def _half_year_ends(facts: DocumentData, sent: Row | None) -> date:
     """Return the last day covered by a half-year report: its submission date, or else the end of the sixth month."""
     if sent is not None:
         return local_day(parse_instant(sent["rx"]))
@@ -122,7 +122,7 @@ def _half_year_ends(facts: Facts, sent: Row | None) -> date:
     return date(facts.year + years, month + 1, 1) - timedelta(days=1)
 
 
-def _format_result(facts: Facts, target: PledgeTarget, result: TargetResult) -> str:
+def _format_result(facts: DocumentData, target: PledgeTarget, result: TargetResult) -> str:
     """Format a target's result with its unit of measure and, for a multi-year target, the cumulative total."""
     measure = target.measure if target.measure == "%" else f" {target.measure}"
     text = f"{facts.formatter.number(result.value)}{measure}"
@@ -133,7 +133,7 @@ def _format_result(facts: Facts, target: PledgeTarget, result: TargetResult) -> 
     )
 
 
-def _target_results(facts: Facts, until: date) -> list[Block]:
+def _target_results(facts: DocumentData, until: date) -> list[Block]:
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
         return [Line(DOTS)]
@@ -147,9 +147,9 @@ def _target_results(facts: Facts, until: date) -> list[Block]:
             for item in target.results
             if item.unit == facts.about and item.as_of <= until.isoformat()
         ]
-        reached = _format_result(facts, target, own[-1]) if own else FEW
+        reached = _format_result(facts, target, own[-1]) if own else SHORT_BLANK
         short = "đang thực hiện" if target.ahead else "chưa đạt"
-        met = ("đạt" if own[-1].met else short) if own else FEW
+        met = ("đạt" if own[-1].met else short) if own else SHORT_BLANK
         rows.append((f"{place}", target.name_vi, asked, reached, met))
     columns = (
         Column("TT", 10, figures=True),
@@ -161,12 +161,12 @@ def _target_results(facts: Facts, until: date) -> list[Block]:
     return [Table("Kết quả từng chỉ tiêu", columns, tuple(rows))]
 
 
-def cluster_report(facts: Facts) -> Paper:
+def cluster_report(facts: DocumentData) -> Paper:
     """Build the cluster's yearly report, prefilled with the log's data on all members."""
     about, ahead = _HEADINGS_BY_KIND["yearly"]
     authority = facts.formatter.full(facts.authority)
 
-    def for_all_units(describe: Callable[[Facts, str], tuple[str, ...]]) -> tuple[str, ...]:
+    def for_all_units(describe: Callable[[DocumentData, str], tuple[str, ...]]) -> tuple[str, ...]:
         return tuple(
             f"{facts.formatter.name(unit)}: {text}"
             for unit in facts.units
@@ -188,15 +188,16 @@ def cluster_report(facts: Facts) -> Paper:
         Heading("III. Công tác thi đua, khen thưởng"),
         Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
         *_list_or_blank(
-            "2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", for_all_units(examples_told)
+            "2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến",
+            for_all_units(describe_examples),
         ),
-        *_list_or_blank("3. Công tác khen thưởng", for_all_units(commendations_told)),
+        *_list_or_blank("3. Công tác khen thưởng", for_all_units(describe_commendations)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
         *_list_or_blank("1. Xếp hạng", _ranks(facts)),
         *_list_or_blank("2. Đề nghị khen thưởng", proposed),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
         *_list_or_blank(
-            "Qua kiểm tra phong trào thi đua", for_all_units(shortcomings_told), empty=DOTS
+            "Qua kiểm tra phong trào thi đua", for_all_units(describe_shortcomings), empty=DOTS
         ),
         Heading(f"VI. {ahead}"),
         Line(DOTS),
@@ -206,7 +207,7 @@ def cluster_report(facts: Facts) -> Paper:
     )
 
 
-def _targets_met(facts: Facts) -> Block:
+def _targets_met(facts: DocumentData) -> Block:
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
         return Line(DOTS)
@@ -222,15 +223,15 @@ def _targets_met(facts: Facts) -> Block:
             f"{place}",
             item.name_vi,
             facts.formatter.target(item.sense, item.value, item.measure),
-            f"{len(item.results) or FEW}",
-            f"{sum(result.met for result in item.results)}" if item.results else FEW,
+            f"{len(item.results) or SHORT_BLANK}",
+            f"{sum(result.met for result in item.results)}" if item.results else SHORT_BLANK,
         )
         for place, item in enumerate(agreed.targets, 1)
     )
     return Table("Kết quả từng chỉ tiêu", columns, rows)
 
 
-def _ranks(facts: Facts) -> tuple[str, ...]:
+def _ranks(facts: DocumentData) -> tuple[str, ...]:
     ranked, classes = ranking(facts.read, facts.cycle), classes_of(facts.read, facts.cycle)
     classed = (
         {item.unit: f", xếp loại {item.unit_class}" for item in classes.units} if classes else {}

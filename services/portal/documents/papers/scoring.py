@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import (
     DOTS,
-    FEW,
     PERSON,
+    SHORT_BLANK,
     Column,
     Heading,
     Line,
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import in_full, listed, signed
+from services.portal.documents.papers.facts import format_date, list_with_lead, signature_block
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.score_queries import scores
@@ -23,11 +23,11 @@ from services.reporting.projections.scores import teams
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
     from services.reporting.rows import Row
 
 
-def self_score_sheet(facts: Facts) -> Paper | None:
+def self_score_sheet(facts: DocumentData) -> Paper | None:
     """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
     rules = facts.rulebook
     if rules is None or facts.about not in facts.units:
@@ -39,9 +39,9 @@ def self_score_sheet(facts: Facts) -> Paper | None:
         most = facts.formatter.points(str(criterion.maximum))
         line = by_criterion.get(criterion.code)
         scored = criterion.code in rules.rules.scoring.lines
-        points = facts.formatter.points(line.self_points) if line else FEW if scored else ""
+        points = facts.formatter.points(line.self_points) if line else SHORT_BLANK if scored else ""
         rows.append((criterion.code, criterion.name_vi, most, points, (line and line.note) or ""))
-    total = facts.formatter.points(own.self_total) if own.self_total else FEW
+    total = facts.formatter.points(own.self_total) if own.self_total else SHORT_BLANK
     rows.append(
         ("", "Tổng cộng", facts.formatter.points(str(rules.rules.scoring.total)), total, "")
     )
@@ -52,17 +52,17 @@ def self_score_sheet(facts: Facts) -> Paper | None:
         Column("Tự chấm", 20, figures=True),
         Column("Ghi chú, minh chứng", 40),
     )
-    sent = f"Đã gửi vào sổ thi đua {in_full(own.submitted)}." if own.submitted else ""
+    sent = f"Đã gửi vào sổ thi đua {format_date(own.submitted)}." if own.submitted else ""
     return facts.paper(
         f"Bảng tự chấm điểm của {facts.about}",
         *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
         Table("Điểm từng tiêu chí", columns, tuple(rows)),
         Line(f"Trên đây là kết quả tự chấm điểm của đơn vị. {sent}".rstrip()),
-        *signed(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
+        *signature_block(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
     )  # fmt: skip
 
 
-def cross_check_plan(facts: Facts) -> Paper | None:
+def cross_check_plan(facts: DocumentData) -> Paper | None:
     """Build the cross-check plan: the teams, the units that they check, the place and the dates."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     if not planned:
@@ -89,7 +89,7 @@ def cross_check_plan(facts: Facts) -> Paper | None:
         Heading("I. Mục đích, yêu cầu"),
         Line(facts.own("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
         Heading("II. Thời gian, địa điểm"),
-        Line(f"Từ {in_full(first['starts'])} đến {in_full(first['ends'])}, tại {first['place'] or DOTS}."),
+        Line(f"Từ {format_date(first['starts'])} đến {format_date(first['ends'])}, tại {first['place'] or DOTS}."),
         Heading("III. Các đoàn kiểm tra"),
         Table("Các đoàn kiểm tra", columns, rows),
         Heading("IV. Tổ chức thực hiện"),
@@ -98,7 +98,7 @@ def cross_check_plan(facts: Facts) -> Paper | None:
     )  # fmt: skip
 
 
-def cross_check_minutes(facts: Facts) -> Paper | None:
+def cross_check_minutes(facts: DocumentData) -> Paper | None:
     """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     team = next((each for each in planned if facts.about in each["checks"]), None)
@@ -136,17 +136,17 @@ def cross_check_minutes(facts: Facts) -> Paper | None:
         Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows)),
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
-        Line(f"Biên bản được lập thành {FEW} bản, đã đọc lại cho các bên cùng nghe và ký."),
-        *signed(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
+        Line(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
+        *signature_block(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
     )  # fmt: skip
 
 
 def _time_and_place(team: Row) -> str:
-    days = f"từ {in_full(team['starts'])} đến {in_full(team['ends'])}"
+    days = f"từ {format_date(team['starts'])} đến {format_date(team['ends'])}"
     return f"1. Thời gian: {days}. Địa điểm: {team['place'] or DOTS}."
 
 
-def consolidated_ranking(facts: Facts) -> Paper | None:
+def consolidated_ranking(facts: DocumentData) -> Paper | None:
     """Build the table of all units' points and ranks."""
     ranked = ranking(facts.read, facts.cycle)
     if ranked is None:
@@ -185,7 +185,7 @@ def consolidated_ranking(facts: Facts) -> Paper | None:
         ),
         Table("Điểm và xếp hạng", columns, rows),
         *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
-        *listed(Heading("Điểm thưởng, điểm trừ"), reasons),
+        *list_with_lead(Heading("Điểm thưởng, điểm trừ"), reasons),
         Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
         *facts.signed_by_chair(facts.formatter.full(facts.authority), facts.members),
         source=f"bảng xếp hạng ở mục {ranked.position}",

@@ -15,7 +15,7 @@ from services.reporting.projections.scores import sheets, teams
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.portal.documents.papers.facts import Facts
+    from services.portal.documents.papers.facts import DocumentData
 
 YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""
@@ -29,98 +29,98 @@ def _distinct(codes: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(codes))
 
 
-def launched(facts: Facts) -> list[str]:
+def year_if_launched(facts: DocumentData) -> list[str]:
     """Return the year as a subject if its movement has been launched."""
     return _year_if(facts.read.one(launches, cycle=facts.cycle))
 
 
-def registered(facts: Facts) -> list[str]:
+def registered_units(facts: DocumentData) -> list[str]:
     """Return the units that have registered for the cycle."""
     return [row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle, step="registration")]
 
 
-def pledged(facts: Facts) -> list[str]:
+def year_if_pledged(facts: DocumentData) -> list[str]:
     """Return the year as a subject if its pledge has been drafted."""
     return _year_if(facts.read.one(pledges, cycle=facts.cycle))
 
 
-def members(facts: Facts) -> list[str]:
+def members(facts: DocumentData) -> list[str]:
     """Return all member units."""
     return facts.units
 
 
-def scoring(facts: Facts) -> list[str]:
+def scoring_units(facts: DocumentData) -> list[str]:
     """Return all member units if the cycle has a scoring table."""
     return facts.units if facts.rulebook else []
 
 
-def scored_at_all(facts: Facts) -> list[str]:
+def year_if_scored(facts: DocumentData) -> list[str]:
     """Return the year as a subject if it has members and a scoring table."""
-    return _year_if(scoring(facts))
+    return _year_if(scoring_units(facts))
 
 
-def planned(facts: Facts) -> list[str]:
+def year_if_checks_planned(facts: DocumentData) -> list[str]:
     """Return the year as a subject if its cross-checks are planned."""
     return _year_if(facts.read.rows(teams, cycle=facts.cycle))
 
 
-def checked(facts: Facts) -> list[str]:
+def checked_units(facts: DocumentData) -> list[str]:
     """Return the units that have a cross-check team and have submitted their self-score."""
     scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
     checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
     return sorted({unit for units in checks for unit in units} & scored)
 
 
-def ranked(facts: Facts) -> list[str]:
+def year_if_ranked(facts: DocumentData) -> list[str]:
     """Return the year as a subject if it has a ranking."""
     return _year_if([row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]])
 
 
-def convened(facts: Facts) -> list[str]:
+def convened_conferences(facts: DocumentData) -> list[str]:
     """Return the conferences that have a start date."""
     rows = facts.read.rows(conferences, cycle=facts.cycle)
     return [row["conference"] for row in rows if row["starts"]]
 
 
-def held(facts: Facts) -> list[str]:
+def opened_conferences(facts: DocumentData) -> list[str]:
     """Return the conferences that were opened."""
     rows = facts.read.rows(conferences, cycle=facts.cycle)
     return [row["conference"] for row in rows if row["opened"]]
 
 
-def nominated(facts: Facts) -> list[str]:
+def nominated_titles(facts: DocumentData) -> list[str]:
     """Return the titles and offices that have a nominee."""
     return _distinct(row["about"] for row in facts.nominations) if facts.rulebook else []
 
 
-def counted(facts: Facts) -> list[str]:
+def finished_ballots(facts: DocumentData) -> list[str]:
     """Return the ballots that are decided or void."""
     rows = facts.read.rows(ballots, cycle=facts.cycle)
     return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]
 
 
-def proposed_at_all(facts: Facts) -> list[str]:
+def year_if_proposed(facts: DocumentData) -> list[str]:
     """Return the year as a subject if the cluster has proposed any award."""
     return _year_if(facts.proposed)
 
 
-def proposed(facts: Facts) -> list[str]:
+def proposed_units(facts: DocumentData) -> list[str]:
     """Return the units that the cluster proposed for an award."""
     return sorted({award.unit for award in facts.proposed})
 
 
-def returned(facts: Facts) -> list[str]:
+def units_with_returned_dossier(facts: DocumentData) -> list[str]:
     """Return the units whose dossier was returned."""
     rows = facts.read.rows(dossiers, cycle=facts.cycle)
     return [row["unit"] for row in rows if row["returned"]]
 
 
-def decided(facts: Facts) -> list[str]:
+def year_if_decided(facts: DocumentData) -> list[str]:
     """Return the year as a subject if the authority has decided on any award."""
     return _year_if([award for award in facts.awards if award.state != "proposed"])
 
 
-def granted(facts: Facts) -> list[str]:
+def awarded_titles(facts: DocumentData) -> list[str]:
     """Return the titles that have a proposed or decided award."""
     return _distinct(
         award.award for award in facts.awards if award.state in ("proposed", "decided")

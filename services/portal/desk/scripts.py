@@ -7,13 +7,13 @@ from typing import Final
 
 from fastapi import APIRouter, Response
 
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from thidua.browser import FILES, MEDIA_TYPE, script
 
 STATIC: Final = Path(__file__).parent / "static"
 
 
-def desk_files(root: str) -> APIRouter:
+def script_routes(root: str) -> APIRouter:
     """Return routes that serve the desk's scripts and the shared ones from ``tep/``, so that they can import each other."""
     routes = APIRouter()
     desk_scripts = {path.name: path.read_bytes() for path in sorted(STATIC.glob("*.js"))}
@@ -24,6 +24,8 @@ def desk_files(root: str) -> APIRouter:
     @routes.get(f"{root}/tep/{{name}}")
     def file(name: str) -> Response:
         headers = {"cache-control": "no-cache", "x-content-type-options": "nosniff"}
-        return Response(found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers)
+        return Response(
+            require_found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers
+        )
 
     return routes

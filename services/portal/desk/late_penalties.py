@@ -10,12 +10,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from decimal import Decimal
 
-    from services.portal.desk.duties import Task
     from services.portal.desk.ledger import Ledger
+    from services.portal.desk.tasks import Task
     from thidua.contracts.rulebook import Criterion
 
 
-def costs(
+def late_penalties(
     ledger: Ledger, task: Task, after: Iterable[Task]
 ) -> tuple[tuple[Criterion, Decimal], ...]:
     """

@@ -6,9 +6,9 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.shapes import shapes_of
-from services.portal.desk.trial import Tried, try_event
-from services.portal.desk.typed import FieldFault, Read, read_typed
+from services.portal.desk.dry_run import DryRunResult, try_event
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.form_parsing import FieldError, ParsedForm, parse_form
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
 from thidua.refusals import Code
@@ -18,10 +18,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.tasks import Task
     from thidua.deciding import Refused
 
 _ROW_IDENTIFYING_FACTS: Final = ("criterion", "target", "title", "unit")
@@ -40,7 +40,7 @@ _TOO_LONG: Final = (
 _MISSING: Final = ("Cần điền mục này.", "This has to be filled in.")
 
 
-class Ready(NamedTuple):
+class UnsignedEvent(NamedTuple):
     """An event ready for signing, without the fields that the signer adds; ``data`` is in contract order."""
 
     type: str
@@ -49,7 +49,7 @@ class Ready(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Filled:
+class FormResult:
     """
     The result of validating a submitted form.
 
@@ -57,9 +57,9 @@ class Filled:
     ``faults`` lists errors by field; a refusal appears only in ``tried``.
     """
 
-    event: Ready | None = None
-    tried: Tried | None = None
-    faults: tuple[FieldFault, ...] = field(default=())
+    event: UnsignedEvent | None = None
+    tried: DryRunResult | None = None
+    faults: tuple[FieldError, ...] = field(default=())
 
     @property
     def refused(self) -> Refused | None:
@@ -67,15 +67,15 @@ class Filled:
         return self.tried.refused if self.tried else None
 
 
-def asked_shapes(task: Task) -> tuple[Shape, ...]:
+def input_shapes(task: Task) -> tuple[FieldSpec, ...]:
     """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
-    return tuple(shape for shape in shapes_of(type(task.offer.data)) if shape.name in asked)
+    return tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
 
 
-def fill(ledger: Ledger, task: Task, typed: Typed, at: datetime) -> Filled:
+def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) -> FormResult:
     """Parse and validate the form input for *task*, then dry-run the event at the given time."""
-    read = read_typed(asked_shapes(task), typed)
+    read = parse_form(input_shapes(task), typed)
     offered = task.offer.data
     fixed = {
         name: value
@@ -84,7 +84,7 @@ def fill(ledger: Ledger, task: Task, typed: Typed, at: datetime) -> Filled:
     }
     merged = {**fixed, **_empty_tables(task), **read.data}
     data = {name: merged[name] for name in type(offered).model_fields if name in merged}
-    event = Ready(offered.TYPE, task.offer.subject, data)
+    event = UnsignedEvent(offered.TYPE, task.offer.subject, data)
     faults = [*read.faults, *_blank_row_errors(task, read)]
     invalid_fields = {fault.field for fault in faults}
     for fault in form_faults(event._asdict()):
@@ -100,11 +100,11 @@ def fill(ledger: Ledger, task: Task, typed: Typed, at: datetime) -> Filled:
             for error in faults
             if not any(path.startswith(f"{error.field}/") for path in error_fields)
         )
-        return Filled(faults=tuple(specific))
+        return FormResult(faults=tuple(specific))
     payload = json.dumps({"data": data}, ensure_ascii=False).encode()
     if len(payload) > _MAX_PAYLOAD_BYTES:
         longest = max(typed, key=lambda name: sum(map(len, typed[name])))
-        return Filled(faults=(FieldFault(longest, *_TOO_LONG),))
+        return FormResult(faults=(FieldError(longest, *_TOO_LONG),))
     parsed = CONTRACTS[event.type].parse(payload)
     # Serialise through the contract, which writes numbers in the log's canonical format.
     data = parsed.model_dump(mode="json", exclude_unset=True)
@@ -115,13 +115,13 @@ def fill(ledger: Ledger, task: Task, typed: Typed, at: datetime) -> Filled:
         data["reward"] = tried.refused.facts["expected"]
         parsed = parsed.model_copy(update={"reward": data["reward"]})
         tried = try_event(ledger, task.source, event.subject, parsed, at)
-    return Filled(event._replace(data=data), tried)
+    return FormResult(event._replace(data=data), tried)
 
 
 def _empty_tables(task: Task) -> dict[str, list[Any]]:
     """Return empty defaults for required tables that may have no rows, such as a cross-check without changes."""
     model_fields = type(task.offer.data).model_fields
-    tables = (shape.name for shape in asked_shapes(task) if shape.kind == "rows" and shape.required)
+    tables = (shape.name for shape in input_shapes(task) if shape.kind == "rows" and shape.required)
     return {
         name: []
         for name in tables
@@ -143,10 +143,10 @@ def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
     return next((name for name, value in data.items() if value == given), None)
 
 
-def _blank_row_errors(task: Task, read: Read) -> Iterator[FieldFault]:
+def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
     """Yield an error at the first field of each blank row in a required table, because a blank count is not zero."""
     offered = dict(task.offer.data)
-    for shape in asked_shapes(task):
+    for shape in input_shapes(task):
         if (
             shape.kind != "keyed"
             or not shape.required
@@ -157,14 +157,14 @@ def _blank_row_errors(task: Task, read: Read) -> Iterator[FieldFault]:
         entered = read.data.get(shape.name, {})
         for key in offered[shape.name]:
             if key not in entered:
-                yield FieldFault(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)
+                yield FieldError(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)
 
 
-def _to_field_error(fault: FormFault, read: Read) -> FieldFault:
+def _to_field_error(fault: FormFault, read: ParsedForm) -> FieldError:
     """Convert a schema validation error to a readable error on a form field."""
     name = read.field(fault.path.removeprefix("/data"))
     if fault.given == "-":
-        return FieldFault(name, *_MISSING)
+        return FieldError(name, *_MISSING)
     if name.rpartition("/")[2] in {_POINTS_FIELD, "value", "claimed", "women_percent"}:
-        return FieldFault(name, *_NUMBER_REQUIRED)
-    return FieldFault(name, f"{fault.vi[:1].upper()}{fault.vi[1:]}.", f"{fault.en}.")
+        return FieldError(name, *_NUMBER_REQUIRED)
+    return FieldError(name, f"{fault.vi[:1].upper()}{fault.vi[1:]}.", f"{fault.en}.")

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
 from pydantic import Field, TypeAdapter, ValidationError
 
-from services.portal.desk.shares import NO_SHARE, share_of, written_share
+from services.portal.desk.thresholds import INVALID_SHARE, format_share, parse_share
 from thidua.clock import LOCAL
 from thidua.contracts import base
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
@@ -21,22 +21,22 @@ from thidua.text import display_date, display_number
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from services.portal.desk.shapes import Shape
+    from services.portal.desk.field_specs import FieldSpec
 
-Typed = Mapping[str, tuple[str, ...]]
+FormInput = Mapping[str, tuple[str, ...]]
 """Form input by field name, which is the field's path in the event, such as ``marks/3/points``."""
 
 _DATETIME_PATTERN: Final = re.compile(
     r"(\d{1,2})[:hg](\d{2})?\s+(?:ngày\s+)?(\S+)|(\S+)\s+(\d{1,2})[:hg](\d{2})?"
 )
 _NO_FILE: Final = ("Hãy chọn lại tệp này.", "Choose this file again.")
-NAMED: Final = "can-tep/"
+PENDING_FILE_PREFIX: Final = "can-tep/"
 """The prefix of the hidden fields that list files named in a workbook but not yet attached."""
 _MAX_ROWS: Final = 500
 """The maximum number of rows read from a table; no real table is this long."""
 
 
-class ChosenFile(base.Value):
+class UploadedFile(base.Value):
     """An uploaded file as stored in a form; ``name`` is the original file name, which is kept out of the log."""
 
     sha256: base.Sha256
@@ -50,10 +50,10 @@ class ChosenFile(base.Value):
         return f"{self.sha256[:8]}.{ending}" if ending.isalnum() else self.sha256[:8]
 
 
-FILE: Final[TypeAdapter[ChosenFile]] = TypeAdapter(ChosenFile)
+FILE: Final[TypeAdapter[UploadedFile]] = TypeAdapter(UploadedFile)
 
 
-class FieldFault(NamedTuple):
+class FieldError(NamedTuple):
     """An error on a form field, in Vietnamese and English."""
 
     field: str
@@ -61,12 +61,12 @@ class FieldFault(NamedTuple):
     en: str
 
 
-class Read(NamedTuple):
+class ParsedForm(NamedTuple):
     """Parsed form input: the event data as JSON values, the form field of each JSON path, and the parse errors."""
 
     data: dict[str, Any]
     places: Mapping[str, str]
-    faults: tuple[FieldFault, ...]
+    faults: tuple[FieldError, ...]
 
     def field(self, path: str) -> str:
         """Return the form field for a JSON path such as ``/marks/0/points``, using its longest known prefix."""
@@ -77,26 +77,26 @@ class Read(NamedTuple):
         return "/".join(parts)
 
 
-def read_typed(shapes: Sequence[Shape], typed: Typed) -> Read:
+def parse_form(shapes: Sequence[FieldSpec], typed: FormInput) -> ParsedForm:
     """Parse the input for *shapes* into event data, omitting blank fields."""
     reader = _FormParser(typed)
     data = reader.members(shapes, "", "")
-    return Read(data, reader.places, tuple(reader.faults))
+    return ParsedForm(data, reader.places, tuple(reader.faults))
 
 
 class _FormParser:
-    def __init__(self, typed: Typed) -> None:
+    def __init__(self, typed: FormInput) -> None:
         self.typed = typed
         self.places: dict[str, str] = {}
-        self.faults: list[FieldFault] = []
+        self.faults: list[FieldError] = []
 
-    def members(self, shapes: Sequence[Shape], at: str, to: str) -> dict[str, Any]:
+    def members(self, shapes: Sequence[FieldSpec], at: str, to: str) -> dict[str, Any]:
         read = {
             shape.name: self.member(shape, at + shape.name, to + shape.name) for shape in shapes
         }
         return {name: value for name, value in read.items() if value is not None}
 
-    def member(self, shape: Shape, at: str, to: str) -> Any:
+    def member(self, shape: FieldSpec, at: str, to: str) -> Any:
         """Return a field's parsed value, or ``None`` if it is blank; *at* is its form name and *to* its path in the event."""
         self.places[to] = at
         match shape.kind:
@@ -126,35 +126,35 @@ class _FormParser:
             case kind:
                 return self._scalar(kind, at, "\n".join(self.typed.get(at, ())))
 
-    def _rows(self, shape: Shape, at: str, to: str) -> list[dict[str, Any]]:
+    def _rows(self, shape: FieldSpec, at: str, to: str) -> list[dict[str, Any]]:
         rows: list[dict[str, Any]] = []
         for row in self._row_keys(at):
             place, target = f"{at}/{row}", f"{to}/{len(rows)}"
-            if is_written(shape, place, self.typed):
+            if row_has_input(shape, place, self.typed):
                 self.places[target] = place
                 rows.append(self.members(shape.parts, f"{place}/", f"{target}/"))
         for part in (part for part in shape.parts if part.words.made):
             _assign_codes(rows, part.name, part.words.made)
         return rows
 
-    def _file(self, shape: Shape, at: str, text: str) -> Any:
+    def _file(self, shape: FieldSpec, at: str, text: str) -> Any:
         """Parse the reference to an uploaded file into its hash, with size and name if the event has those fields."""
         try:
             upload = FILE.validate_json(text)
         except ValidationError:
-            self.faults.append(FieldFault(at, *_NO_FILE))
+            self.faults.append(FieldError(at, *_NO_FILE))
             return None
         if not shape.parts:
             return upload.sha256
         return {"sha256": upload.sha256, "bytes": upload.bytes, "name": upload.anonymous_name}
 
     def _share(self, at: str, text: str) -> dict[str, Any] | None:
-        share = share_of(text)
+        share = parse_share(text)
         if share is None and text.strip():
-            self.faults.append(FieldFault(at, *NO_SHARE))
+            self.faults.append(FieldError(at, *INVALID_SHARE))
         return share
 
-    def _keyed(self, shape: Shape, at: str, to: str) -> dict[str, Any]:
+    def _keyed(self, shape: FieldSpec, at: str, to: str) -> dict[str, Any]:
         if shape.item is None:
             return {}
         values = {
@@ -178,11 +178,11 @@ class _FormParser:
             if error.code is SheetCode.NUMBER_AMBIGUOUS:
                 vi += ": hãy bỏ dấu ngăn cách hàng nghìn, ví dụ 10000"
                 en += ": leave thousands separators out, as in 10000"
-            self.faults.append(FieldFault(at, vi, en))
+            self.faults.append(FieldError(at, vi, en))
             return None
 
 
-def _is_group_omitted(group: Shape, members: Mapping[str, Any]) -> bool:
+def _is_group_omitted(group: FieldSpec, members: Mapping[str, Any]) -> bool:
     """Return whether an optional group contains only choices, which have defaults and so do not count as input."""
     written = [part for part in group.parts if part.required and part.kind != "choice"]
     return (
@@ -190,7 +190,7 @@ def _is_group_omitted(group: Shape, members: Mapping[str, Any]) -> bool:
     )
 
 
-def is_written(shape: Shape, place: str, typed: Typed) -> bool:
+def row_has_input(shape: FieldSpec, place: str, typed: FormInput) -> bool:
     """Return whether a table row has input; a row with a required file counts only if the file is attached."""
     files = [part.name for part in shape.parts if part.kind == "file" and part.required]
     generated = {f"{place}/{part.name}" for part in shape.parts if part.words.made}
@@ -202,12 +202,12 @@ def is_written(shape: Shape, place: str, typed: Typed) -> bool:
 
 def _assign_codes(rows: list[dict[str, Any]], member: str, stem: str) -> None:
     """Assign a unique code to each row that has none."""
-    free = free_names({row.get(member) for row in rows}, stem)
+    free = unused_codes({row.get(member) for row in rows}, stem)
     for row in rows:
         row.setdefault(member, next(free))
 
 
-def free_names(taken: Collection[str | None], stem: str) -> Iterator[str]:
+def unused_codes(taken: Collection[str | None], stem: str) -> Iterator[str]:
     """Yield unused codes of the form ``stem-1``, ``stem-2`` and so on."""
     return (name for number in count(1) if (name := f"{stem}-{number}") not in taken)
 
@@ -221,14 +221,14 @@ def _parse_scalar(kind: str, text: str) -> Any:
         case "day":
             return day_of(text).isoformat()
         case "moment":
-            return moment_of(text).isoformat()
+            return parse_local_datetime(text).isoformat()
         case "yes":
             return text != "no"
         case _:
             return text_of(text).strip()
 
 
-def moment_of(text: str) -> datetime:
+def parse_local_datetime(text: str) -> datetime:
     """Parse a time and date such as ``08:00 21/11/2020``, in either order; raise ``CellFaultError`` if invalid."""
     match = _DATETIME_PATTERN.fullmatch(" ".join(text.split()))
     expected = "08:00 21/11/2020"
@@ -251,7 +251,7 @@ def moment_of(text: str) -> datetime:
         raise CellFaultError(SheetCode.DATE_INVALID, expected, text) from None
 
 
-def file_names(typed: Typed) -> dict[str, str]:
+def file_names(typed: FormInput) -> dict[str, str]:
     """Return the original names of a form's files by hash; the log does not store them."""
     names: dict[str, str] = {}
     for text in (text for texts in typed.values() for text in texts if '"sha256"' in text):
@@ -261,9 +261,9 @@ def file_names(typed: Typed) -> dict[str, str]:
     return names
 
 
-def files_to_choose(typed: Typed, field: str) -> tuple[str, ...]:
+def pending_files(typed: FormInput, field: str) -> tuple[str, ...]:
     """Return the files named for a field but not yet attached, allowing for files that were renamed."""
-    named = tuple(dict.fromkeys(typed.get(NAMED + field, ())))
+    named = tuple(dict.fromkeys(typed.get(PENDING_FILE_PREFIX + field, ())))
     chosen = file_names({field: typed.get(field, ())}).values()
     return (
         tuple(file_value for file_value in named if file_value not in chosen)
@@ -272,8 +272,8 @@ def files_to_choose(typed: Typed, field: str) -> tuple[str, ...]:
     )
 
 
-def as_typed(
-    shapes: Sequence[Shape], data: Mapping[str, Any], at: str = ""
+def to_form_input(
+    shapes: Sequence[FieldSpec], data: Mapping[str, Any], at: str = ""
 ) -> dict[str, tuple[str, ...]]:
     """Convert event data, given as JSON values, to form input."""
     typed: dict[str, tuple[str, ...]] = {}
@@ -284,7 +284,7 @@ def as_typed(
     return typed
 
 
-def _format_field(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...]]:
+def _format_field(shape: FieldSpec, value: Any, at: str) -> dict[str, tuple[str, ...]]:
     match shape.kind:
         case "secret":
             return {}
@@ -292,11 +292,11 @@ def _format_field(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...
             files = value if isinstance(value, list) else [value]
             return {at: tuple(_format_file(entry) for entry in files)}
         case "group":
-            return as_typed(shape.parts, value, f"{at}/")
+            return to_form_input(shape.parts, value, f"{at}/")
         case "rows":
             typed: dict[str, tuple[str, ...]] = {}
             for place, row in enumerate(value):
-                typed |= as_typed(shape.parts, row, f"{at}/{place}/")
+                typed |= to_form_input(shape.parts, row, f"{at}/{place}/")
             return typed
         case "keyed" if shape.item is not None:
             typed = {}
@@ -306,23 +306,23 @@ def _format_field(shape: Shape, value: Any, at: str) -> dict[str, tuple[str, ...
         case "picks":
             return {at: tuple(value)}
         case "share":
-            return {at: (written_share(value),)}
+            return {at: (format_share(value),)}
         case "lines":
             item = shape.item.kind if shape.item else "line"
-            return {at: ("\n".join(written(item, entry) for entry in value),)}
+            return {at: ("\n".join(format_input(item, entry) for entry in value),)}
         case kind:
-            return {at: (written(kind, value),)}
+            return {at: (format_input(kind, value),)}
 
 
 def _format_file(file: Any) -> str:
     """Serialise an event's file reference as a form value."""
     upload = file if isinstance(file, dict) else {"sha256": file, "name": file[:8]}
-    return ChosenFile.model_validate(
-        {name: value for name, value in upload.items() if name in ChosenFile.model_fields}
+    return UploadedFile.model_validate(
+        {name: value for name, value in upload.items() if name in UploadedFile.model_fields}
     ).model_dump_json()
 
 
-def written(kind: str, value: Any) -> str:
+def format_input(kind: str, value: Any) -> str:
     """Format an event value as form input, using Vietnamese conventions."""
     match kind:
         case "number" | "whole":

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.filling import asked_shapes
-from services.portal.desk.typed import as_typed
+from services.portal.desk.form_parsing import to_form_input
+from services.portal.desk.form_validation import input_shapes
 from thidua.contracts.units import CrossCheckPlanned
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -13,10 +13,10 @@ from thidua.words.fields import PAPERS
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.tasks import Task
 
 _PAPERS: Final = [{"kind": kind, "name": name.vi} for kind, name in PAPERS.items()]
 _OTHER_DOCUMENT: Final = _PAPERS[-1]
@@ -30,19 +30,19 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 """The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
 
 
-def opened(ledger: Ledger, task: Task) -> Typed:
+def initial_input(ledger: Ledger, task: Task) -> FormInput:
     """Return the initial input of a task's form."""
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
-    shapes = asked_shapes(task)
+    shapes = input_shapes(task)
     if any(_asks_for_papers(item) for item in shapes):
         asked = [item for item in data["documents"] if "name" in item]
-        return as_typed(
+        return to_form_input(
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
     if not task.offer.owed or task.event in _PREFILLED_EVENTS or _revises_plan(ledger, task):
-        return as_typed(shapes, data)
+        return to_form_input(shapes, data)
     # Nothing is recorded yet for a required task, so every value except the row headings is a placeholder.
     computed = _computed_criteria(ledger, task.offer.subject)
     typed: dict[str, tuple[str, ...]] = {}
@@ -58,15 +58,15 @@ def _revises_plan(ledger: Ledger, task: Task) -> bool:
     return planned and ledger.cross_checks(task.offer.subject)[0] is not None
 
 
-def whole(ledger: Ledger, task: Task, typed: Typed, unticked: str) -> Typed:
+def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: str) -> FormInput:
     """Return the submitted input plus the rows that the browser omitted because none of their boxes was ticked."""
-    keyed = {shape.name for shape in asked_shapes(task) if shape.kind == "keyed"}
-    lines = (name for name in opened(ledger, task) if name.partition("/")[0] in keyed)
+    keyed = {shape.name for shape in input_shapes(task) if shape.kind == "keyed"}
+    lines = (name for name in initial_input(ledger, task) if name.partition("/")[0] in keyed)
     return {**dict.fromkeys(lines, (unticked,)), **typed}
 
 
 def _prefilled_parts(
-    shape: Shape, value: Any, at: str, computed: Collection[str]
+    shape: FieldSpec, value: Any, at: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
     """Return the parts of a placeholder value that should be prefilled, such as row headings and dates."""
     if value is None:
@@ -75,7 +75,7 @@ def _prefilled_parts(
         # The form must not suggest how the conference breaks a tie.
         return {}
     if shape.words.given or shape.kind in _PREFILLED_KINDS:
-        return as_typed((shape,), {shape.name: value}, at.removesuffix(shape.name))
+        return to_form_input((shape,), {shape.name: value}, at.removesuffix(shape.name))
     typed: dict[str, tuple[str, ...]] = {}
     match shape.kind:
         case "group":
@@ -95,22 +95,22 @@ def _prefilled_parts(
 
 
 def _prefilled_row(
-    shape: Shape, row: Mapping[str, Any], prefix: str, computed: Collection[str]
+    shape: FieldSpec, row: Mapping[str, Any], prefix: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
     """Return a row's initial input: its heading and any computed points, or only a generated code for a new row."""
     key_column = next((part.name for part in shape.parts if part.words.given), None)
     if key_column is None:
         known = [part for part in shape.parts if part.kind == "picks" or part.words.made]
-        return as_typed(known, row, prefix)
+        return to_form_input(known, row, prefix)
     if row.get(key_column) in computed:
-        return as_typed(shape.parts, row, prefix)
+        return to_form_input(shape.parts, row, prefix)
     typed: dict[str, tuple[str, ...]] = {}
     for part in shape.parts:
         typed |= _prefilled_parts(part, row.get(part.name), prefix + part.name, computed)
     return typed
 
 
-def _asks_for_papers(shape: Shape) -> bool:
+def _asks_for_papers(shape: FieldSpec) -> bool:
     return any(part.words.known == "document" for part in shape.parts)
 
 

@@ -6,7 +6,7 @@ from typing import Any, Final, Generic, TypeVar
 
 from pydantic import BaseModel, Field
 
-from services.portal.rendering.faults import PROBLEM
+from services.portal.rendering.errors import PROBLEM
 
 T = TypeVar("T")
 
@@ -61,7 +61,7 @@ def _problem(description: str) -> dict[str, Any]:
     return {"description": description, "content": content}
 
 
-FAULTS: Final[dict[int | str, dict[str, Any]]] = {
+ERROR_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
     "4XX": _problem("Không tìm thấy / not found"),
     503: _problem("Chưa có số liệu / no read models yet; try again after Retry-After"),
 }

@@ -5,16 +5,16 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.typed import NAMED, files_to_choose
+from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, pending_files
 from thidua.clock import local_day, parse_instant
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from datetime import datetime
 
-    from services.portal.desk.filling import Ready
-    from services.portal.desk.typed import Typed
-    from services.portal.rendering.speech import Speech
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.form_validation import UnsignedEvent
+    from services.portal.rendering.formatting import Formatter
 
 _REPORTS: Final = frozenset({"report-submitted", "period-reported"})
 _CONTENT: Final = {
@@ -23,12 +23,12 @@ _CONTENT: Final = {
 }
 
 
-def doubts(
-    event: Ready,
-    typed: Typed,
+def signing_warnings(
+    event: UnsignedEvent,
+    typed: FormInput,
     labels: Mapping[str, str],
     context: Mapping[str, Any],
-    speech: Speech,
+    speech: Formatter,
     at: datetime,
 ) -> Iterator[str]:
     """Yield warnings about an early conference, a protest that gains no points, an incomplete report or missing files."""
@@ -47,7 +47,11 @@ def doubts(
         for name, translations in _CONTENT.items():
             if not event.data.get(name):
                 yield speech.t(*translations)
-    for field in (name.removeprefix(NAMED) for name in typed if name.startswith(NAMED)):
-        if names := "; ".join(files_to_choose(typed, field)):
+    for field in (
+        name.removeprefix(PENDING_FILE_PREFIX)
+        for name in typed
+        if name.startswith(PENDING_FILE_PREFIX)
+    ):
+        if names := "; ".join(pending_files(typed, field)):
             message = speech.t("còn thiếu tệp", "a file is still missing")
             yield f"{labels.get(field, '')} – {message}: {names}".removeprefix(" – ")

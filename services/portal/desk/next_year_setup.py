@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.together import groups
+from services.portal.desk.batches import find_batches
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.codes import Word
@@ -13,8 +13,8 @@ if TYPE_CHECKING:
     from collections.abc import Collection
     from datetime import date
 
-    from services.portal.desk.duties import Task
     from services.portal.desk.ledger import Ledger
+    from services.portal.desk.tasks import Task
     from thidua.contracts import EventData
 
 _STEPS: Final[dict[type[EventData], Word]] = {
@@ -25,7 +25,7 @@ _STEPS: Final[dict[type[EventData], Word]] = {
 }
 
 
-class Step(NamedTuple):
+class SetupStep(NamedTuple):
     """A setup step for the next year; ``address`` is its form's URL, or ``None`` if it is not available yet."""
 
     called: Word
@@ -33,16 +33,16 @@ class Step(NamedTuple):
     address: str | None
 
 
-class Ahead(NamedTuple):
+class NextYearChecklist(NamedTuple):
     """The next year and the steps needed to set it up."""
 
     year: int
-    steps: tuple[Step, ...]
+    steps: tuple[SetupStep, ...]
 
 
-def ahead(
+def next_year_checklist(
     ledger: Ledger, authority: str, open_tasks: Collection[Task], today: date
-) -> Ahead | None:
+) -> NextYearChecklist | None:
     """Return the authority's checklist for next year; ``None`` if it is complete or this year's reports are not yet due."""
     registry, year = ledger.registry(authority), today.year + 1
     this_year = registry.regulations.get(today.year)
@@ -59,10 +59,10 @@ def ahead(
     if all(done):
         return None
     steps = (
-        Step(called, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
+        SetupStep(called, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
         for (event, called), is_done in zip(_STEPS.items(), done, strict=True)
     )
-    return Ahead(year, tuple(steps))
+    return NextYearChecklist(year, tuple(steps))
 
 
 def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None:
@@ -73,7 +73,7 @@ def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None
         if task.event == event
         and year in {getattr(task.offer.data, "year", None), _year_of(task.offer.subject)}
     ]
-    group = next(iter(groups(of_year)), None)
+    group = next(iter(find_batches(of_year)), None)
     if group is not None:
         return f"cung-luc/{group.name}"
     return next((task.name for task in of_year), None)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.desk.dossiers import files_of
-from services.portal.documents.dossier import sent_by
+from services.portal.desk.dossiers import proposed_units
+from services.portal.documents.dossier import uploaded_files
 from services.reporting.projections.awards import proposals
 from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.signed_papers import signed_papers_of
@@ -13,12 +13,12 @@ from services.reporting.projections.signed_papers import signed_papers_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-    from services.portal.desk.dossiers import File
-    from services.portal.desk.visit import Visit
+    from services.portal.desk.dossiers import ProposedUnit
+    from services.portal.desk.request_context import DeskRequest
     from services.reporting.projections.signed_papers import SignedPaper
 
 
-class OwnFiles(NamedTuple):
+class UnitFiles(NamedTuple):
     """
     A unit's files for one cycle; *dossier* is ``None`` if the unit was not proposed for an award.
 
@@ -28,13 +28,13 @@ class OwnFiles(NamedTuple):
 
     cycle: str
     is_listed: bool
-    dossier: File | None
+    dossier: ProposedUnit | None
     sent: list[dict[str, str]]
     signed: list[SignedPaper]
     signatures: Mapping[str, list[str] | None]
 
 
-def own_files(visit: Visit, years: Iterable[str]) -> Iterator[OwnFiles]:
+def unit_files(visit: DeskRequest, years: Iterable[str]) -> Iterator[UnitFiles]:
     """Yield the unit's files for *years* and for the last cycle in which it was proposed, newest first."""
     read, code = visit.read, visit.code
     proposed = {row["cycle"] for row in read.rows(proposals, unit=code)}
@@ -42,13 +42,13 @@ def own_files(visit: Visit, years: Iterable[str]) -> Iterator[OwnFiles]:
     for cycle in sorted({*years, *([last] if last else [])}, key=_year, reverse=True):
         authority = cycle.partition("/")[0]
         required = visit.ledger.registry(authority).papers.get(int(_year(cycle)))
-        files = files_of(read, cycle, visit.now, required) if cycle in proposed else ()
+        files = proposed_units(read, cycle, visit.now, required) if cycle in proposed else ()
         dossier = next((item for item in files if item.unit == code), None)
         signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
         if dossier or signed:
-            sent = [item._asdict() for item in sent_by(read, cycle, code)]
+            sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
             signatures = signatures_of(read, cycle)
-            yield OwnFiles(cycle, required is not None, dossier, sent, signed, signatures)
+            yield UnitFiles(cycle, required is not None, dossier, sent, signed, signatures)
 
 
 def _year(cycle: str) -> str:

@@ -35,7 +35,7 @@ _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
 
 
 @cache
-def blank() -> bytes:
+def blank_document() -> bytes:
     """Return a blank document with the page setup and required styles, derived from python-docx's default template."""
     word: Word = Document()
     for rels in (word.part.rels, word.part.package.rels):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.standing import AGAIN, standing
+from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.commendations import commendations_of
@@ -30,14 +30,14 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
     from services.portal.desk.ledger import Ledger
-    from services.portal.rendering.speech import Speech
+    from services.portal.desk.tasks import Task
+    from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.commendations import Commendation
     from services.reporting.reading import Reading
 
 _PLEDGE_EVENTS: Final = frozenset({"pledge-signed", "pledge-declined"})
-NEW_NAMES: Final = {
+NEW_CODE_FIELDS: Final = {
     "conference-convened": "conference",
     "ballot-opened": "ballot",
     "election-drafted": "ballot",
@@ -59,7 +59,7 @@ class Names:
     """A lookup of display names for one cycle or one authority's registry."""
 
     def __init__(
-        self, ledger: Ledger, read: Reading, speech: Speech, subject: str, now: datetime
+        self, ledger: Ledger, read: Reading, speech: Formatter, subject: str, now: datetime
     ) -> None:
         self._ledger, self._read, self._speech = ledger, read, speech
         self._subject, self._day = subject, local_day(now)
@@ -229,7 +229,7 @@ class Names:
         if event == "paper-attached":
             known[data["event"]] = self.event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
-        new_code = str(data.get(NEW_NAMES.get(event, ""), ""))
+        new_code = str(data.get(NEW_CODE_FIELDS.get(event, ""), ""))
         return (
             {new_code: self._speech.t("mới", "new"), **display_names} if new_code else display_names
         )
@@ -286,13 +286,13 @@ class Names:
         return about.places if by_names else None
 
 
-def title_of(task: Task, names: Names) -> str:
+def task_title(task: Task, names: Names) -> str:
     """Return a task's title: the action and its object."""
     language = "en" if names._speech.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)
-    if task.event in AGAIN and standing(names._read, task) is not None:
-        action = AGAIN[task.event][names._speech.english]
+    if task.event in RESUBMISSION_TITLES and replaced_position(names._read, task) is not None:
+        action = RESUBMISSION_TITLES[task.event][names._speech.english]
     if language == "vi":
         action = names._speech.terms.say(action)
     parts = (
@@ -330,7 +330,7 @@ def _title_detail(task: Task, names: Names, member: str) -> str | None:
         return names.ballots.get(code)
     display_name = names.of("about").get(code) or names.of(member).get(code)
     # A new object has no name yet, and its code would mean nothing to the user.
-    return display_name or (None if member == NEW_NAMES.get(task.event) else code)
+    return display_name or (None if member == NEW_CODE_FIELDS.get(task.event) else code)
 
 
 def _collect_strings(value: Any) -> set[str]:

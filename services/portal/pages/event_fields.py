@@ -6,15 +6,15 @@ import json
 import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.shapes import COMMITMENTS
-from services.portal.desk.shares import written_share
+from services.portal.desk.field_specs import COMMITMENTS
+from services.portal.desk.thresholds import format_share
 from thidua.words.codes import WORDS
 from thidua.words.fields import field_words
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.rendering.speech import Speech
+    from services.portal.rendering.formatting import Formatter
 
 _NUMBER: Final = re.compile(r"-?(0|[1-9]\d*)(\.\d+)?")
 _HASH: Final = re.compile(r"[0-9a-f]{64}")
@@ -22,15 +22,15 @@ _MIN_GROUPED_DIGITS: Final = 5
 """The number of digits from which thousands separators are used; shorter numbers may be years."""
 
 
-class Said(NamedTuple):
+class EventField(NamedTuple):
     """A labelled event field, with either its text or its nested fields."""
 
     label: str
     text: str = ""
-    parts: tuple[Said, ...] = ()
+    parts: tuple[EventField, ...] = ()
 
 
-def said(payload: str | None, speech: Speech) -> tuple[Said, ...]:
+def describe_event(payload: str | None, speech: Formatter) -> tuple[EventField, ...]:
     """Return the labelled fields of the event in a signed *payload*, omitting technical fields."""
     if payload is None:
         return ()
@@ -39,8 +39,8 @@ def said(payload: str | None, speech: Speech) -> tuple[Said, ...]:
 
 
 def _describe_fields(
-    data: dict[str, Any], event: str, path: tuple[str, ...], speech: Speech
-) -> Iterator[Said]:
+    data: dict[str, Any], event: str, path: tuple[str, ...], speech: Formatter
+) -> Iterator[EventField]:
     for name, value in data.items():
         field_path = (*path, name)
         words = field_words(event, field_path)
@@ -54,25 +54,25 @@ def _describe_fields(
 
 
 def _describe_field(
-    label: str, value: Any, event: str, path: tuple[str, ...], speech: Speech
-) -> Said:
+    label: str, value: Any, event: str, path: tuple[str, ...], speech: Formatter
+) -> EventField:
     if isinstance(value, dict) and "num" in value:
-        return Said(label, written_share(value, english=speech.english))
+        return EventField(label, format_share(value, english=speech.english))
     if isinstance(value, dict):
-        return Said(label, parts=tuple(_describe_fields(value, event, path, speech)))
+        return EventField(label, parts=tuple(_describe_fields(value, event, path, speech)))
     if isinstance(value, list) and any(isinstance(item, dict) for item in value):
         lines = (
             _describe_field(str(number), item, event, path, speech)
             for number, item in enumerate(value, 1)
         )
-        return Said(label, parts=tuple(lines))
+        return EventField(label, parts=tuple(lines))
     texts = value if isinstance(value, list) else [value]
     # Per-unit values use the code list of their parent field.
     codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes
-    return Said(label, ", ".join(_format_value(item, codes, speech) for item in texts))
+    return EventField(label, ", ".join(_format_value(item, codes, speech) for item in texts))
 
 
-def _format_value(value: Any, codes: str, speech: Speech) -> str:
+def _format_value(value: Any, codes: str, speech: Formatter) -> str:
     if isinstance(value, bool):
         return speech.t("có", "yes") if value else speech.t("không", "no")
     text = str(value)

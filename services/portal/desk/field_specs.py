@@ -38,7 +38,7 @@ COMMITMENTS: Final = frozenset({"signer", "commitment", "person"})
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class FieldSpec:
     """
     The form specification of one event field, possibly nested.
 
@@ -51,17 +51,19 @@ class Shape:
     words: FieldWords
     required: bool = True
     options: tuple[str, ...] = ()
-    parts: tuple[Shape, ...] = ()
-    item: Shape | None = None
+    parts: tuple[FieldSpec, ...] = ()
+    item: FieldSpec | None = None
 
 
 @cache
-def shapes_of(data: type[EventData]) -> tuple[Shape, ...]:
+def field_specs(data: type[EventData]) -> tuple[FieldSpec, ...]:
     """Return the specifications of an event's fields, in contract order."""
     return _model_shapes(data, data.word(), ())
 
 
-def _model_shapes(model: type[base.Value], event: str, path: tuple[str, ...]) -> tuple[Shape, ...]:
+def _model_shapes(
+    model: type[base.Value], event: str, path: tuple[str, ...]
+) -> tuple[FieldSpec, ...]:
     hints = get_type_hints(model, include_extras=True)
     return tuple(
         _shape(name, hints[name], event, (*path, name), required=field.is_required())
@@ -69,17 +71,17 @@ def _model_shapes(model: type[base.Value], event: str, path: tuple[str, ...]) ->
     )
 
 
-def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> Shape:
+def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> FieldSpec:
     words = field_words(event, path)
     if get_origin(hint) in {Union, types.UnionType}:
         hint = next(argument for argument in get_args(hint) if argument is not types.NoneType)
         required = False
     if name in COMMITMENTS:
-        return Shape(name, "secret", words, required=required)
+        return FieldSpec(name, "secret", words, required=required)
     if hint == base.Sha256:
-        return Shape(name, "file", words, required=required)
+        return FieldSpec(name, "file", words, required=required)
     if hint in _MULTILINE_TYPES:
-        return Shape(name, "text", words, required=required)
+        return FieldSpec(name, "text", words, required=required)
     if get_origin(hint) is Annotated:
         hint = get_args(hint)[0]
     if get_origin(hint) is tuple:
@@ -88,30 +90,32 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
         key, value = get_args(hint)
         keys = get_args(key) if get_origin(key) is Literal else ()
         item = _shape(name, value, event, path, required=True)
-        return Shape(name, "keyed", words, required=required, options=keys, item=item)
+        return FieldSpec(name, "keyed", words, required=required, options=keys, item=item)
     if get_origin(hint) is Literal:
-        return Shape(name, "choice", words, required=required, options=get_args(hint))
+        return FieldSpec(name, "choice", words, required=required, options=get_args(hint))
     if hint is base.Share:
-        return Shape(name, "share", words, required=required)
+        return FieldSpec(name, "share", words, required=required)
     if isinstance(hint, type) and issubclass(hint, base.Evidence):
-        return Shape(name, "file", words, required=required, parts=_model_shapes(hint, event, path))
+        return FieldSpec(
+            name, "file", words, required=required, parts=_model_shapes(hint, event, path)
+        )
     if isinstance(hint, type) and issubclass(hint, base.Value):
-        return Shape(
+        return FieldSpec(
             name, "group", words, required=required, parts=_model_shapes(hint, event, path)
         )
     # A per-unit count stays a number: the unit names are its keys, not its choices.
     kind = "choice" if words.known and hint is str and not words.made else _KIND_BY_TYPE[hint]
-    return Shape(name, kind, words, required=required)
+    return FieldSpec(name, kind, words, required=required)
 
 
 def _list_shape(
     name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool
-) -> Shape:
+) -> FieldSpec:
     """Return the specification of a list field: files, checkboxes, lines of text or table rows."""
     words, item = field_words(event, path), _shape(name, hint, event, path, required=True)
     if item.kind == "group":
-        return Shape(name, "rows", words, required=required, parts=item.parts)
+        return FieldSpec(name, "rows", words, required=required, parts=item.parts)
     if item.kind == "file":
-        return Shape(name, "files", words, required=required, item=item)
+        return FieldSpec(name, "files", words, required=required, item=item)
     kind: Kind = "picks" if item.kind == "choice" else "lines"
-    return Shape(name, kind, words, required=required, options=item.options, item=item)
+    return FieldSpec(name, kind, words, required=required, options=item.options, item=item)

@@ -5,24 +5,24 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.filling import fill
-from services.portal.desk.trial import try_event
+from services.portal.desk.dry_run import try_event
+from services.portal.desk.form_validation import validate_form
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
-    from services.portal.desk.filling import Ready
+    from services.portal.desk.form_parsing import FieldError, FormInput
+    from services.portal.desk.form_validation import UnsignedEvent
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.typed import FieldFault, Typed
+    from services.portal.desk.tasks import Task
     from thidua.deciding import Refused
 
 _BATCHABLE_EVENTS: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
 """The event types whose input fields all describe a single document that covers the whole batch."""
 
 
-class Group(NamedTuple):
+class Batch(NamedTuple):
     """A batch of tasks of the same type and year; ``name`` identifies it in URLs."""
 
     name: str
@@ -30,7 +30,7 @@ class Group(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Together:
+class BatchResult:
     """
     The result of validating a batch: its events in order, or the errors.
 
@@ -38,13 +38,13 @@ class Together:
     the tasks before it.
     """
 
-    events: tuple[Ready, ...] = ()
-    faults: tuple[FieldFault, ...] = ()
+    events: tuple[UnsignedEvent, ...] = ()
+    faults: tuple[FieldError, ...] = ()
     refused: Refused | None = None
     refused_task: Task | None = None
 
 
-def groups(tasks: Iterable[Task]) -> tuple[Group, ...]:
+def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
     """Return the batches that can be formed from the open *tasks*."""
     batches: dict[str, list[Task]] = {}
     for task in tasks:
@@ -52,11 +52,11 @@ def groups(tasks: Iterable[Task]) -> tuple[Group, ...]:
             year = task.offer.subject.rpartition("/")[2]
             batches.setdefault(f"{task.event}.{year}", []).append(task)
     return tuple(
-        Group(name, tuple(members)) for name, members in batches.items() if len(members) > 1
+        Batch(name, tuple(members)) for name, members in batches.items() if len(members) > 1
     )
 
 
-def acceptable(ledger: Ledger, group: Group, at: datetime) -> frozenset[str]:
+def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
     """Return the names of the tasks that the judge would accept if they were submitted in order."""
     accepted = set()
     for task in group.tasks:
@@ -67,17 +67,17 @@ def acceptable(ledger: Ledger, group: Group, at: datetime) -> frozenset[str]:
     return frozenset(accepted)
 
 
-def fill_together(
-    ledger: Ledger, group: Group, picked: Collection[str], typed: Typed, at: datetime
-) -> Together:
+def validate_batch(
+    ledger: Ledger, group: Batch, picked: Collection[str], typed: FormInput, at: datetime
+) -> BatchResult:
     """Validate each selected task with the shared input, dry-running each after the previous ones."""
     events = []
     for task in (candidate for candidate in group.tasks if candidate.name in picked):
-        filled = fill(ledger, task, typed, at)
+        filled = validate_form(ledger, task, typed, at)
         if filled.faults:
-            return Together(faults=filled.faults)
+            return BatchResult(faults=filled.faults)
         if filled.event is None or filled.tried is None or filled.refused is not None:
-            return Together(refused=filled.refused, refused_task=task)
+            return BatchResult(refused=filled.refused, refused_task=task)
         events.append(filled.event)
         ledger = filled.tried.ledger
-    return Together(tuple(events))
+    return BatchResult(tuple(events))

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.duties import tasks
-from services.portal.desk.names import title_of
-from services.portal.desk.trial import try_event
+from services.portal.desk.display_names import task_title
+from services.portal.desk.dry_run import try_event
+from services.portal.desk.tasks import tasks
 from services.reporting.projections.board import board
 from services.reporting.projections.scores import protests, teams
 from thidua.contracts import units as u
@@ -16,17 +16,17 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import date, datetime
 
+    from services.portal.desk.display_names import Names
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.names import Names
     from services.reporting.reading import Reading
     from thidua.contracts import Event
     from thidua.deciding import Refused
 
-NEAR: Final = timedelta(days=14)
+REMINDER_PERIOD: Final = timedelta(days=14)
 """The reminder period before a deadline; earlier reminders would be ignored."""
 
 
-class Owed(NamedTuple):
+class OutstandingTask(NamedTuple):
     """A required task, its deadline and the units that have not completed it."""
 
     title: str
@@ -36,14 +36,14 @@ class Owed(NamedTuple):
     is_near: bool
 
 
-class Closing(NamedTuple):
+class ClosingPreview(NamedTuple):
     """A preview of closing the scores now: the resulting ranking, or the judge's refusal."""
 
     ranking: u.RankingConsolidatedV2 | None
     refused: Refused | None
 
 
-class Checking(NamedTuple):
+class TeamProgress(NamedTuple):
     """A cross-check team: its lead, its members and the units that it has and has not checked."""
 
     lead: str
@@ -53,16 +53,18 @@ class Checking(NamedTuple):
     ends: str | None
 
 
-def owed_by(
+def outstanding_tasks(
     ledger: Ledger, cycle: str, units: Sequence[str], names: Names, now: datetime
-) -> tuple[Owed, ...]:
+) -> tuple[OutstandingTask, ...]:
     """Return the required tasks of *units* in a cycle, merging identical tasks into one row."""
-    units_by_task: dict[Owed, list[str]] = {}
+    units_by_task: dict[OutstandingTask, list[str]] = {}
     for unit in units:
         for task in tasks(ledger, f"/units/{unit}", now):
             if task.offer.owed and task.offer.subject == cycle:
-                near = task.until is None or task.until - NEAR <= now
-                line = Owed(title_of(task, names), (), task.last_day, task.is_late(now), near)
+                near = task.until is None or task.until - REMINDER_PERIOD <= now
+                line = OutstandingTask(
+                    task_title(task, names), (), task.last_day, task.is_late(now), near
+                )
                 units_by_task.setdefault(line, []).append(unit)
     return tuple(
         owed._replace(units=tuple(pending_units)) for owed, pending_units in units_by_task.items()
@@ -74,7 +76,7 @@ def open_protests(read: Reading, cycle: str) -> list[dict[str, Any]]:
     return [dict(row) for row in read.rows(protests, cycle=cycle) if row["outcome"] is None]
 
 
-def checking(read: Reading, cycle: str) -> tuple[Checking, ...]:
+def team_progress(read: Reading, cycle: str) -> tuple[TeamProgress, ...]:
     """Return a cycle's cross-check teams with their progress."""
     checked = {
         row.unit
@@ -83,7 +85,7 @@ def checking(read: Reading, cycle: str) -> tuple[Checking, ...]:
         if cell.step == "cross-check" and cell.rx is not None
     }
     return tuple(
-        Checking(
+        TeamProgress(
             row["lead"],
             tuple(row["members"]),
             tuple(unit for unit in row["checks"] if unit in checked),
@@ -94,13 +96,13 @@ def checking(read: Reading, cycle: str) -> tuple[Checking, ...]:
     )
 
 
-def closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> Closing:
+def preview_closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> ClosingPreview:
     """Dry-run closing the scores, without writing to the log."""
     tried = try_event(ledger, source, cycle, u.ScoringClosed(), now)
-    return Closing(ranking_in(tried.follows), tried.refused)
+    return ClosingPreview(last_ranking(tried.follows), tried.refused)
 
 
-def ranking_in(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
+def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
     """Return the last ranking among the derived events, if there is one."""
     rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
     return rankings[-1] if rankings else None

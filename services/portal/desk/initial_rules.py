@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.filling import asked_shapes
-from services.portal.desk.typed import as_typed
+from services.portal.desk.form_parsing import to_form_input
+from services.portal.desk.form_validation import input_shapes
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
@@ -20,9 +20,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
     from datetime import datetime
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.tasks import Task
     from thidua.law.in_force import DayOff
 
 _YEARLY_FIELDS: Final = frozenset({"basis", "adopted_on", "deadlines"})
@@ -32,7 +32,7 @@ _STATUTORY_FIELDS: Final = {"titles/multiple": "titles", "reward_step": "reward_
 _WEEKDAYS: Final = (Word("thứ Bảy", "a Saturday"), Word("Chủ nhật", "a Sunday"))
 
 
-class Start(NamedTuple):
+class InitialRules(NamedTuple):
     """
     The initial state of a form for a year's rules.
 
@@ -40,12 +40,12 @@ class Start(NamedTuple):
     holds extra help by field.
     """
 
-    typed: Typed
+    typed: FormInput
     year: int | None = None
     kept: frozenset[str] = frozenset()
     notes: Mapping[str, Word] = {}
 
-    def untouched(self, typed: Typed, faults: Iterable[str]) -> frozenset[str]:
+    def untouched(self, typed: FormInput, faults: Iterable[str]) -> frozenset[str]:
         """Return the copied fields that are unchanged and have no errors."""
         changed = {
             name
@@ -55,11 +55,13 @@ class Start(NamedTuple):
         return self.kept - {name.partition("/")[0] for name in (*changed, *faults)}
 
 
-def _nonblank_input(typed: Typed, name: str) -> list[str]:
+def _nonblank_input(typed: FormInput, name: str) -> list[str]:
     return [text for text in typed.get(name, ()) if text]
 
 
-def started(ledger: Ledger, task: Task, now: datetime, template: str | None = None) -> Start | None:
+def initial_rules(
+    ledger: Ledger, task: Task, now: datetime, template: str | None = None
+) -> InitialRules | None:
     """
     Return the initial state of a task's form, or ``None`` if the task does not set a year's rules.
 
@@ -105,12 +107,12 @@ def _initial_state(
     year: int | None = None,
     kept: Iterable[str] = (),
     notes: Mapping[str, Word] | None = None,
-) -> Start:
+) -> InitialRules:
     kept = task.offer.asked.intersection(kept)
-    return Start(as_typed(asked_shapes(task), data), year, kept, notes or {})
+    return InitialRules(to_form_input(input_shapes(task), data), year, kept, notes or {})
 
 
-def _initial_calendar(task: Task, year: int) -> Start:
+def _initial_calendar(task: Task, year: int) -> InitialRules:
     official = law.calendar(year)
     if official is None:
         return _initial_state(task, {})
@@ -143,7 +145,7 @@ def _iso_dates(days: Iterable[date]) -> list[str]:
     return [day.isoformat() for day in sorted(days)]
 
 
-def _initial_salary(task: Task, current: int | None, today: date) -> Start:
+def _initial_salary(task: Task, current: int | None, today: date) -> InitialRules:
     statutory = law.salary(today)
     if statutory is None or statutory.amount == current:
         return _initial_state(task, {"valid_from": today.isoformat()})
@@ -172,7 +174,7 @@ def templates_for(task: Task) -> Mapping[str, Word]:
 
 def _initial_regulation(
     task: Task, offered: u.RegulationIssuedV2, before: int | None, today: date, template: str
-) -> Start:
+) -> InitialRules:
     year = offered.year
     if before is None:
         data = law.starting_point("regulation", template)
@@ -242,7 +244,7 @@ def _weekend_deadlines(regulation: u.RegulationIssuedV2) -> Iterator[Word]:
 
 def _initial_dossier_checklist(
     task: Task, offered: u.DossierRequirementsSet, before: int | None
-) -> Start:
+) -> InitialRules:
     if before is not None:
         return _initial_state(
             task, offered.model_dump(mode="json", exclude={"basis"}), before, {"papers"}
@@ -257,7 +259,7 @@ _BY_ARTICLE_84: Final = Word(
 )
 
 
-def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) -> Start:
+def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) -> InitialRules:
     frame = ledger.frame(task.offer.subject)
     rulebooks = {frame.year: frame.rulebook, frame.year - 1: ledger.frame(frame.before).rulebook}
     known = next((year for year, item in rulebooks.items() if item is not None), None)

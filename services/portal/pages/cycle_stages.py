@@ -41,7 +41,7 @@ class Stage(NamedTuple):
     day: str | None
 
 
-def year_line(
+def cycle_stages(
     board: Board, milestones: Iterable[Milestone], *, closed: bool = False
 ) -> list[Stage]:
     """

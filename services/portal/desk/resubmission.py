@@ -11,18 +11,18 @@ from thidua.contracts.ballots import HandsRecorded
 from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmittedV2
 
 if TYPE_CHECKING:
-    from services.portal.desk.duties import Task
-    from services.portal.desk.typed import Typed
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.tasks import Task
     from services.reporting.reading import Reading
 
-AGAIN: Final = {
+RESUBMISSION_TITLES: Final = {
     "score-sheet-submitted": ("chấm lại điểm đã tự chấm", "submit another self-score"),
     "report-submitted": ("nộp lại báo cáo", "submit a report again"),
     "hands-recorded": ("ghi lại biểu quyết giơ tay", "record the show of hands anew"),
 }
 
 
-def standing(read: Reading, task: Task) -> int | None:
+def replaced_position(read: Reading, task: Task) -> int | None:
     """Return the position of the entry that a task would replace, or ``None`` if there is none."""
     row: Any = None
     match task.offer.data:
@@ -39,7 +39,7 @@ def standing(read: Reading, task: Task) -> int | None:
     return row["position"] if row else None
 
 
-def hands(read: Reading, task: Task) -> Typed:
+def previous_voters(read: Reading, task: Task) -> FormInput:
     """Return the voters of the show of hands that a task would replace, instead of the default of all eligible voters."""
     data = task.offer.data
     if not isinstance(data, HandsRecorded):

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-NO_SHARE: Final = (
+INVALID_SHARE: Final = (
     "Cần một tỷ lệ, ví dụ từ 2/3, trên 1/2 hoặc từ 90 %.",
     "A share is needed, such as at least 2/3, more than 1/2 or 90 %.",
 )
@@ -19,7 +19,7 @@ _SHARE: Final = re.compile(
 )
 
 
-def share_of(text: str) -> dict[str, Any] | None:
+def parse_share(text: str) -> dict[str, Any] | None:
     """Parse a threshold into numerator, denominator and operator; return ``None`` if *text* is not one."""
     match = _SHARE.fullmatch(" ".join(text.casefold().split()))
     if match is None:
@@ -31,7 +31,7 @@ def share_of(text: str) -> dict[str, Any] | None:
     }
 
 
-def written_share(share: Mapping[str, Any], *, english: bool = False) -> str:
+def format_share(share: Mapping[str, Any], *, english: bool = False) -> str:
     """Format a threshold as text that :func:`parse_share` accepts."""
     more, least = ("more than", "at least") if english else ("trên", "từ")
     words = more if share.get("op") == "more-than" else least

@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import parse_qsl
 
-from services.portal.desk.duties import source_of, tasks
-from services.portal.desk.names import Names
-from services.portal.desk.persons import PATTERN
-from services.portal.desk.typed import FieldFault, moment_of
-from services.portal.rendering.faults import found
-from services.portal.rendering.speech import Speech
+from services.portal.desk.display_names import Names
+from services.portal.desk.form_parsing import FieldError, parse_local_datetime
+from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
+from services.portal.desk.tasks import source_of, tasks
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant
 from thidua.excel.cells import CellFaultError
 
@@ -24,10 +24,10 @@ if TYPE_CHECKING:
     from fastapi import Request
     from fastapi.responses import HTMLResponse
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger, LiveLedger
-    from services.portal.desk.typed import Typed
-    from services.portal.history_cache import Moments
+    from services.portal.desk.tasks import Task
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.reading import Reading
 
@@ -40,15 +40,15 @@ POLICY: Final = (
     "base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 )
 SANDBOX_TIME: Final = "gio-cua-so"
-EDIT: Final = "sua"
+EDIT_FIELD: Final = "sua"
 """The form field that requests redisplay instead of validation; its value names the table to add rows to."""
-MOST_BODY: Final = 400_000
+MAX_BODY_BYTES: Final = 400_000
 """The maximum request body in bytes, many times the maximum size of an event."""
-MOST_FIELDS: Final = 5000
+MAX_FIELDS: Final = 5000
 
 
 @dataclass(frozen=True, slots=True)
-class Visit:
+class DeskRequest:
     """The context of one desk request: the unit or authority, the current state and the language."""
 
     code: str
@@ -56,7 +56,7 @@ class Visit:
     ledger: Ledger
     now: datetime
     read: Reading
-    speech: Speech
+    speech: Formatter
     _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
     _tasks: dict[datetime, tuple[Task, ...]] = field(
         default_factory=dict, repr=False, compare=False
@@ -83,18 +83,18 @@ class DeskPages:
     """The base class of the desk's page handlers for one language."""
 
     def __init__(
-        self, moments: Moments, renderer: Renderer, live: LiveLedger, language: str
+        self, moments: ReadModelProvider, renderer: Renderer, live: LiveLedger, language: str
     ) -> None:
         self.moments, self.renderer, self.live, self.language = moments, renderer, live, language
         self.clock = WallClock()
 
-    def visit(self, code: str, read: Reading) -> Visit:
+    def visit(self, code: str, read: Reading) -> DeskRequest:
         """Return the request context for a unit or authority code; an unknown code results in a 404."""
         ledger = self.live.newest()
-        source = found(source_of(ledger, code), code)
+        source = require_found(source_of(ledger, code), code)
         now = ledger.now(self.clock.now())
-        speech = Speech(self.language, read, cluster=ledger.cluster_of(code))
-        return Visit(code, source, ledger, now, read, speech)
+        speech = Formatter(self.language, read, cluster=ledger.cluster_of(code))
+        return DeskRequest(code, source, ledger, now, read, speech)
 
     def page(
         self, template: str, path: str, read: Reading, ledger: Ledger, **extra: Any
@@ -103,7 +103,7 @@ class DeskPages:
         log = {"origin": ledger.origin, "root": ledger.root_spki}
         wall = format_instant(self.clock.now())
         defaults = {"desk": ROOT, "log": log, "code": None, "instant": format_instant, "wall": wall}
-        context: dict[str, Any] = {**defaults, "looks": PATTERN, **extra}
+        context: dict[str, Any] = {**defaults, "looks": PERSONAL_DATA_PATTERN, **extra}
         if "cycle" not in context:
             context.setdefault("cluster", ledger.cluster_of(context["code"]))
         response = self.renderer.page(template, self.language, path, read, **context)
@@ -112,26 +112,26 @@ class DeskPages:
         return response
 
 
-async def typed_in(request: Request) -> Typed | None:
+async def read_form(request: Request) -> FormInput | None:
     """Decode the submitted form, or return ``None`` if the body is too large."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
-        if len(body) > MOST_BODY:
+        if len(body) > MAX_BODY_BYTES:
             return None
     typed: dict[str, tuple[str, ...]] = {}
     pairs = parse_qsl(body.decode("utf-8", "replace"), keep_blank_values=True)
-    for name, text in pairs[:MOST_FIELDS]:
+    for name, text in pairs[:MAX_FIELDS]:
         typed[name] = (*typed.get(name, ()), text)
     return typed
 
 
-def time_of(visit: Visit, typed: Typed) -> datetime | FieldFault:
+def submission_time(visit: DeskRequest, typed: FormInput) -> datetime | FieldError:
     """Return the time of submission: now, or the time entered in a sandbox."""
     if not visit.ledger.is_sandbox or not typed.get(SANDBOX_TIME):
         return visit.now
     try:
-        return moment_of(typed[SANDBOX_TIME][0])
+        return parse_local_datetime(typed[SANDBOX_TIME][0])
     except CellFaultError:
         messages = ("Cần giờ và ngày, ví dụ 08:00 21/11/2020.", "Such as 08:00 21/11/2020.")
-        return FieldFault(SANDBOX_TIME, *messages)
+        return FieldError(SANDBOX_TIME, *messages)

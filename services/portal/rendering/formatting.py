@@ -38,7 +38,7 @@ _DAY: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _UNIT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 
 
-class Speech:
+class Formatter:
     """A formatter for one page in ``vi`` or ``en``, which looks up names and titles in the read models."""
 
     def __init__(
@@ -59,7 +59,7 @@ class Speech:
         if read is not None:
             self.terms = terms_of(read, scope) if scope else shared_terms(read)
         self._titles, self._ballots = self._cycle_names(cycle)
-        self._by_subject: dict[str, Speech] = {}
+        self._by_subject: dict[str, Formatter] = {}
 
     def _cycle_names(self, cycle: str | None) -> tuple[dict[str, str], dict[str, str]]:
         """Return the names of a cycle's titles and of its ballots, by code."""
@@ -72,10 +72,10 @@ class Speech:
         """Return the text in the page's language."""
         return english if self.english else self.terms.say(vietnamese)
 
-    def of(self, subject: str) -> Speech:
+    def of(self, subject: str) -> Formatter:
         """Return a formatter for the same language that uses the terminology of another cycle's cluster."""
         if subject not in self._by_subject:
-            self._by_subject[subject] = Speech(self.language, self._read, subject)
+            self._by_subject[subject] = Formatter(self.language, self._read, subject)
         return self._by_subject[subject]
 
     def year(self, year: int) -> str:

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.replanning import with_plans_anew
-from services.portal.desk.secret_drafts import by_matter
+from services.portal.desk.replanning import with_replanning_offers
+from services.portal.desk.secret_drafts import split_by_question
 from thidua.deciding import duties
 
 if TYPE_CHECKING:
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import Ledger
     from thidua.deciding.offers import Offer
 
-SOON: Final = timedelta(days=7)
+URGENT_WITHIN: Final = timedelta(days=7)
 """A required task is urgent if it is due within this period."""
-ELSEWHERE: Final = frozenset(
+NON_TASK_EVENTS: Final = frozenset(
     {
         "key-registered", "key-rotated", "key-revoked", "delegate-appointed", "personal-data-erased",
         "credential-registered", "secret-vote-cast", "tracker-checked", "trustee-committed", "trustee-published",
@@ -60,7 +60,7 @@ class Task:
 
     def is_urgent(self, now: datetime) -> bool:
         """Return whether the task is required and its deadline is near or past."""
-        return self.offer.owed and self.until is not None and self.until - SOON <= now
+        return self.offer.owed and self.until is not None and self.until - URGENT_WITHIN <= now
 
 
 def source_of(ledger: Ledger, code: str) -> str | None:
@@ -73,13 +73,13 @@ def tasks(ledger: Ledger, source: str, at: datetime) -> tuple[Task, ...]:
     offers = duties.everything(ledger.folds.values(), source, at)
     return tuple(
         Task(_task_name(variant), source, variant, duties.over_at(variant.due))
-        for offer in with_plans_anew(ledger, source, offers, at)
-        if offer.data.word() not in ELSEWHERE
-        for variant in by_matter(ledger, offer)
+        for offer in with_replanning_offers(ledger, source, offers, at)
+        if offer.data.word() not in NON_TASK_EVENTS
+        for variant in split_by_question(ledger, offer)
     )
 
 
-def opened_by(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
+def newly_available(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
     """Return the tasks that are available after an event but were not before it."""
     earlier_names = {task.name for task in before}
     return tuple(task for task in after if task.name not in earlier_names)

@@ -10,7 +10,7 @@ from fastapi.responses import JSONResponse, Response
 from sqlalchemy.exc import SQLAlchemyError
 from starlette.exceptions import HTTPException
 
-from services.portal.history_cache import NoSuchMomentError, StillRebuildingError
+from services.portal.history_cache import InvalidAsOfError, StillRebuildingError
 from services.reporting.reading import NothingYetError
 from thidua.errors import RetryError, ThiduaError
 from thidua.refusals import Code, problem
@@ -38,7 +38,7 @@ _UNAVAILABLE_MESSAGES: Final = {
 """The messages that replace the door's for the ``BUSY`` code, because those are about submitting events."""
 
 
-class UnknownError(ThiduaError):
+class NotFoundError(ThiduaError):
     """The error raised when the requested object does not exist in the read models."""
 
     def __init__(self, given: str) -> None:
@@ -46,21 +46,23 @@ class UnknownError(ThiduaError):
         super().__init__(f"there is no {given!r}")
 
 
-class StillReadingError(RetryError):
+class LogLoadingError(RetryError):
     """The error raised while the process is still loading the log for the first time."""
 
     def __init__(self) -> None:
         super().__init__("the log is still being read")
 
 
-def found(value: Any, given: object) -> Any:
+def require_found(value: Any, given: object) -> Any:
     """Return *value*, or raise `UnknownError` for the name *given* if it is ``None``."""
     if value is None:
-        raise UnknownError(str(given))
+        raise NotFoundError(str(given))
     return value
 
 
-def answer_faults(app: FastAPI, render_page: Callable[[Request, dict[str, Any]], Response]) -> None:
+def add_error_handlers(
+    app: FastAPI, render_page: Callable[[Request, dict[str, Any]], Response]
+) -> None:
     """Register error handlers that return a problem document under ``/v1`` and call *render_page* elsewhere."""
 
     def respond(
@@ -81,12 +83,12 @@ def answer_faults(app: FastAPI, render_page: Callable[[Request, dict[str, Any]],
         document = problem(Code.NOT_FOUND, {"given": clean}, path=path)
         return respond(request, {**document, "status": status})
 
-    @app.exception_handler(UnknownError)
-    async def unknown(request: Request, error: UnknownError) -> Response:
+    @app.exception_handler(NotFoundError)
+    async def unknown(request: Request, error: NotFoundError) -> Response:
         return not_found(request, error.given)
 
-    @app.exception_handler(NoSuchMomentError)
-    async def no_such_moment(request: Request, error: NoSuchMomentError) -> Response:
+    @app.exception_handler(InvalidAsOfError)
+    async def no_such_moment(request: Request, error: InvalidAsOfError) -> Response:
         return not_found(request, error.given, path="as_of")
 
     @app.exception_handler(RequestValidationError)
@@ -106,7 +108,7 @@ def answer_faults(app: FastAPI, render_page: Callable[[Request, dict[str, Any]],
     for kind in (
         NothingYetError,
         StillRebuildingError,
-        StillReadingError,
+        LogLoadingError,
         SQLAlchemyError,
         ArchiveFaultError,
         ArchiveUnreadableError,

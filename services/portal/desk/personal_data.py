@@ -23,7 +23,7 @@ _VOWELS: Final = (normalize("NFC", vowel + tone) for vowel, tone in product("AĂ
 _UPPER: Final = "BCDĐFGHJKLMNPQRSTVWXZ" + "".join(_VOWELS)
 _NAME: Final = f"[{_UPPER}][{_UPPER.lower()}]*"
 _SURNAMES: Final = "Nguyễn|Trần|Lê|Phạm|Hoàng|Huỳnh|Phan|Vũ|Võ|Đặng|Bùi|Đỗ|Hồ|Ngô|Dương|Lý|Lò|Giàng|Vàng|Hà|Đinh|Trịnh|Mai|Đào|Nông"
-PATTERN: Final = "|".join(
+PERSONAL_DATA_PATTERN: Final = "|".join(
     (
         # An honorific followed by at least two names; "đồng chí Giám đốc" is a job title.
         rf"(?:^|[\s,.:;(])(?:[Ôô]ng|[Bb]à|[Aa]nh|[Cc]hị|[Đđ]ồng chí|[Đđ]/[Cc])\s+{_NAME}(?:\s+{_NAME})+",
@@ -34,23 +34,23 @@ PATTERN: Final = "|".join(
     )
 )
 """The pattern for personal data, shared with JavaScript. It avoids lookbehind, which old browsers lack."""
-_PERSON: Final = re.compile(PATTERN)
+_PERSON: Final = re.compile(PERSONAL_DATA_PATTERN)
 _FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
 
 
-class Person(NamedTuple):
+class PersonalDataMatch(NamedTuple):
     """A text that looks like personal data, and the label of its field."""
 
     label: str
     text: str
 
 
-def persons_in(fields: Iterable[Field]) -> tuple[Person, ...]:
+def find_personal_data(fields: Iterable[Field]) -> tuple[PersonalDataMatch, ...]:
     """Return the texts in a form's free-text fields that look like personal data."""
     all_fields = tuple(fields)
     field_labels = dict(labels(all_fields))
     return tuple(
-        Person(field_labels[field.name], match[0].strip(" ,.:;(\n"))
+        PersonalDataMatch(field_labels[field.name], match[0].strip(" ,.:;(\n"))
         for field in _free_text_fields(all_fields)
         for match in _PERSON.finditer(field.text)
     )

@@ -9,7 +9,7 @@ from services.reporting.projections.board import board
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.tasks import Task
     from services.reporting.projections.board import Cell
     from services.reporting.reading import Reading
 
@@ -25,7 +25,9 @@ _EVENT_BY_STEP: Final = {
 """The event type that completes each step on the progress board."""
 
 
-def waiting(read: Reading, code: str, open_tasks: Collection[Task]) -> Iterator[tuple[str, Cell]]:
+def blocked_steps(
+    read: Reading, code: str, open_tasks: Collection[Task]
+) -> Iterator[tuple[str, Cell]]:
     """Yield the cycle and board cell of each step that a unit has not completed and has no task for."""
     cycles = {task.offer.subject for task in open_tasks if "/" in task.offer.subject}
     available = {(task.offer.subject, task.event) for task in open_tasks}
@@ -39,7 +41,7 @@ def waiting(read: Reading, code: str, open_tasks: Collection[Task]) -> Iterator[
                     yield cycle, cell
 
 
-def unregistered(read: Reading, open_tasks: Collection[Task]) -> dict[str, list[str]]:
+def unregistered_members(read: Reading, open_tasks: Collection[Task]) -> dict[str, list[str]]:
     """Return the members that missed the registration deadline, by cycle of the authority."""
     cycles = {task.offer.subject for task in open_tasks if task.event == "exception-granted"}
     missed = {

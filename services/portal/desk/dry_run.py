@@ -25,7 +25,7 @@ MAX_DERIVED_EVENTS: Final = 2000
 
 
 @dataclass(frozen=True, slots=True)
-class Tried:
+class DryRunResult:
     """
     The result of a dry run: the resulting state and derived events.
 
@@ -37,7 +37,9 @@ class Tried:
     refused: Refused | None = None
 
 
-def try_event(ledger: Ledger, source: str, subject: str, data: EventData, at: datetime) -> Tried:
+def try_event(
+    ledger: Ledger, source: str, subject: str, data: EventData, at: datetime
+) -> DryRunResult:
     """Dry-run *data* as if *source* submitted it at the given time; *data* may be an older version of its type."""
     service = service_of(data.TYPE) or ""
     before = ledger.after(())
@@ -46,7 +48,7 @@ def try_event(ledger: Ledger, source: str, subject: str, data: EventData, at: da
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):
-        return Tried(ledger, refused=judgement)
+        return DryRunResult(ledger, refused=judgement)
     events = [event, *_derived_events(service, judgement.follows, at, event.hash)]
     after = before.after(events)
     open_subjects = deque(dict.fromkeys(name for item in (*due, *events) for name in touched(item)))
@@ -63,7 +65,7 @@ def try_event(ledger: Ledger, source: str, subject: str, data: EventData, at: da
         if seen > MAX_DERIVED_EVENTS:
             msg = f"the judges owe more than {MAX_DERIVED_EVENTS} events after {data.TYPE}"
             raise RuntimeError(msg)
-    return Tried(after, tuple(events[1:]))
+    return DryRunResult(after, tuple(events[1:]))
 
 
 def _apply_due_events(

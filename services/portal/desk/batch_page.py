@@ -9,17 +9,24 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Request, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.filling import asked_shapes
-from services.portal.desk.forms import FormWriter, chosen, labels
-from services.portal.desk.names import Names, title_of
-from services.portal.desk.opening import opened
-from services.portal.desk.persons import Person, persons_in
-from services.portal.desk.shapes import shapes_of
-from services.portal.desk.together import acceptable, fill_together, groups
-from services.portal.desk.typed import FieldFault, as_typed, written
-from services.portal.desk.visit import EDIT, ROOT, SANDBOX_TIME, DeskPages, time_of, typed_in
+from services.portal.desk.batches import acceptable_tasks, find_batches, validate_batch
+from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.form_parsing import FieldError, format_input, to_form_input
+from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.forms import FormBuilder, labels, selected_options
+from services.portal.desk.initial_values import initial_input
+from services.portal.desk.personal_data import PersonalDataMatch, find_personal_data
+from services.portal.desk.request_context import (
+    EDIT_FIELD,
+    ROOT,
+    SANDBOX_TIME,
+    DeskPages,
+    read_form,
+    submission_time,
+)
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
 from thidua.words.events import event_name
@@ -28,13 +35,13 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
     from datetime import datetime
 
-    from services.portal.desk.filling import Ready
+    from services.portal.desk.batches import Batch
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.form_validation import UnsignedEvent
     from services.portal.desk.forms import Field
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.desk.together import Group
-    from services.portal.desk.typed import Typed
-    from services.portal.desk.visit import Visit
-    from services.portal.history_cache import Moments
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/cung-luc/{group}"
@@ -42,7 +49,7 @@ SELECTION_FIELD: Final = "viec"
 GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}$")]
 
 
-def several_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def batch_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the batch pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
@@ -60,58 +67,58 @@ class _Pages(DeskPages):
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             selected = _find_batch(visit, group)
-            picked = acceptable(visit.ledger, selected, visit.now)
+            picked = acceptable_tasks(visit.ledger, selected, visit.now)
             return self._render_form(
-                visit, selected, opened(visit.ledger, selected.tasks[0]), picked
+                visit, selected, initial_input(visit.ledger, selected.tasks[0]), picked
             )
 
     async def submit(self, request: Request, code: given.Code, group: GroupName) -> Response:
         """Handle a submitted batch form: show it again with errors, or show the review page."""
-        typed = await typed_in(request)
+        typed = await read_form(request)
         if typed is None:
             return Response(status_code=413)
         return await asyncio.to_thread(self._handle_submission, code, group, typed)
 
-    def _handle_submission(self, code: str, name: str, typed: Typed) -> Response:
+    def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             group, picked = _find_batch(visit, name), typed.get(SELECTION_FIELD, ())
-            at = time_of(visit, typed)
-            if isinstance(at, FieldFault):
+            at = submission_time(visit, typed)
+            if isinstance(at, FieldError):
                 return self._render_form(visit, group, typed, picked, (at,))
-            if EDIT in typed:
+            if EDIT_FIELD in typed:
                 return self._render_form(visit, group, typed, picked)
             if not picked:
-                empty_selection = FieldFault(
+                empty_selection = FieldError(
                     SELECTION_FIELD, "Hãy chọn ít nhất một việc.", "Choose at least one."
                 )
                 return self._render_form(visit, group, typed, picked, (empty_selection,))
-            result = fill_together(visit.ledger, group, picked, typed, at)
+            result = validate_batch(visit.ledger, group, picked, typed, at)
             if result.faults:
                 return self._render_form(visit, group, typed, picked, result.faults)
             if result.refused_task is not None and result.refused is not None:
                 refused = {"code": result.refused.code, "facts": result.refused.facts}
                 detail = visit.speech.reason(refused)["detail"]
-                title = title_of(result.refused_task, visit.names(result.refused_task))
-                fault = FieldFault(SELECTION_FIELD, f"{title}: {detail}", f"{title}: {detail}")
+                title = task_title(result.refused_task, visit.names(result.refused_task))
+                fault = FieldError(SELECTION_FIELD, f"{title}: {detail}", f"{title}: {detail}")
                 return self._render_form(visit, group, typed, picked, (fault,))
             return self.review(visit, f"cung-luc/{name}", result.events, typed, at)
 
     def _render_form(
         self,
-        visit: Visit,
-        group: Group,
-        typed: Typed,
+        visit: DeskRequest,
+        group: Batch,
+        typed: FormInput,
         picked: Collection[str],
-        faults: tuple[FieldFault, ...] = (),
+        faults: tuple[FieldError, ...] = (),
     ) -> Response:
         english = visit.speech.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         names = visit.names(group.tasks[0])
-        writer = FormWriter(
+        writer = FormBuilder(
             english, names.of, names.word, names.heading, typed, errors, names.idle, own=names.own
         )
-        fields = writer.fields(asked_shapes(group.tasks[0]))
+        fields = writer.fields(input_shapes(group.tasks[0]))
         field_labels = dict(labels(fields))
         response = self.page(
             "together.html",
@@ -122,7 +129,7 @@ class _Pages(DeskPages):
             title=_event_title(group.tasks[0].offer.data.TYPE, self.language),
             group=group,
             tasks=[
-                (task, title_of(task, visit.names(task)).partition(": ")[2], task.name in picked)
+                (task, task_title(task, visit.names(task)).partition(": ")[2], task.name in picked)
                 for task in group.tasks
             ],
             now=visit.now,
@@ -131,14 +138,19 @@ class _Pages(DeskPages):
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             clock=(
                 SANDBOX_TIME,
-                typed.get(SANDBOX_TIME, (written("moment", format_instant(visit.now)),))[0],
+                typed.get(SANDBOX_TIME, (format_input("moment", format_instant(visit.now)),))[0],
             ),
         )
         response.status_code = 422 if faults else 200
         return response
 
     def review(
-        self, visit: Visit, path: str, events: Sequence[Ready], typed: Typed, at: datetime
+        self,
+        visit: DeskRequest,
+        path: str,
+        events: Sequence[UnsignedEvent],
+        typed: FormInput,
+        at: datetime,
     ) -> Response:
         """Render the review page, whose summary is built from the exact events to be signed."""
         time = {"time": format_instant(at)} if visit.ledger.is_sandbox else {}
@@ -147,11 +159,11 @@ class _Pages(DeskPages):
         ]
         types = dict.fromkeys(item.type for item in events)
         names: dict[str, str] = {}
-        persons: dict[Person, None] = {}
+        persons: dict[PersonalDataMatch, None] = {}
         for event in events:
             lookup, fields = _names_and_fields(visit, event)
-            names |= lookup.called(event.data) | dict(chosen(fields))
-            persons |= dict.fromkeys(persons_in(fields))
+            names |= lookup.called(event.data) | dict(selected_options(fields))
+            persons |= dict.fromkeys(find_personal_data(fields))
         return self.page(
             "several.html",
             f"{ROOT}/{visit.code}/{path}",
@@ -172,9 +184,11 @@ class _Pages(DeskPages):
         )
 
 
-def _find_batch(visit: Visit, name: str) -> Group:
-    batches = groups(visit.tasks(visit.now))
-    group: Group = found(next((batch for batch in batches if batch.name == name), None), name)
+def _find_batch(visit: DeskRequest, name: str) -> Batch:
+    batches = find_batches(visit.tasks(visit.now))
+    group: Batch = require_found(
+        next((batch for batch in batches if batch.name == name), None), name
+    )
     return group
 
 
@@ -184,16 +198,16 @@ def _event_title(wire_type: str, language: str) -> str:
 
 
 def _labels(wire_type: str, *, english: bool) -> Mapping[str, str]:
-    shapes = shapes_of(CONTRACTS[wire_type].data)
+    shapes = field_specs(CONTRACTS[wire_type].data)
     return {shape.name: shape.words.en if english else shape.words.vi for shape in shapes}
 
 
-def _names_and_fields(visit: Visit, event: Ready) -> tuple[Names, tuple[Field, ...]]:
+def _names_and_fields(visit: DeskRequest, event: UnsignedEvent) -> tuple[Names, tuple[Field, ...]]:
     """Return the name lookup for an event's cycle and the event's data as form fields."""
     names = Names(visit.ledger, visit.read, visit.speech, event.subject, visit.now)
-    shapes = shapes_of(CONTRACTS[event.type].data)
-    typed = as_typed(shapes, event.data)
-    writer = FormWriter(
+    shapes = field_specs(CONTRACTS[event.type].data)
+    typed = to_form_input(shapes, event.data)
+    writer = FormBuilder(
         visit.speech.english, names.of, names.word, names.heading, typed, spare=0, own=names.own
     )
     return names, writer.fields(shapes)

@@ -13,11 +13,11 @@ from thidua.contracts.units import ScoreProtestedV2
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from services.portal.desk.duties import Task
+    from services.portal.desk.tasks import Task
     from services.reporting.reading import Reading
 
 
-class Contestable(NamedTuple):
+class ContestableScore(NamedTuple):
     """A scored criterion and the task for protesting against it."""
 
     task: Task
@@ -29,7 +29,7 @@ class Contestable(NamedTuple):
         return self.score.points != self.score.self_points
 
 
-def contestable(read: Reading, unit: str, tasks: Iterable[Task]) -> list[Contestable]:
+def contestable_scores(read: Reading, unit: str, tasks: Iterable[Task]) -> list[ContestableScore]:
     """Return the criteria that *unit* may protest against, in the order of *tasks*."""
     result = []
     scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
@@ -42,23 +42,25 @@ def contestable(read: Reading, unit: str, tasks: Iterable[Task]) -> list[Contest
                 score.criterion: score for score in scores(read, cycle, unit).criteria
             }
         if data.criterion in scores_by_cycle[cycle]:
-            result.append(Contestable(task, scores_by_cycle[cycle][data.criterion]))
+            result.append(ContestableScore(task, scores_by_cycle[cycle][data.criterion]))
     return result
 
 
-def unanswered(read: Reading, unit: str, cycles: Iterable[str]) -> list[dict[str, Any]]:
+def unanswered_protests(read: Reading, unit: str, cycles: Iterable[str]) -> list[dict[str, Any]]:
     """Return the unanswered protests of *unit*."""
     sent = (row for cycle in cycles for row in read.rows(protests, cycle=cycle, unit=unit))
     return [dict(row) for row in sent if row["outcome"] is None]
 
 
-def adjusted(read: Reading, unit: str, points: Iterable[Contestable]) -> list[dict[str, Any]]:
+def point_adjustments(
+    read: Reading, unit: str, points: Iterable[ContestableScore]
+) -> list[dict[str, Any]]:
     """Return the bonus and penalty points of *unit* in the cycles that *points* covers."""
     cycles = sorted({item.task.offer.subject for item in points})
     return [item for cycle in cycles for item in scores(read, cycle, unit).adjustments]
 
 
-def total_of(data: Mapping[str, Any]) -> str | None:
+def score_sheet_total(data: Mapping[str, Any]) -> str | None:
     """Return the total points of a score sheet, or ``None`` for any other event."""
     marks = data.get("marks")
     if not isinstance(marks, list) or not all("criterion" in mark for mark in marks):

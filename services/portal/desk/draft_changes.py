@@ -7,17 +7,17 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
 
+from services.portal.desk.form_parsing import file_names, parse_form, to_form_input
 from services.portal.desk.forms import labels
-from services.portal.desk.typed import as_typed, file_names, read_typed
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.forms import Field
-    from services.portal.desk.shapes import Shape
-    from services.portal.desk.typed import Typed
 
-BEFORE: Final = "truoc"
+PREVIOUS_INPUT_FIELD: Final = "truoc"
 """The form field that carries the previous input, as pairs of field name and text."""
 _PAIRS: Final[TypeAdapter[tuple[tuple[str, str], ...]]] = TypeAdapter(tuple[tuple[str, str], ...])
 
@@ -30,8 +30,11 @@ class Change(NamedTuple):
     now: str
 
 
-def changes(
-    shapes: Sequence[Shape], typed: Typed, fields: Iterable[Field], display_names: Mapping[str, str]
+def changed_fields(
+    shapes: Sequence[FieldSpec],
+    typed: FormInput,
+    fields: Iterable[Field],
+    display_names: Mapping[str, str],
 ) -> tuple[Change, ...]:
     """
     Return the fields of *shapes* that differ from the previous input submitted with the form.
@@ -40,12 +43,14 @@ def changes(
     """
     earlier: dict[str, tuple[str, ...]] = {}
     with suppress(ValidationError):
-        for name, text in _PAIRS.validate_json("".join(typed.get(BEFORE, ()))):
+        for name, text in _PAIRS.validate_json("".join(typed.get(PREVIOUS_INPUT_FIELD, ()))):
             earlier[name] = (*earlier.get(name, ()), text)
     if not earlier:
         return ()
     # Normalise both inputs through the event data, so that a blank row does not count as a change.
-    old, new = (as_typed(shapes, read_typed(shapes, values).data) for values in (earlier, typed))
+    old, new = (
+        to_form_input(shapes, parse_form(shapes, values).data) for values in (earlier, typed)
+    )
     field_labels = dict(labels(fields))
     names = {**display_names, **file_names(earlier), **file_names(typed)}
     return tuple(

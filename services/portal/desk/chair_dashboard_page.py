@@ -7,12 +7,17 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.duties import tasks
-from services.portal.desk.leading import checking, closing, open_protests, owed_by
-from services.portal.desk.names import Names, title_of
-from services.portal.desk.visit import ROOT, DeskPages
+from services.portal.desk.chair_dashboard import (
+    open_protests,
+    outstanding_tasks,
+    preview_closing,
+    team_progress,
+)
+from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.desk.tasks import tasks
 from services.portal.rendering import parameters as given
-from services.portal.rendering.faults import found
+from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.leading import leading
 from thidua.clock import local_day
@@ -22,21 +27,23 @@ from thidua.contracts.base import Role
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.history_cache import Moments
+    from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/dieu-hanh/{authority}/{cluster}/{year}"
-LEADERS: Final = frozenset(
+CHAIR_EVENTS: Final = frozenset(
     contract.data.word()
     for contract in CONTRACTS.values()
     if contract.data.ROLES == (Role.CHAIR, Role.DEPUTY)
     and "conference" not in contract.data.model_fields
 )
 """The event types that the chair or deputy submits for the cluster, except those on the conference page."""
-_DASHBOARD_EVENTS: Final = LEADERS | {b.ConferenceConvened.word()}
+_DASHBOARD_EVENTS: Final = CHAIR_EVENTS | {b.ConferenceConvened.word()}
 
 
-def leading_pages(moments: Moments, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def chair_dashboard_pages(
+    moments: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
     """Return the routes of the chair's dashboard."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
@@ -53,7 +60,7 @@ class _Page(DeskPages):
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             ledger, now = visit.ledger, visit.now
-            of_year = found(cycle_of(read, cycle), cycle)
+            of_year = require_found(cycle_of(read, cycle), cycle)
             authority, cluster, _ = cycle.split("/")
             members = ledger.registry(authority).members(cluster, local_day(now))
             names = Names(ledger, read, visit.speech, cycle, now)
@@ -62,7 +69,7 @@ class _Page(DeskPages):
                 for item in tasks(ledger, visit.source, now)
                 if item.offer.subject == cycle and item.event in _DASHBOARD_EVENTS
             ]
-            preview = closing(ledger, visit.source, cycle, now)
+            preview = preview_closing(ledger, visit.source, cycle, now)
             refused = preview.refused
             reason = refused and {"code": refused.code, "facts": refused.facts}
             return self.page(
@@ -76,11 +83,13 @@ class _Page(DeskPages):
                 of_year=of_year,
                 now=now,
                 led=leading(read, cycle),
-                owed=owed_by(ledger, cycle, [item for item in members if item != code], names, now),
+                owed=outstanding_tasks(
+                    ledger, cycle, [item for item in members if item != code], names, now
+                ),
                 protests=open_protests(read, cycle),
-                teams=checking(read, cycle),
+                teams=team_progress(read, cycle),
                 criteria=names.criteria,
                 ranking=preview.ranking,
                 problem=reason and visit.speech.reason(reason, cycle),
-                tasks=[(item, title_of(item, names)) for item in chair_tasks],
+                tasks=[(item, task_title(item, names)) for item in chair_tasks],
             )
