@@ -1,1 +1,1 @@
-"""The personal data vault: what opens the log's commitments, erasable, opened by no running service."""
+"""The personal data vault: an erasable store of the values behind the log's commitments, which no running service opens."""

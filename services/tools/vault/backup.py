@@ -1,4 +1,4 @@
-"""``thidua vault backup`` and ``restore``: the vault's rows in a file of their own, and what was erased stays erased."""
+"""``thidua vault backup`` and ``restore``: a separate backup of the vault that never restores erased rows."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 FILE: Final = "vault.json"
-PAGE: Final = 1000
+PAGE_SIZE: Final = 1000
 
 
-class VaultCopy(BaseModel):
-    """The rows that were kept, and what stays of those that were erased."""
+class VaultBackup(BaseModel):
+    """The contents of a vault backup: the stored rows and the records of erased rows."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
@@ -41,31 +41,33 @@ class VaultCopy(BaseModel):
 
 
 def backup(
-    folder: Annotated[Path, typer.Argument(help="New folder, apart from every other backup.")],
+    folder: Annotated[
+        Path, typer.Argument(help="New folder, stored separately from all other backups.")
+    ],
     vault: Annotated[
         str,
         typer.Option("--vault", help="sqlite:///FILE or postgresql://…", envvar="THIDUA_VAULT_URL"),
     ],
 ) -> None:
-    """Sao lưu kho dữ liệu cá nhân. / Back the vault up: on an encrypted disk, for 30 days at most."""
-    kept = Vault(vault)
+    """Sao lưu kho dữ liệu cá nhân. / Back up the vault. Keep the backup on an encrypted disk for at most 30 days."""
+    store = Vault(vault)
     try:
-        copy = VaultCopy(rows=kept.kept(), erased=kept.erased())
+        copy = VaultBackup(rows=store.kept(), erased=store.erased())
     finally:
-        kept.close()
+        store.close()
     with Draft(folder) as draft:
         draft.write(FILE, copy.model_dump_json().encode())
-        made = format_instant(WallClock().now())
-        draft.finish(KeysManifest(origin="vault", made=made, files=draft.files))
+        created = format_instant(WallClock().now())
+        draft.finish(KeysManifest(origin="vault", made=created, files=draft.files))
     typer.echo(f"{folder}: {len(copy.rows)} giữ / kept, {len(copy.erased)} đã xóa / erased")
 
 
 def restore(
-    folder: Annotated[Path, typer.Argument(help="What vault backup made.")],
+    folder: Annotated[Path, typer.Argument(help="Folder created by vault backup.")],
     redis_url_file: Annotated[
         Path,
         typer.Option(
-            help="File with the operator's URL of Redis: the log says what was erased since.",
+            help="File with the operator's Redis URL, used to find rows erased since the backup.",
             envvar="THIDUA_OPERATOR_URL_FILE",
         ),
     ],
@@ -74,49 +76,51 @@ def restore(
         typer.Option("--vault", help="An empty vault.", envvar="THIDUA_VAULT_URL"),
     ],
 ) -> None:
-    """Khôi phục vào kho trống; đã xóa thì không trở lại. / Bring rows back into an empty vault; what the log says is erased stays so."""
+    """Khôi phục vào kho trống; đã xóa thì không trở lại. / Restore into an empty vault, except rows the log lists as erased."""
     copy = read_copy(folder)
-    erased = ask_redis(redis_url_file, _erased_in)
+    erased = ask_redis(redis_url_file, _read_erasures)
     rows = [row for row in copy.rows if row.commitment not in erased]
-    since = [
-        _erasure(row, *erased[row.commitment]) for row in copy.rows if row.commitment in erased
+    erased_since = [
+        _erasure_from_event(row, *erased[row.commitment])
+        for row in copy.rows
+        if row.commitment in erased
     ]
-    kept = Vault(vault)
+    store = Vault(vault)
     try:
-        kept.bring(rows, [*copy.erased, *since])
+        store.restore(rows, [*copy.erased, *erased_since])
     finally:
-        kept.close()
+        store.close()
     typer.echo(
-        f"{len(rows)} giữ / kept, {len(copy.erased)} đã xóa / erased, {len(since)} xóa sau bản sao lưu / erased since"
+        f"{len(rows)} giữ / kept, {len(copy.erased)} đã xóa / erased, {len(erased_since)} xóa sau bản sao lưu / erased since"
     )
 
 
-def read_copy(folder: Path) -> VaultCopy:
-    """A backup of the vault; raises :class:`BackupFaultError` naming the file, and never a value in it."""
+def read_copy(folder: Path) -> VaultBackup:
+    """Read and check a vault backup; raise :class:`BackupFaultError`, which names the file but never a value in it."""
     check_files(folder, read_keys_manifest(folder).files)
     try:
-        return VaultCopy.model_validate_json(read_inside(folder, FILE, MOST_BYTES))
+        return VaultBackup.model_validate_json(read_inside(folder, FILE, MOST_BYTES))
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])
         raise BackupFaultError(f"{FILE} {place}", "a copy of the vault", first["type"]) from None
 
 
-def _erasure(row: DisclosedRow, position: int, said: PersonalDataErased) -> Erasure:
+def _erasure_from_event(row: DisclosedRow, position: int, event: PersonalDataErased) -> Erasure:
     return Erasure(
-        row.ref, row.unit, row.subject, row.commitment, said.ground, said.basis, position
+        row.ref, row.unit, row.subject, row.commitment, event.ground, event.basis, position
     )
 
 
-async def _erased_in(client: Any) -> Mapping[str, tuple[int, PersonalDataErased]]:
-    """What the log says is erased, by commitment."""
-    found: dict[str, tuple[int, PersonalDataErased]] = {}
+async def _read_erasures(client: Any) -> Mapping[str, tuple[int, PersonalDataErased]]:
+    """Return the position and data of every erasure event in the log, keyed by commitment."""
+    erasures: dict[str, tuple[int, PersonalDataErased]] = {}
     log, position = await log_from_start(client), 0
-    while page := await log.read(position, PAGE):
+    while page := await log.read(position, PAGE_SIZE):
         for entry in page:
             if entry.is_recorded and isinstance(
                 data := recorded_event(entry).data, PersonalDataErased
             ):
-                found[data.commitment] = (entry.position, data)
+                erasures[data.commitment] = (entry.position, data)
         position = page[-1].position
-    return found
+    return erasures

@@ -1,4 +1,4 @@
-"""``thidua vault``: rows handed in, looked at, disclosed and erased by the operator; the log hears of each erasure."""
+"""``thidua vault``: operator commands to add, list, disclose and erase personal data; each erasure is recorded in the log."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pydantic import ValidationError
 from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import write_private
 from services.tools.operations.redis_connection import ask_redis, log_from_start
-from services.tools.vault import backup as safekeeping
+from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
 from thidua.cli.answers import (
     AsJson,
@@ -52,103 +52,110 @@ from thidua.text_files import as_utf8
 if TYPE_CHECKING:
     from thidua.log import Entry
 
-PAGE: Final = 1000
+PAGE_SIZE: Final = 1000
 GROUNDS: Final[tuple[str, ...]] = get_args(ErasureGround)
 
 
-class NotHandedInError(RejectError):
-    """A file is not for the vault: not signed by who committed, or its rows open nothing."""
+class DisclosureRejectedError(RejectError):
+    """The error raised if a disclosure file is not signed by the committing party or its rows do not match their commitments."""
 
-    def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không nhận / not taken: {fault}")
-
-
-class NotTheirsError(RejectError):
-    """Somebody else than the unit that committed, or its authority, would say that a row is erased."""
-
-    def __init__(self, source: str, may: tuple[str, str]) -> None:
-        super().__init__(f"{source}: không được; chỉ / may not, only {' · '.join(may)}")
+    def __init__(self, path: Path, reason: str) -> None:
+        super().__init__(f"{path}: không nhận / not accepted: {reason}")
 
 
-class NotSaidError(RejectError):
-    """No entry of the log is an event refused for its form with this hash."""
+class NotAuthorisedError(RejectError):
+    """The error raised if anyone other than the committing unit or its authority tries to disclose or erase a row."""
+
+    def __init__(self, source: str, allowed: tuple[str, str]) -> None:
+        super().__init__(f"{source}: không được; chỉ / not allowed; only {' · '.join(allowed)}")
+
+
+class RefusedEventNotFoundError(RejectError):
+    """The error raised if the log has no event with the given hash that was refused by schema validation."""
 
     def __init__(self, event_hash: str) -> None:
         super().__init__(
-            f"{event_hash}: không phải sự kiện bị trả vì sai dạng / no event refused for its form"
+            f"{event_hash}: không phải sự kiện bị trả vì sai dạng / not an event that failed schema validation"
         )
 
 
 @dataclass(frozen=True, slots=True)
-class Log:
-    """The log in one Redis, as far as the vault asks it: keys, and the bytes of form refusals."""
+class LogAccess:
+    """The vault's access to the log in Redis: registered keys, and the stored bytes of events that failed schema validation."""
 
     client: Any
     names: Names
 
     async def receipts(self) -> RecentEvents:
-        """The fold of the whole log."""
+        """Replay the whole log and return the resulting index of keys and events."""
         receipts = RecentEvents()
         async for entry in self._entries():
             receipts.take(entry)
         return receipts
 
-    async def erase_said(self, event_hash: str) -> tuple[int, bool]:
+    async def erase_refused_bytes(self, event_hash: str) -> tuple[int, bool]:
         """
-        Erase the bytes of an event that was refused for its form; its position, and whether they were there.
+        Erase the stored bytes of an event that failed schema validation; return its position and whether they existed.
 
-        The log itself is not touched. Raises :class:`NotSaidError`.
+        The log itself is not changed. Raises :class:`RefusedEventNotFoundError`.
         """
         async for entry in self._entries():
             if entry.said is not None and entry.said["hash"] == event_hash:
-                done = await self.client.hdel(self.names.said, str(entry.position))
-                return entry.position, bool(done)
-        raise NotSaidError(event_hash)
+                deleted = await self.client.hdel(self.names.said, str(entry.position))
+                return entry.position, bool(deleted)
+        raise RefusedEventNotFoundError(event_hash)
 
     async def _entries(self) -> AsyncIterator[Entry]:
         event_log, after = await log_from_start(self.client), 0
-        while page := await event_log.read(after, PAGE):
+        while page := await event_log.read(after, PAGE_SIZE):
             for entry in page:
                 yield entry
             after = page[-1].position
 
 
-def handed_in(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
+def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
     """
-    The rows of a file that who committed has signed with a key in force.
+    Read a disclosure file and check that the committing party signed it with an active key.
 
-    Raises ``DisclosureError``, ``SignatureError`` and :class:`NotHandedInError`.
+    Raises ``DisclosureError``, ``SignatureError`` or :class:`DisclosureRejectedError`.
     """
     try:
         disclosure, parsed = read_disclosure(as_utf8(path.read_bytes()).strip())
     except OSError as error:
         raise DisclosureError(str(path), error.strerror or str(error)) from None
-    _vouched(path, disclosure, parsed, receipts)
+    _verify_signer(path, disclosure, parsed, receipts)
     if disclosure.aud != origin:
-        raise NotHandedInError(path, f"dành cho sổ khác / for another log: {disclosure.aud}")
+        raise DisclosureRejectedError(path, f"dành cho sổ khác / for another log: {disclosure.aud}")
     for row in disclosure.rows:
         if disclosure.by not in row.speakers:
-            raise NotHandedInError(path, f"{row.ref}: không phải của / not of {disclosure.by}")
+            raise DisclosureRejectedError(
+                path, f"{row.ref}: không phải của / does not belong to {disclosure.by}"
+            )
         if not row.holds:
-            raise NotHandedInError(path, f"{row.ref}: không mở cam kết / opens no commitment")
+            raise DisclosureRejectedError(
+                path, f"{row.ref}: không mở cam kết / does not match its commitment"
+            )
     return disclosure
 
 
-def _vouched(path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEvents) -> None:
+def _verify_signer(
+    path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEvents
+) -> None:
     key = receipts.key(parsed.kid)
     if key is None or key.status != "active" or key.owner != disclosure.by:
-        raise NotHandedInError(
+        raise DisclosureRejectedError(
             path,
-            f"{parsed.kid} không phải khóa còn hiệu lực của / is no valid key of {disclosure.by}",
+            f"{parsed.kid} không phải khóa còn hiệu lực của / is not a valid key of {disclosure.by}",
         )
     parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
 
 
-def queued(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
+def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
     """
-    The event that says so, through the outbox: again after a break it is the same event.
+    Publish the event that records an erasure through the outbox, and return its outbox item.
 
-    It stays in the outbox while the door is away.
+    A retry after an interruption produces the same event. The event stays in the outbox while the door
+    (ingestion gateway) is unavailable.
     """
     client = settings.client(wait=wait)
     seed = "\0".join((settings.need("origin"), PersonalDataErased.TYPE, erasure.ref))
@@ -170,7 +177,7 @@ def queued(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Kho dữ liệu cá nhân, xóa được. / The personal data vault, from which can be erased.",
+    help="Kho dữ liệu cá nhân, xóa được. / Manage the erasable personal data vault.",
 )
 
 _VaultUrl = Annotated[
@@ -181,12 +188,12 @@ _RedisUrl = Annotated[
     Path,
     typer.Option(
         "--redis-url-file",
-        help="File with the operator's URL of Redis.",
+        help="File with the operator's Redis URL.",
         envvar="THIDUA_OPERATOR_URL_FILE",
     ),
 ]
-_REF_FIRST: Final = {"ignore_unknown_options": True}
-"""A ref is base64url: one in sixty-four begins with a hyphen and is no option."""
+_ALLOW_LEADING_HYPHEN: Final = {"ignore_unknown_options": True}
+"""Parser settings for commands that take a ref: one base64url ref in 64 starts with a hyphen and is not an option."""
 _Ref = Annotated[str, typer.Argument(help="The row's ref, 22 characters.", metavar="REF")]
 
 
@@ -197,49 +204,51 @@ def put(
     vault: _VaultUrl,
     origin: Origin = None,
 ) -> None:
-    """Nhận tệp do đơn vị ký. / Take rows that the unit that committed has signed; again changes nothing."""
-    receipts = ask_redis(redis_url_file, lambda client: Log(client, Names()).receipts())
-    taken = handed_in(file, receipts, identity(origin=origin).need("origin"))
-    with _opened(vault) as kept:
-        for row in taken.rows:
-            word = "đã nhận / taken" if kept.put(row) else "đã có / was there"
-            typer.echo(f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\t{word}")
+    """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
+    receipts = ask_redis(redis_url_file, lambda client: LogAccess(client, Names()).receipts())
+    disclosure = read_verified_disclosure(file, receipts, identity(origin=origin).need("origin"))
+    with _open_vault(vault) as store:
+        for row in disclosure.rows:
+            status = "đã nhận / taken" if store.put(row) else "đã có / was there"
+            typer.echo(f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\t{status}")
 
 
 @app.command("list")
-def listed(vault: _VaultUrl, as_json: AsJson = False) -> None:
-    """Những gì kho giữ và đã xóa, không có tên ai. / What is kept and what was erased; nobody's name."""
+def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
+    """Những gì kho giữ và đã xóa, không có tên ai. / List stored and erased rows, without personal names."""
     today = local_day(WallClock().now())
-    with _opened(vault) as kept:
-        rows, erased = kept.kept(), kept.erased()
-    plain = [one.model_dump(mode="json", exclude={"salt", "value"}) for one in rows]
-    gone = [{**one.data(), "ref": one.ref, "position": one.position} for one in erased]
+    with _open_vault(vault) as store:
+        rows, erased = store.kept(), store.erased()
+    stored_rows = [row.model_dump(mode="json", exclude={"salt", "value"}) for row in rows]
+    erased_rows = [{**row.data(), "ref": row.ref, "position": row.position} for row in erased]
     lines = [
-        f"{one.ref}\t{one.unit}\t{one.subject}\t{one.field}\tđến / until {one.keep_until}"
-        + ("\tQUÁ HẠN / OVER" if one.keep_until < today else "")
-        for one in rows
+        f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\tđến / until {row.keep_until}"
+        + ("\tQUÁ HẠN / OVER" if row.keep_until < today else "")
+        for row in rows
     ]
     lines += [
-        f"{one.ref}\t{one.unit}\t{one.subject}\tđã xóa theo mục / erased by entry {one.position or '?'}"
-        for one in erased
+        f"{row.ref}\t{row.unit}\t{row.subject}\tđã xóa theo mục / erased by entry {row.position or '?'}"
+        for row in erased
     ]
-    show({"kept": plain, "erased": gone}, lines, as_json=as_json)
+    show({"kept": stored_rows, "erased": erased_rows}, lines, as_json=as_json)
 
 
-@app.command("show", context_settings=_REF_FIRST)
-def shown(ref: _Ref, vault: _VaultUrl) -> None:
-    """In một dòng, có tên. / Print one row, with the name."""
-    with _opened(vault) as kept:
-        row = kept.get(ref)
+@app.command("show", context_settings=_ALLOW_LEADING_HYPHEN)
+def show_row(ref: _Ref, vault: _VaultUrl) -> None:
+    """In một dòng, có tên. / Print one row, including the person's name."""
+    with _open_vault(vault) as store:
+        row = store.get(ref)
     typer.echo(json.dumps(row.model_dump(mode="json"), ensure_ascii=False, indent=1))
 
 
-@app.command(context_settings=_REF_FIRST)
+@app.command(context_settings=_ALLOW_LEADING_HYPHEN)
 def disclose(
     refs: Annotated[list[str], typer.Argument(help="The rows' refs.", metavar="REF…")],
-    out: Annotated[Path, typer.Option(help="New file, readable by its owner alone.")],
-    to: Annotated[str, typer.Option(help="Who receives it.")],
-    basis: Annotated[str, typer.Option(help="The decision or article they may ask by.")],
+    out: Annotated[Path, typer.Option(help="New file, readable only by its owner.")],
+    to: Annotated[str, typer.Option(help="The recipient.")],
+    basis: Annotated[
+        str, typer.Option(help="The decision or article that entitles the recipient to the data.")
+    ],
     vault: _VaultUrl,
     *,
     key_file: KeyFile = None,
@@ -247,31 +256,34 @@ def disclose(
     source: Source = None,
     origin: Origin = None,
 ) -> None:
-    """Ký bản cung cấp cho kiểm toán viên có căn cứ. / Sign rows for an auditor with a legal basis."""
+    """Ký bản cung cấp cho kiểm toán viên có căn cứ. / Write a signed disclosure for an auditor who has a legal basis."""
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()
-    with _opened(vault) as kept:
-        rows = tuple(kept.get(ref) for ref in refs)
+    with _open_vault(vault) as store:
+        rows = tuple(store.get(ref) for ref in refs)
     by = settings.need("source")
     for row in rows:
         if by not in row.speakers:
-            raise NotTheirsError(by, row.speakers)
+            raise NotAuthorisedError(by, row.speakers)
     try:
-        made = Disclosure(v=1, aud=settings.need("origin"), by=by, to=to, basis=basis, rows=rows)
+        disclosure = Disclosure(
+            v=1, aud=settings.need("origin"), by=by, to=to, basis=basis, rows=rows
+        )
     except ValidationError as error:
         raise misformed(error) from None
     if out.exists():
         raise DisclosureError(str(out), "đã có, không ghi đè / exists and is not overwritten")
-    write_private(out, made.signed(key, settings.need("kid")) + "\n")
+    write_private(out, disclosure.signed(key, settings.need("kid")) + "\n")
     typer.echo(f"{out}: {len(rows)}")
 
 
-@app.command(context_settings=_REF_FIRST)
+@app.command(context_settings=_ALLOW_LEADING_HYPHEN)
 def erase(
     *,
     ref: Annotated[str | None, typer.Argument(help="The row's ref.", metavar="[REF]")] = None,
     said: Annotated[
-        str | None, typer.Option(help="Instead of a row: hash of an event refused for its form.")
+        str | None,
+        typer.Option(help="Instead of a row: hash of an event that failed schema validation."),
     ] = None,
     ground: Annotated[str, typer.Option(help=", ".join(GROUNDS))] = "request",
     basis: Annotated[str | None, typer.Option(help="The article or decision.")] = None,
@@ -296,19 +308,20 @@ def erase(
     wait: Wait = 10,
 ) -> None:
     """
-    Xóa hẳn một dòng và ghi vào sổ. / Delete a row for good and have the log say so.
+    Xóa hẳn một dòng và ghi vào sổ. / Permanently delete a row and record the erasure in the log.
 
-    Exit 0: deleted and recorded; 3: deleted, and the log refused to say so; 7: deleted, the event waits in the
-    outbox (run it again). With --said the bytes of a form refusal are erased; no entry of the log changes.
+    Exit 0: deleted and recorded. 3: deleted, but the log refused the event. 7: deleted, and the event is
+    waiting in the outbox (run the command again). With --said, erase the stored bytes of an event that failed
+    schema validation; no log entry changes.
     """
     if said is not None and ref is None:
         if redis_url_file is None:
             raise typer.BadParameter("--redis-url-file")
-        position, there = ask_redis(
-            redis_url_file, lambda client: Log(client, Names()).erase_said(said)
+        position, existed = ask_redis(
+            redis_url_file, lambda client: LogAccess(client, Names()).erase_refused_bytes(said)
         )
-        word = "đã xóa / erased" if there else "đã xóa từ trước / erased before"
-        typer.echo(f"mục / entry {position}: {word}")
+        status = "đã xóa / erased" if existed else "đã xóa từ trước / erased before"
+        typer.echo(f"mục / entry {position}: {status}")
         return
     if ref is None or said is not None or vault is None or basis is None or ground not in GROUNDS:
         raise typer.BadParameter("REF --basis --vault [--ground], hoặc / or --said HASH")
@@ -316,42 +329,42 @@ def erase(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
     settings.publisher()
-    with _opened(vault) as kept:
-        told = _erased(kept, ref, settings, ground=ground, basis=basis, wait=wait)
-    at = (told.answer or {}).get("position")
-    typer.echo(f"{ref}: đã xóa / erased; mục / entry {at or '?'}: {told.state}")
-    if told.state is not State.RECORDED:
-        raise typer.Exit(Exit.UNAVAILABLE if told.state in _WAITS else Exit.REFUSED)
+    with _open_vault(vault) as store:
+        item = _erase_and_publish(store, ref, settings, ground=ground, basis=basis, wait=wait)
+    entry_position = (item.answer or {}).get("position")
+    typer.echo(f"{ref}: đã xóa / erased; mục / entry {entry_position or '?'}: {item.state}")
+    if item.state is not State.RECORDED:
+        raise typer.Exit(Exit.UNAVAILABLE if item.state in _PENDING_STATES else Exit.REFUSED)
 
 
-app.command("backup")(safekeeping.backup)
-app.command("restore")(safekeeping.restore)
+app.command("backup")(backup_commands.backup)
+app.command("restore")(backup_commands.restore)
 
-_WAITS: Final = (State.QUEUED, State.SIGNED)
+_PENDING_STATES: Final = (State.QUEUED, State.SIGNED)
 
 
-def _erased(
-    kept: Vault, ref: str, settings: Identity, *, ground: str, basis: str, wait: int
+def _erase_and_publish(
+    store: Vault, ref: str, settings: Identity, *, ground: str, basis: str, wait: int
 ) -> Item:
-    known = {one.ref: one for one in kept.erased()}
-    row = known.get(ref) or kept.get(ref)
-    may = speakers(row.unit, row.subject)
-    if (by := settings.need("source")) not in may:
-        raise NotTheirsError(by, may)
-    said = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
-    # What the log could not even read is refused before anything is deleted.
-    checked_form(PersonalDataErased.TYPE, row.subject.split("/")[0], said.data())
-    made = kept.erase(ref, ground=ground, basis=basis, today=local_day(WallClock().now()))
-    told = queued(made, settings, wait=wait)
-    if told.state is State.RECORDED and told.answer is not None:
-        kept.said(ref, int(told.answer["position"]))
-    return told
+    erasures = {item.ref: item for item in store.erased()}
+    row = erasures.get(ref) or store.get(ref)
+    allowed = speakers(row.unit, row.subject)
+    if (by := settings.need("source")) not in allowed:
+        raise NotAuthorisedError(by, allowed)
+    planned = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
+    # Validate the event first, so that nothing is deleted if the log would reject it as malformed.
+    checked_form(PersonalDataErased.TYPE, row.subject.split("/")[0], planned.data())
+    erasure = store.erase(ref, ground=ground, basis=basis, today=local_day(WallClock().now()))
+    published = publish_erasure(erasure, settings, wait=wait)
+    if published.state is State.RECORDED and published.answer is not None:
+        store.set_erasure_position(ref, int(published.answer["position"]))
+    return published
 
 
 @contextmanager
-def _opened(url: str) -> Iterator[Vault]:
-    kept = Vault(url)
+def _open_vault(url: str) -> Iterator[Vault]:
+    store = Vault(url)
     try:
-        yield kept
+        yield store
     finally:
-        kept.close()
+        store.close()

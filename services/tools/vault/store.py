@@ -1,7 +1,7 @@
 """
-The vault's rows in a database of their own: kept while there is a ground for it, and deleted so that nothing is left.
+The vault's database: personal data is stored while there is a legal basis, and deleted without leaving a trace.
 
-What stays of an erased row names nobody: its ``ref`` is random and its commitment is public.
+The record of an erased row identifies nobody: its ``ref`` is random and its commitment is already public.
 """
 
 from __future__ import annotations
@@ -36,12 +36,21 @@ from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
 
 _TABLES: Final = MetaData()
-_PLAIN: Final = ("unit", "subject", "field", "salt", "value", "commitment", "basis", "keep_until")
+_TEXT_COLUMNS: Final = (
+    "unit",
+    "subject",
+    "field",
+    "salt",
+    "value",
+    "commitment",
+    "basis",
+    "keep_until",
+)
 _rows: Final = Table(
     "vault",
     _TABLES,
     Column("ref", Text, primary_key=True),
-    *(Column(name, Text, nullable=False) for name in _PLAIN),
+    *(Column(name, Text, nullable=False) for name in _TEXT_COLUMNS),
 )
 _erasures: Final = Table(
     "erasure",
@@ -55,8 +64,8 @@ _erasures: Final = Table(
 )
 
 
-class VaultAwayError(RetryError):
-    """The vault's database does not answer, or is none."""
+class VaultUnavailableError(RetryError):
+    """The error raised if the vault's database is unreachable or invalid."""
 
     remedy = "Xem THIDUA_VAULT_URL. / See THIDUA_VAULT_URL; nothing was changed."
 
@@ -65,36 +74,40 @@ class VaultAwayError(RetryError):
 
 
 class NotInVaultError(RejectError):
-    """The vault holds no such row."""
+    """The error raised if the vault has no row with the given ``ref``."""
 
     remedy = "Xem thidua vault list. / See thidua vault list."
 
     def __init__(self, ref: str) -> None:
         super().__init__(
-            f"{ref}: kho không có, hoặc đã xóa / the vault holds no such row, or no more"
+            f"{ref}: kho không có, hoặc đã xóa / no such row in the vault, or it was erased"
         )
 
 
 class RefTakenError(RejectError):
-    """A row with this ``ref`` and other content is or was there."""
+    """The error raised if a ``ref`` is already used for different content, or belonged to an erased row."""
 
-    remedy = "Đơn vị lập cam kết mới với ref mới. / The unit commits anew under a new ref."
+    remedy = (
+        "Đơn vị lập cam kết mới với ref mới. / The unit must make a new commitment with a new ref."
+    )
 
     def __init__(self, ref: str) -> None:
-        super().__init__(f"{ref}: đã dùng cho nội dung khác, hoặc đã xóa / taken, or erased before")
+        super().__init__(
+            f"{ref}: đã dùng cho nội dung khác, hoặc đã xóa / already used for other content, or erased"
+        )
 
 
 class VaultInUseError(RejectError):
-    """Rows are brought back into an empty vault alone."""
+    """The error raised on an attempt to restore a backup into a vault that is not empty."""
 
     def __init__(self) -> None:
         super().__init__("kho không trống / the vault is not empty; nothing was changed")
 
 
-class StillKeptError(RejectError):
-    """The day until which a row is kept has not passed."""
+class RetentionNotOverError(RejectError):
+    """The error raised if a row is erased as expired before its retention period has ended."""
 
-    remedy = "Xóa vì lý do khác thì ghi đúng lý do. / For another reason give that as its ground."
+    remedy = "Xóa vì lý do khác thì ghi đúng lý do. / To erase it for another reason, give that reason as the ground."
 
     def __init__(self, ref: str, until: str) -> None:
         super().__init__(
@@ -104,7 +117,7 @@ class StillKeptError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Erasure:
-    """What stays of an erased row; ``position`` is the entry that says so, ``None`` until it is known."""
+    """The record of an erased row; ``position`` is that of the log entry that records the erasure, or ``None`` until known."""
 
     ref: str
     unit: str
@@ -115,155 +128,158 @@ class Erasure:
     position: int | None = None
 
     def data(self) -> dict[str, Any]:
-        """What the log is told: the data of ``thidua.units.personal-data-erased.v1``."""
-        told = {name: getattr(self, name) for name in ("unit", "commitment", "ground", "basis")}
-        return {**told, "cycle": self.subject} if "/" in self.subject else told
+        """Return the data of the ``thidua.units.personal-data-erased.v1`` event for this erasure."""
+        fields = {name: getattr(self, name) for name in ("unit", "commitment", "ground", "basis")}
+        return {**fields, "cycle": self.subject} if "/" in self.subject else fields
 
 
 class Vault:
     """
-    The rows behind *url*, made on first use. SQLite or PostgreSQL; every call is one transaction.
+    The personal data store in the SQLite or PostgreSQL database at *url*; its tables are created on first use.
 
-    Raises :class:`VaultAwayError` for what the database says; its own words are never repeated, since they may
-    hold a value.
+    Each call is one transaction. Database errors raise :class:`VaultUnavailableError` without the database's
+    own message, which might contain personal data.
     """
 
     def __init__(self, url: str) -> None:
-        with _named():
-            self._engine = _open(url)
+        with _convert_database_errors():
+            self._engine = _create_engine(url)
             with self._engine.begin() as connection:
                 _TABLES.create_all(connection)
 
     def close(self) -> None:
-        """Let go of the database."""
+        """Close the database connections."""
         self._engine.dispose()
 
     def put(self, row: DisclosedRow) -> bool:
-        """Keep a row; whether it is new. Raises :class:`RefTakenError` for other content under its ``ref``."""
-        with self._work() as connection:
-            kept = _row(connection, row.ref)
-            if (kept is not None and kept != row) or _erasure(connection, row.ref) is not None:
+        """Store a row and return whether it is new; raise :class:`RefTakenError` if its ``ref`` is used for other content."""
+        with self._transaction() as connection:
+            existing = _find_row(connection, row.ref)
+            if (existing is not None and existing != row) or _find_erasure(
+                connection, row.ref
+            ) is not None:
                 raise RefTakenError(row.ref)
-            if kept is None:
+            if existing is None:
                 connection.execute(insert(_rows).values(**row.model_dump(mode="json")))
-        return kept is None
+        return existing is None
 
     def get(self, ref: str) -> DisclosedRow:
-        """A row; raises :class:`NotInVaultError`."""
-        with self._work() as connection:
-            found = _row(connection, ref)
-        if found is None:
+        """Return the row with the given *ref*; raise :class:`NotInVaultError` if there is none."""
+        with self._transaction() as connection:
+            row_data = _find_row(connection, ref)
+        if row_data is None:
             raise NotInVaultError(ref)
-        return found
+        return row_data
 
     def kept(self) -> list[DisclosedRow]:
-        """Every row, in order of unit and subject."""
-        asked = select(_rows).order_by(_rows.c.unit, _rows.c.subject, _rows.c.ref)
-        with self._work() as connection:
-            return [_read(row) for row in connection.execute(asked).mappings()]
+        """Return all stored rows, ordered by unit and subject."""
+        query = select(_rows).order_by(_rows.c.unit, _rows.c.subject, _rows.c.ref)
+        with self._transaction() as connection:
+            return [_parse_row(row) for row in connection.execute(query).mappings()]
 
     def erased(self) -> list[Erasure]:
-        """Every erasure, in order of unit and subject."""
-        asked = select(_erasures).order_by(_erasures.c.unit, _erasures.c.subject, _erasures.c.ref)
-        with self._work() as connection:
-            return [Erasure(**row) for row in connection.execute(asked).mappings()]
+        """Return the records of all erased rows, ordered by unit and subject."""
+        query = select(_erasures).order_by(_erasures.c.unit, _erasures.c.subject, _erasures.c.ref)
+        with self._transaction() as connection:
+            return [Erasure(**row) for row in connection.execute(query).mappings()]
 
     def erase(self, ref: str, *, ground: str, basis: str, today: date) -> Erasure:
         """
-        Delete a row's bytes for good and note that it was; once erased, the erasure as it was first said.
+        Permanently delete a row and return the record of its erasure; if it is already erased, return the first record.
 
-        Raises :class:`NotInVaultError`, and :class:`StillKeptError` for the ground ``retention-over`` before its day.
+        Raises :class:`NotInVaultError`, or :class:`RetentionNotOverError` if the ground is ``retention-over``
+        and the retention period has not ended.
         """
-        with self._work() as connection:
-            made = _erasure(connection, ref)
-            if made is None:
-                row = _row(connection, ref)
+        with self._transaction() as connection:
+            erasure = _find_erasure(connection, ref)
+            if erasure is None:
+                row = _find_row(connection, ref)
                 if row is None:
                     raise NotInVaultError(ref)
                 if ground == "retention-over" and today <= row.keep_until:
-                    raise StillKeptError(ref, str(row.keep_until))
-                made = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
-                connection.execute(insert(_erasures).values(asdict(made)))
+                    raise RetentionNotOverError(ref, str(row.keep_until))
+                erasure = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
+                connection.execute(insert(_erasures).values(asdict(erasure)))
                 connection.execute(delete(_rows).where(_rows.c.ref == ref))
-        with _named():
-            # Also when it was erased before: that time the sweep may not have come.
-            self._sweep()
-        return made
+        with _convert_database_errors():
+            # Also purge if the row was already erased, because the earlier purge may not have run.
+            self._purge_deleted_rows()
+        return erasure
 
-    def bring(self, rows: Iterable[DisclosedRow], erased: Iterable[Erasure]) -> None:
-        """Put back what a copy of the vault held; raises :class:`VaultInUseError` unless nothing is here."""
-        with self._work() as connection:
+    def restore(self, rows: Iterable[DisclosedRow], erased: Iterable[Erasure]) -> None:
+        """Insert the rows and erasure records of a backup; raise :class:`VaultInUseError` if the vault is not empty."""
+        with self._transaction() as connection:
             for table in (_rows, _erasures):
                 if connection.execute(select(table.c.ref).limit(1)).first() is not None:
                     raise VaultInUseError
             for row in rows:
                 connection.execute(insert(_rows).values(**row.model_dump(mode="json")))
-            for one in erased:
-                connection.execute(insert(_erasures).values(asdict(one)))
+            for erasure in erased:
+                connection.execute(insert(_erasures).values(asdict(erasure)))
 
-    def said(self, ref: str, position: int) -> None:
-        """Note which entry says that a row was erased."""
-        with self._work() as connection:
-            mine = update(_erasures).where(_erasures.c.ref == ref)
-            connection.execute(mine.values(position=position))
+    def set_erasure_position(self, ref: str, position: int) -> None:
+        """Store the position of the log entry that records the erasure of the row *ref*."""
+        with self._transaction() as connection:
+            statement = update(_erasures).where(_erasures.c.ref == ref)
+            connection.execute(statement.values(position=position))
 
     @contextmanager
-    def _work(self) -> Iterator[Connection]:
-        with _named(), self._engine.begin() as connection:
+    def _transaction(self) -> Iterator[Connection]:
+        with _convert_database_errors(), self._engine.begin() as connection:
             yield connection
 
-    def _sweep(self) -> None:
-        """Have PostgreSQL write the table anew: a deleted row else stays in its file until it is written over."""
+    def _purge_deleted_rows(self) -> None:
+        """Make PostgreSQL rewrite the table, because a deleted row otherwise stays on disk until it is overwritten."""
         if self._engine.dialect.name == "postgresql":
-            with self._engine.connect() as plain:
-                alone = plain.execution_options(isolation_level="AUTOCOMMIT")
-                alone.exec_driver_sql("VACUUM (FULL) vault")
+            with self._engine.connect() as connection:
+                autocommit = connection.execution_options(isolation_level="AUTOCOMMIT")
+                autocommit.exec_driver_sql("VACUUM (FULL) vault")
 
 
-def _row(connection: Connection, ref: str) -> DisclosedRow | None:
-    found = connection.execute(select(_rows).where(_rows.c.ref == ref)).mappings().one_or_none()
-    return None if found is None else _read(found)
+def _find_row(connection: Connection, ref: str) -> DisclosedRow | None:
+    row_data = connection.execute(select(_rows).where(_rows.c.ref == ref)).mappings().one_or_none()
+    return None if row_data is None else _parse_row(row_data)
 
 
-def _read(found: Mapping[Any, Any]) -> DisclosedRow:
+def _parse_row(row_data: Mapping[Any, Any]) -> DisclosedRow:
     return DisclosedRow.model_validate(
-        {**found, "keep_until": date.fromisoformat(found["keep_until"])}
+        {**row_data, "keep_until": date.fromisoformat(row_data["keep_until"])}
     )
 
 
-def _erasure(connection: Connection, ref: str) -> Erasure | None:
-    asked = select(_erasures).where(_erasures.c.ref == ref)
-    found = connection.execute(asked).mappings().one_or_none()
-    return None if found is None else Erasure(**found)
+def _find_erasure(connection: Connection, ref: str) -> Erasure | None:
+    query = select(_erasures).where(_erasures.c.ref == ref)
+    row_data = connection.execute(query).mappings().one_or_none()
+    return None if row_data is None else Erasure(**row_data)
 
 
 @contextmanager
-def _named() -> Iterator[None]:
-    """A block whose database faults have one name and carry no value."""
+def _convert_database_errors() -> Iterator[None]:
+    """Convert database errors into :class:`VaultUnavailableError`, dropping messages that might contain personal data."""
     try:
         yield
     except (SQLAlchemyError, ArgumentError, OSError) as error:
-        raise VaultAwayError(type(error).__name__) from None
+        raise VaultUnavailableError(type(error).__name__) from None
 
 
-def _open(url: str) -> Engine:
+def _create_engine(url: str) -> Engine:
     parsed = make_url(url)
     if parsed.get_backend_name() == "postgresql":
         return create_engine(parsed.set(drivername="postgresql+psycopg"), hide_parameters=True)
     if parsed.get_backend_name() != "sqlite":
         raise ArgumentError(parsed.get_backend_name())
     path = Path(parsed.database or "")
-    # Made here, before SQLite would make it readable for everybody.
+    # Create the file here, because SQLite would create it world-readable.
     os.close(os.open(path, os.O_RDWR | os.O_CREAT, 0o600))
     engine = create_engine(parsed.set(drivername="sqlite"), hide_parameters=True)
-    event.listen(engine, "connect", _prepare)
+    event.listen(engine, "connect", _configure_sqlite)
     event.listen(engine, "begin", lambda connection: connection.exec_driver_sql("BEGIN IMMEDIATE"))
     return engine
 
 
-def _prepare(connection: Any, _: object) -> None:
+def _configure_sqlite(connection: Any, _: object) -> None:
     connection.isolation_level = None
-    # A write-ahead log would keep what is deleted; secure_delete writes zeros over it in the file.
+    # A write-ahead log would retain deleted data; secure_delete overwrites it with zeros in the file.
     for pragma in (
         "journal_mode=DELETE",
         "secure_delete=ON",

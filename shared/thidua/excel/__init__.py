@@ -1,1 +1,1 @@
-"""Excel files of departments: templates, checking with every fault named, import and export of events."""
+"""Spreadsheet forms for units: template generation, validation with cell-level errors, and import and export of events."""

@@ -1,4 +1,4 @@
-"""The sheets of a file in any of the forms that departments save: .xlsx, .xls, .ods, and text with separators."""
+"""Reading of a spreadsheet file in any supported format: .xlsx, .xls, .ods or delimited text."""
 
 from __future__ import annotations
 
@@ -22,50 +22,50 @@ __all__ = ["Book", "Sheet", "open_book"]
 
 @dataclass(frozen=True, slots=True)
 class Book:
-    """A file's sheets in their order; ``clean`` is an .xlsx without its container's tricks."""
+    """The sheets of a spreadsheet file, in order; for an .xlsx file, ``clean`` is a sanitised copy of it."""
 
     sheets: tuple[Sheet, ...]
     clean: bytes | None = None
     is_text: bool = False
-    """Whether it came as text with separators, which holds one sheet and nothing hidden."""
+    """Whether the file was delimited text, which has a single sheet and no hidden content."""
 
 
 def open_book(raw: bytes) -> Book:
     """
-    The sheets of a file; raises WorkbookError for what is no workbook within its bounds.
+    Parse a spreadsheet file; raise ``WorkbookError`` if it is not a workbook or exceeds the size limits.
 
-    What the file is, its first bytes tell: names are changed by hand.
+    The format is detected from the first bytes, because users rename files.
     """
     if xls.is_xls(bounded(raw)):
         return Book(xls.sheets_of(raw))
     if not raw.startswith(b"PK"):
         return Book((delimited.sheet_of(raw),), is_text=True)
     parts = unpacked(raw)
-    return Book(ods.sheets_of(parts)) if ods.is_ods(parts) else _xlsx(parts)
+    return Book(ods.sheets_of(parts)) if ods.is_ods(parts) else _open_xlsx(parts)
 
 
-def _xlsx(parts: dict[str, bytes]) -> Book:
+def _open_xlsx(parts: dict[str, bytes]) -> Book:
     container = clean_container(parts)
     try:
         with CalamineWorkbook.from_filelike(io.BytesIO(container.clean)) as book:
             sheets = [
                 Sheet(
-                    one.name,
-                    _cells(book, one.name),
-                    container.sheets.get(one.name, SheetFacts()),
-                    hidden=one.visible != SheetVisibleEnum.Visible,
+                    metadata.name,
+                    _read_cells(book, metadata.name),
+                    container.sheets.get(metadata.name, SheetFacts()),
+                    hidden=metadata.visible != SheetVisibleEnum.Visible,
                 )
-                for one in book.sheets_metadata
-                if one.typ == SheetTypeEnum.WorkSheet
+                for metadata in book.sheets_metadata
+                if metadata.typ == SheetTypeEnum.WorkSheet
             ]
     except CalamineError as error:
         raise WorkbookError(SheetCode.FILE_DAMAGED, "", type(error).__name__) from None
     return Book(tuple(sheets), container.clean)
 
 
-def _cells(book: CalamineWorkbook, name: str) -> list[list[Raw]]:
+def _read_cells(book: CalamineWorkbook, name: str) -> list[list[Raw]]:
     try:
         return [list(row) for row in book.get_sheet_by_name(name).to_python(skip_empty_area=False)]
     except CalamineError:
-        # A broken sheet of figures is missed by its headings.
+        # If this was the data sheet, it is reported later as missing headings.
         return []

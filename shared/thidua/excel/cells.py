@@ -1,4 +1,4 @@
-"""What stands in one cell, as people type it, read into exact values; everything else is a fault with its place."""
+"""Parsing of user-typed spreadsheet cells into exact values, with located errors for invalid input."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from thidua.text import display_date
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """What a cell shows where its format makes another text of it; ``value`` is the number in it."""
+    """The text that a cell displays when its number format changes its appearance; ``value`` is the displayed number."""
 
     text: str
     value: Decimal | None = None
@@ -26,24 +26,26 @@ class Shown:
 
 Raw: TypeAlias = int | float | str | bool | date | datetime | time | timedelta | Shown
 
-_PLAIN: Final = re.compile(r"[+-]?\d+(?:[.,]\d+)?")
+_PLAIN_NUMBER: Final = re.compile(r"[+-]?\d+(?:[.,]\d+)?")
 _ONE_SEPARATOR_OF_THOUSANDS: Final = re.compile(r"[+-]?[1-9]\d{0,2}[.,]\d{3}")
-_GROUPED: Final = re.compile(
+_GROUPED_NUMBER: Final = re.compile(
     r"[+-]?\d{1,3}(?:(?:\.\d{3})+(?:,\d+)?|(?:,\d{3})+(?:\.\d+)?|(?: \d{3})+(?:[.,]\d+)?)"
 )
 _DAY_FIRST: Final = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
 _YEAR_FIRST: Final = re.compile(r"(\d{4})[/-](\d{1,2})[/-](\d{1,2})")
-_IN_WORDS: Final = re.compile(r"(?:ngày )?(\d{1,2}) tháng (\d{1,2}) năm (\d{4})")
+_DATE_IN_WORDS: Final = re.compile(r"(?:ngày )?(\d{1,2}) tháng (\d{1,2}) năm (\d{4})")
 _SPACES: Final = re.compile(r"[\s\u00a0\u202f]+")
-_ERRORS: Final = re.compile(r"#(?:N/A|NAME\?|NULL!|NUM!|REF!|VALUE!|DIV/0!|GETTING_DATA|SPILL!)")
-_CONTROLS: Final = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff]")
-_LINES: Final = re.compile(r"\r\n?")
-_MOST_DIGITS: Final = 30
-_FRACTION: Final = 9
+_FORMULA_ERRORS: Final = re.compile(
+    r"#(?:N/A|NAME\?|NULL!|NUM!|REF!|VALUE!|DIV/0!|GETTING_DATA|SPILL!)"
+)
+_CONTROL_CHARACTERS: Final = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff]")
+_LINE_BREAKS: Final = re.compile(r"\r\n?")
+_MAX_NUMBER_LENGTH: Final = 30
+_MAX_SHORT_DECIMALS: Final = 9
 
 
 class CellFaultError(Exception):
-    """A cell cannot be read as what its column holds; caught where the row is known."""
+    """The error raised if a cell cannot be parsed as its column's type; the code that knows the row catches it."""
 
     def __init__(self, code: SheetCode, expected: str = "", given: object = "") -> None:
         super().__init__(code)
@@ -52,7 +54,7 @@ class CellFaultError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where a cell is: its sheet, row and column from 1, and the column's heading."""
+    """The location of a cell: its sheet, its 1-based row and column number, and the column's heading."""
 
     sheet: str
     row: int
@@ -60,36 +62,36 @@ class Place:
     heading: str
 
     def fault(self, code: SheetCode, expected: str = "", given: object = "") -> Fault:
-        """A fault of this cell."""
+        """Return a validation error located at this cell."""
         cell = f"{column_letters(self.number)}{self.row}"
         return Fault(code, expected, quoted(given), self.sheet, self.row, self.heading, cell)
 
 
 def is_blank(raw: Raw) -> bool:
-    """Whether nothing stands in the cell, or blanks only."""
+    """Return whether a cell is empty or contains only whitespace."""
     return isinstance(raw, str) and not raw.strip("\u00a0\u202f\u200b \t\r\n")
 
 
 def text_of(raw: Raw) -> str:
     """
-    The text of a cell in NFC, lines divided by line feeds; numbers and dates as people see them.
+    Return a cell's text in NFC with LF line endings; numbers and dates are formatted as users see them.
 
-    Raises CellFaultError for a formula's error, an old encoding, and control characters.
+    Raises ``CellFaultError`` for a formula error, a legacy encoding or control characters.
     """
     if isinstance(raw, str):
-        if _ERRORS.fullmatch(raw):
+        if _FORMULA_ERRORS.fullmatch(raw):
             raise CellFaultError(SheetCode.FORMULA_ERROR, "", raw)
-        old = legacy_encoding(raw)
-        if old is not None:
+        legacy = legacy_encoding(raw)
+        if legacy is not None:
             raise CellFaultError(
                 SheetCode.ENCODING_LEGACY,
-                f"Unicode “{quoted(old.text)}”",
-                f"{old.encoding} “{raw}”",
+                f"Unicode “{quoted(legacy.text)}”",
+                f"{legacy.encoding} “{raw}”",
             )
         if broken_text(raw):
             raise CellFaultError(SheetCode.TEXT_BROKEN, "", raw)
-        text = unicodedata.normalize("NFC", _LINES.sub("\n", raw))
-        if _CONTROLS.search(text):
+        text = unicodedata.normalize("NFC", _LINE_BREAKS.sub("\n", raw))
+        if _CONTROL_CHARACTERS.search(text):
             raise CellFaultError(SheetCode.VALUE_INVALID, "không có ký tự điều khiển", text)
         return text
     if isinstance(raw, Shown):
@@ -104,7 +106,7 @@ def text_of(raw: Raw) -> str:
 
 
 def label_of(raw: Raw) -> str:
-    """A short text in which blanks do not count: a code, or a name chosen from a list."""
+    """Return a cell's text with whitespace collapsed, for use as a code or as a name chosen from a list."""
     if isinstance(raw, (int, float)) and not isinstance(raw, bool):
         return f"{exact(raw):f}"
     return _SPACES.sub(" ", text_of(raw)).strip()
@@ -112,9 +114,10 @@ def label_of(raw: Raw) -> str:
 
 def number_of(raw: Raw) -> Decimal:
     """
-    The number in a cell, exact as Excel shows it (15 digits): ``19,5``, ``19.5``, ``1.234,5``, or text of these.
+    Parse a cell as an exact decimal, to the 15 digits that Excel shows.
 
-    Raises CellFaultError; ``1.234`` as text is ambiguous and said so.
+    Accepts numbers and texts such as ``19,5``, ``19.5`` and ``1.234,5``. Raises ``CellFaultError`` for
+    anything else, including the text ``1.234``, which is reported as ambiguous.
     """
     if isinstance(raw, (bool, date, time, timedelta)):
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số", text_of(raw))
@@ -123,13 +126,13 @@ def number_of(raw: Raw) -> Decimal:
     if isinstance(raw, Shown) and raw.value is not None and not raw.percent:
         return raw.value
     text = label_of(raw).replace("−", "-")
-    if len(text) > _MOST_DIGITS:
+    if len(text) > _MAX_NUMBER_LENGTH:
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số", text)
     if _ONE_SEPARATOR_OF_THOUSANDS.fullmatch(text):
         raise CellFaultError(SheetCode.NUMBER_AMBIGUOUS, "số không có dấu ngăn hàng nghìn", text)
-    if _PLAIN.fullmatch(text) and text.isascii():
+    if _PLAIN_NUMBER.fullmatch(text) and text.isascii():
         return Decimal(text.replace(",", "."))
-    if _GROUPED.fullmatch(text) and text.isascii():
+    if _GROUPED_NUMBER.fullmatch(text) and text.isascii():
         last = max(text.rfind("."), text.rfind(","))
         whole, rest = (text[:last], text[last + 1 :]) if last > 0 else (text, "")
         decimals = last > 0 and text.count(text[last]) == 1
@@ -139,7 +142,7 @@ def number_of(raw: Raw) -> Decimal:
 
 
 def whole_of(raw: Raw) -> int:
-    """The whole number in a cell."""
+    """Parse a cell as an integer; raise ``CellFaultError`` if it is not one."""
     number = number_of(raw)
     if number != number.to_integral_value():
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số nguyên", text_of(raw))
@@ -147,7 +150,7 @@ def whole_of(raw: Raw) -> int:
 
 
 def day_of(raw: Raw) -> date:
-    """The day in a cell: an Excel date, ``dd/MM/yyyy``, ``yyyy-MM-dd``, or in words; raises CellFaultError."""
+    """Parse a cell as a date: an Excel date, ``dd/MM/yyyy``, ``yyyy-MM-dd`` or Vietnamese words; raise ``CellFaultError``."""
     expected = "ngày/tháng/năm (dd/MM/yyyy)"
     if isinstance(raw, datetime):
         if raw.time() == time(0):
@@ -156,11 +159,11 @@ def day_of(raw: Raw) -> date:
     if isinstance(raw, date):
         return raw
     text = label_of(raw)
-    first = _DAY_FIRST.fullmatch(text) or _IN_WORDS.fullmatch(text.lower())
+    day_first = _DAY_FIRST.fullmatch(text) or _DATE_IN_WORDS.fullmatch(text.lower())
     iso = _YEAR_FIRST.fullmatch(text)
     try:
-        if first:
-            return date(int(first[3]), int(first[2]), int(first[1]))
+        if day_first:
+            return date(int(day_first[3]), int(day_first[2]), int(day_first[1]))
         if iso:
             return date(int(iso[1]), int(iso[2]), int(iso[3]))
     except ValueError:
@@ -169,12 +172,12 @@ def day_of(raw: Raw) -> date:
 
 
 def exact(number: float) -> Decimal:
-    """The number that people see in a cell without a format; raises CellFaultError for what is none."""
-    # Excel keeps binary floats and shows 15 digits of them: 0.1 + 0.2 is 0.3 to everybody who looks.
-    said = Decimal(f"{number:.15g}")
-    if not said.is_finite():
+    """Convert a float to the decimal that an unformatted cell shows; raise ``CellFaultError`` if it is not finite."""
+    # Excel stores binary floats and shows 15 digits, so users see 0.1 + 0.2 as 0.3.
+    displayed = Decimal(f"{number:.15g}")
+    if not displayed.is_finite():
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số", number)
-    # Of a long fraction it shows ten digits at most: 4.1 - 4 is 0.1, and not 0.0999999999999996.
-    exponent = said.as_tuple().exponent
-    is_long = isinstance(exponent, int) and exponent < -_FRACTION
-    return Decimal(f"{number:.10g}") if is_long else said
+    # Excel shows at most ten digits of a long fraction: 4.1 - 4 appears as 0.1, not 0.0999999999999996.
+    exponent = displayed.as_tuple().exponent
+    is_long = isinstance(exponent, int) and exponent < -_MAX_SHORT_DECIMALS
+    return Decimal(f"{number:.10g}") if is_long else displayed

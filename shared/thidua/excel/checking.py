@@ -1,4 +1,4 @@
-"""A filled-in workbook: either its events, or every fault in it, and never half of both."""
+"""Validation of a filled-in workbook, which yields either all of its events or all of its errors, never a mix."""
 
 from __future__ import annotations
 
@@ -27,30 +27,31 @@ if TYPE_CHECKING:
     from thidua.excel.book import Book
 
 MAX_EVENT: Final = 40_000
-"""Bytes of one event's data; with envelope, signature and base64 it still fits an entry."""
-_CONSEQUENCES: Final = {SheetCode.VALUE_MISSING, SheetCode.SCORES_INCOMPLETE}
+"""The maximum size of one event's data in bytes; with envelope, signature and base64 it still fits in a log entry."""
+_CONSEQUENTIAL_CODES: Final = {SheetCode.VALUE_MISSING, SheetCode.SCORES_INCOMPLETE}
 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """An event that rows of the workbook say, not signed yet."""
+    """An unsigned event built from one or more rows of a workbook."""
 
     told: Told
     rows: tuple[int, ...]
     data: EventData
     sheet: str = ""
     said: tuple[tuple[tuple[str, str], ...], ...] = ()
-    """What was understood, row by row: headings and words."""
+    """The parsed values of each row as (heading, display text) pairs, for the user to confirm."""
     named: tuple[tuple[str, ...], ...] = ()
-    """Row by row, the files that are named there and chosen later."""
+    """The evidence files that each row names and that the user will select later."""
 
 
 @dataclass(frozen=True, slots=True)
 class Report:
     """
-    What a workbook says: its events, or its faults; with one fault there are no events.
+    The result of validating a workbook: its events, or its errors. If there is any error, there are no events.
 
-    ``sheet`` and ``heading_row`` are where the figures stand, ``skipped`` counts rows the template listed and nobody filled in.
+    ``sheet`` and ``heading_row`` locate the data. ``skipped`` counts the template's prefilled rows that were
+    left blank.
     """
 
     faults: tuple[Fault, ...]
@@ -61,12 +62,12 @@ class Report:
     skipped: int = 0
     clean: bytes | None = None
     headings: Mapping[str, int] = field(default_factory=dict)
-    """The row of headings of each sheet that was read."""
+    """The heading row number of each sheet that was read, keyed by sheet name."""
     unread: tuple[str, ...] = ()
-    """Sheets and columns with something in them that are not of the form."""
+    """The non-empty sheets and columns that were ignored because they are not part of the form."""
 
     def document(self) -> dict[str, Any]:
-        """The report as JSON with permanent names."""
+        """Return the report as JSON data with stable field names."""
         return {
             "schema_version": 1,
             "kind": self.rules.kind if self.rules else None,
@@ -85,7 +86,7 @@ class Report:
         }
 
     def events(self) -> list[dict[str, Any]]:
-        """The events without signature, as ``thidua event send`` and ``thidua excel import`` take them."""
+        """Return the unsigned events in the format that ``thidua event send`` and ``thidua excel import`` accept."""
         return [draft.told.model_dump() for draft in self.drafts]
 
 
@@ -98,12 +99,13 @@ def check(
     known: RulesOf | None = None,
 ) -> Report:
     """
-    Everything a workbook says and every fault in it; raises nothing for any bytes.
+    Validate a workbook and return its events or all of its errors; never raise, whatever the bytes are.
 
-    *rules* stand in for those in the workbook's hidden sheet, and *known* finds them for a file without one, as
-    text with separators is. With *unit*, rows of other units are faults. *files* finds the files of evidence that it names.
+    *rules* replaces the rules in the workbook's hidden sheet, and *known* looks them up for a file that has
+    no such sheet, such as a CSV file. If *unit* is given, rows of other units are errors. *files* looks up
+    the evidence files that the workbook names.
     """
-    from thidua.excel.book import open_book  # noqa: PLC0415 - a start needs no reader of files
+    from thidua.excel.book import open_book  # noqa: PLC0415 - imported lazily to keep start-up fast
 
     try:
         book = open_book(raw)
@@ -111,34 +113,34 @@ def check(
             rules = rules_of_book(book, known)
         else:
             check_year(book, rules)
-        return _report(book, rules, unit, files)
+        return _build_report(book, rules, unit, files)
     except WorkbookError as error:
         return Report((error.fault,))
 
 
-def _report(book: Book, rules: Rules, unit: str | None, files: Files) -> Report:
-    """Read every sheet with the form's headings; those that nobody filled in say nothing."""
+def _build_report(book: Book, rules: Rules, unit: str | None, files: Files) -> Report:
+    """Read every sheet that has the form's headings and build the report; unfilled sheets are ignored."""
     form = FORMS[rules.kind]
-    found = [
+    form_sheets = [
         (sheet, headings)
         for sheet in book.sheets
         if not sheet.name.startswith("_") and (headings := headings_of(form, sheet)) is not None
     ]
-    if not found:
+    if not form_sheets:
         wanted = ", ".join(column.heading for column in form.columns if not column.hidden)
         raise WorkbookError(SheetCode.HEADING_MISSING, wanted)
-    readings = [SheetReading(form, rules, *one, unit, files) for one in found]
-    filled = [one for one in readings if one.records]
+    readings = [SheetReading(form, rules, *reading, unit, files) for reading in form_sheets]
+    filled = [reading for reading in readings if reading.records]
     faults: list[Fault] = []
     drafts: list[Draft] = []
     seen: dict[tuple[object, ...], str] = {}
-    for one in filled or readings[:1]:
-        if one.sheet.hidden:
-            faults.append(Fault(SheetCode.SHEET_HIDDEN, sheet=one.sheet.name))
+    for reading in filled or readings[:1]:
+        if reading.sheet.hidden:
+            faults.append(Fault(SheetCode.SHEET_HIDDEN, sheet=reading.sheet.name))
             continue
-        drafts += _Drafts(one, seen).drafts
-        # What every cell of a row shares is told once, in the order of the sheet.
-        faults += sorted(dict.fromkeys(one.faults), key=_in_order)
+        drafts += _DraftBuilder(reading, seen).drafts
+        # Report an error that several cells of a row share only once, in sheet order.
+        faults += sorted(dict.fromkeys(reading.faults), key=_sheet_order_key)
     first = (filled or readings)[0]
     if not drafts and not faults:
         faults.append(Fault(SheetCode.SHEET_EMPTY, sheet=first.sheet.name))
@@ -148,57 +150,63 @@ def _report(book: Book, rules: Rules, unit: str | None, files: Files) -> Report:
         rules,
         first.sheet.name,
         first.headings.row,
-        sum(one.skipped for one in readings),
+        sum(reading.skipped for reading in readings),
         book.clean,
-        {one.sheet.name: one.headings.row for one in filled or readings[:1]},
-        tuple(_unread(book, readings, filled)),
+        {reading.sheet.name: reading.headings.row for reading in filled or readings[:1]},
+        tuple(_ignored_content(book, readings, filled)),
     )
 
 
-def _in_order(fault: Fault) -> tuple[int, int, str]:
+def _sheet_order_key(fault: Fault) -> tuple[int, int, str]:
     cell = fault.cell or ""
     return fault.row or 0, len(cell), cell
 
 
-def _unread(book: Book, readings: list[SheetReading], filled: list[SheetReading]) -> Iterator[str]:
-    """What stands in the file and is not of the form, so that nobody takes it for sent."""
-    forms = {one.sheet.name for one in readings}
+def _ignored_content(
+    book: Book, readings: list[SheetReading], filled: list[SheetReading]
+) -> Iterator[str]:
+    """Yield the non-empty sheets and columns that are not part of the form, so that users know they are not submitted."""
+    forms = {reading.sheet.name for reading in readings}
     for sheet in book.sheets:
-        ours = sheet.name.startswith("_") or sheet.name in {GUIDE_SHEET, FAULTS_SHEET, *forms}
-        if not ours and any(not is_blank(raw) for row in sheet.cells for raw in row):
+        is_known = sheet.name.startswith("_") or sheet.name in {GUIDE_SHEET, FAULTS_SHEET, *forms}
+        if not is_known and any(not is_blank(raw) for row in sheet.cells for raw in row):
             yield f"trang “{quoted(sheet.name)}”"
-    for one in filled:
-        for column in unread(one.sheet, one.headings):
-            yield f"trang “{quoted(one.sheet.name)}”, cột {column}"
+    for reading in filled:
+        for column in unread(reading.sheet, reading.headings):
+            yield f"trang “{quoted(reading.sheet.name)}”, cột {column}"
 
 
-class _Drafts:
-    """The events of a sheet's records; what only a whole record shows to be wrong joins the sheet's faults."""
+class _DraftBuilder:
+    """A builder of events from a sheet's records, which adds record-level errors to the sheet's errors."""
 
     def __init__(self, reading: SheetReading, seen: dict[tuple[object, ...], str]) -> None:
         self.reading, self.seen = reading, seen
         self.form, self.rules = reading.form, reading.rules
         self.faults, self.sheet = reading.faults, reading.sheet.name
-        self.drafts = self._drafts(reading.records)
+        self.drafts = self._build_drafts(reading.records)
 
-    def _drafts(self, records: list[list[Row]]) -> list[Draft]:
+    def _build_drafts(self, records: list[list[Row]]) -> list[Draft]:
         drafts: list[Draft] = []
         faulty = {fault.row for fault in self.faults}
-        unsure = any(row.bad & set(self.form.record) for record in records for row in record)
+        grouping_uncertain = any(
+            row.bad & set(self.form.record) for record in records for row in record
+        )
         needed = {column.heading for column in self.form.columns if column.needed}
         missing = needed - self.reading.headings.places.keys()
         for rows in records:
             before = len(self.faults)
-            wrongs = [*self._disagreeing(rows), *self.form.judge(self.rules, rows)]
-            for wrong in wrongs:
-                column = self.reading.column(wrong.key)
+            errors = [*self._find_conflicting_values(rows), *self.form.judge(self.rules, rows)]
+            for error in errors:
+                column = self.reading.column(error.key)
                 unseen = column.heading not in self.reading.headings.places
-                if not unseen and not _follows(wrong, rows, unsure=unsure):
-                    place = self.reading.place(wrong.row.number, column)
-                    self.faults.append(place.fault(wrong.code, wrong.expected, wrong.given))
+                if not unseen and not _is_consequential_error(
+                    error, rows, grouping_uncertain=grouping_uncertain
+                ):
+                    place = self.reading.place(error.row.number, column)
+                    self.faults.append(place.fault(error.code, error.expected, error.given))
             if missing or len(self.faults) > before or any(row.number in faulty for row in rows):
                 continue
-            draft = self._draft(rows)
+            draft = self._build_draft(rows)
             if draft is None:
                 continue
             at = rows[0].number
@@ -211,19 +219,21 @@ class _Drafts:
             drafts.append(draft)
         return drafts
 
-    def _disagreeing(self, rows: list[Row]) -> list[Wrong]:
-        found = []
+    def _find_conflicting_values(self, rows: list[Row]) -> list[Wrong]:
+        conflicts = []
         for column in self.form.columns:
-            having = [row for row in rows if column.shared and column.key in row.values]
-            for row in having[1:]:
-                if row.values[column.key] != having[0].values[column.key]:
-                    said = having[0].values[column.key]
+            with_value = [row for row in rows if column.shared and column.key in row.values]
+            for row in with_value[1:]:
+                if row.values[column.key] != with_value[0].values[column.key]:
+                    first_value = with_value[0].values[column.key]
                     given = row.values[column.key]
-                    found.append(Wrong(row, column.key, SheetCode.VALUES_DIFFER, str(said), given))
-        return found
+                    conflicts.append(
+                        Wrong(row, column.key, SheetCode.VALUES_DIFFER, str(first_value), given)
+                    )
+        return conflicts
 
-    def _draft(self, rows: list[Row]) -> Draft | None:
-        """The event of a record; what only its contract finds wrong is a fault of the first row."""
+    def _build_draft(self, rows: list[Row]) -> Draft | None:
+        """Build the event for a record; report errors that only the event's schema detects at the record's first row."""
         first = rows[0].number
         document = json.dumps(
             {"data": self.form.compose(self.rules, rows)}, default=str, ensure_ascii=False
@@ -238,26 +248,26 @@ class _Drafts:
         try:
             data = parse_oldest(CONTRACTS[self.form.wire_type].data, document)
         except ValidationError as error:
-            for one in error.errors(include_url=False, include_context=False):
-                where = "/".join(map(str, one["loc"][1:]))
-                fault = Fault(SheetCode.SCHEMA_INVALID, one["msg"], where, self.sheet, first)
+            for detail in error.errors(include_url=False, include_context=False):
+                where = "/".join(map(str, detail["loc"][1:]))
+                fault = Fault(SheetCode.SCHEMA_INVALID, detail["msg"], where, self.sheet, first)
                 self.faults.append(fault)
             return None
-        told = Told(
+        event = Told(
             type=data.TYPE,
             subject=self.rules.subject,
             data=data.model_dump(mode="json", exclude_defaults=True),
         )
-        said = tuple(row_in_words(self.form, self.rules, row) for row in rows)
+        understood = tuple(row_in_words(self.form, self.rules, row) for row in rows)
         named = tuple(row.values.get(NAMED, ()) for row in rows)
         numbers = tuple(row.number for row in rows)
-        return Draft(told, numbers, upcast(data), self.sheet, said, named)
+        return Draft(event, numbers, upcast(data), self.sheet, understood, named)
 
 
-def _follows(wrong: Wrong, rows: list[Row], *, unsure: bool) -> bool:
-    """Whether a fault only follows from another that is told already."""
-    if wrong.code is SheetCode.EVIDENCE_MISSING:
-        return bool(wrong.row.bad & {"note", "evidence"})
-    if wrong.code is SheetCode.SCORES_INCOMPLETE and unsure:
+def _is_consequential_error(error: Wrong, rows: list[Row], *, grouping_uncertain: bool) -> bool:
+    """Return whether an error is only a consequence of another error that was already reported."""
+    if error.code is SheetCode.EVIDENCE_MISSING:
+        return bool(error.row.bad & {"note", "evidence"})
+    if error.code is SheetCode.SCORES_INCOMPLETE and grouping_uncertain:
         return True
-    return wrong.code in _CONSEQUENCES and any(wrong.key in row.bad for row in rows)
+    return error.code in _CONSEQUENTIAL_CODES and any(error.key in row.bad for row in rows)

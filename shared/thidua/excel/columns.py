@@ -1,4 +1,4 @@
-"""A form's columns: what each holds, how it is read from a cell, and the lists that people choose from."""
+"""Column definitions for spreadsheet forms, their cell parsers and their drop-down lists."""
 
 from __future__ import annotations
 
@@ -30,20 +30,20 @@ if TYPE_CHECKING:
     from datetime import date
 
 Options = Mapping[str, str]
-"""Codes and what they are called, in the order of the list."""
+"""A mapping from codes to display names, in drop-down list order."""
 Choice = Literal["unit", "title", "who", "report", "criterion", "target", "sense", "years"]
 
 CODE_OF: Final = "Mã: "
-"""Heading of the hidden column that carries the codes of the column beside it."""
-_WHO: Final = {
+"""The heading prefix of the hidden column that stores the codes for the adjacent drop-down column."""
+_RECIPIENT_OPTIONS: Final = {
     "unit": "Tập thể đơn vị",
     "division": "Phòng, ban thuộc đơn vị",
     "individual": "Cá nhân",
 }
-_REPORT: Final = {"half-year": "Sáu tháng đầu năm", "yearly": "Cả năm"}
-_SENSE: Final = {"at-least": "Ít nhất", "at-most": "Nhiều nhất"}
-_YEARS: Final = {"each": "Từng năm", "sum": "Cộng các năm", "last": "Năm cuối"}
-_PARTED: Final = re.compile(r"[\s,;]+")
+_REPORT_OPTIONS: Final = {"half-year": "Sáu tháng đầu năm", "yearly": "Cả năm"}
+_COMPARISON_OPTIONS: Final = {"at-least": "Ít nhất", "at-most": "Nhiều nhất"}
+_MULTI_YEAR_OPTIONS: Final = {"each": "Từng năm", "sum": "Cộng các năm", "last": "Năm cuối"}
+_LIST_SEPARATORS: Final = re.compile(r"[\s,;]+")
 
 _POINTS: Final[TypeAdapter[Decimal]] = TypeAdapter(base.Points)
 _FIGURE: Final[TypeAdapter[Decimal]] = TypeAdapter(base.Figure)
@@ -57,11 +57,12 @@ _SHA256: Final[TypeAdapter[str]] = TypeAdapter(base.Sha256)
 @dataclass(frozen=True, slots=True)
 class Column:
     """
-    One column of a form.
+    The definition of one column of a spreadsheet form.
 
-    ``needed``: a row without it is at fault. ``frame``: its value alone does not make a row, as the template
-    fills it in. ``fixed``: locked. ``shared``: rows of one record have one value of it. ``guide`` tells
-    people what to write. A column with ``choice`` has a hidden one beside it for the codes.
+    ``needed``: a row without a value is an error. ``frame``: the template prefills the value, so it alone
+    does not make a row count as filled in. ``fixed``: the cell is locked. ``shared``: all rows of one record
+    have the same value. ``guide`` is the help text. A column with ``choice`` has an adjacent hidden column
+    for the codes.
     """
 
     key: str
@@ -78,102 +79,103 @@ class Column:
     width: int = 16
     limits: tuple[str, str] | None = None
     default: Callable[[Rules], Any] | None = None
-    """What a blank cell means."""
+    """A function that returns the value to use for a blank cell."""
     files: bool = False
-    """Names files; their hashes are read too, where they stand."""
+    """Whether the column names evidence files; their hashes are also read, if present."""
     measure: Callable[[Rules, Mapping[str, Any]], str | None] | None = None
-    """What the number of a row is measured in, ``None`` where nobody knows; only percentages take a ``%``."""
+    """A function that returns a row's unit of measure, or ``None`` if unknown; only percentages may include ``%``."""
 
 
 def options(choice: Choice, rules: Rules) -> Options:
-    """The list of a choice."""
+    """Return the codes and display names of the drop-down list *choice*."""
     match choice:
         case "unit":
-            return _told_apart({one.code: one.name for one in rules.units})
+            return _disambiguate_names({item.code: item.name for item in rules.units})
         case "title":
-            return _told_apart({one.code: one.name for one in rules.titles})
+            return _disambiguate_names({item.code: item.name for item in rules.titles})
         case "criterion":
-            return {one.code: f"{one.code} {one.name}" for one in rules.criteria}
+            return {item.code: f"{item.code} {item.name}" for item in rules.criteria}
         case "target":
-            return _told_apart({one.code: one.name for one in rules.targets})
+            return _disambiguate_names({item.code: item.name for item in rules.targets})
         case "who":
-            return _WHO
+            return _RECIPIENT_OPTIONS
         case "report":
-            return _REPORT
+            return _REPORT_OPTIONS
         case "sense":
-            return _SENSE
+            return _COMPARISON_OPTIONS
         case "years":
-            return _YEARS
+            return _MULTI_YEAR_OPTIONS
 
 
-def _told_apart(names: dict[str, str]) -> Options:
-    """Names as one line each; a name that two codes share has its code beside it."""
+def _disambiguate_names(names: dict[str, str]) -> Options:
+    """Collapse each name to one line, and append the code to names that several codes share."""
     lines = {code: " ".join(name.split()) or code for code, name in names.items()}
-    called = Counter(line.casefold() for line in lines.values())
+    name_counts = Counter(line.casefold() for line in lines.values())
     return {
-        code: f"{line} ({code})" if called[line.casefold()] > 1 else line
+        code: f"{line} ({code})" if name_counts[line.casefold()] > 1 else line
         for code, line in lines.items()
     }
 
 
-_UNKNOWN: Final[Mapping[Choice, SheetCode]] = {
+_UNKNOWN_CHOICE_CODES: Final[Mapping[Choice, SheetCode]] = {
     "unit": SheetCode.UNIT_UNKNOWN,
     "criterion": SheetCode.CRITERION_UNKNOWN,
     "target": SheetCode.TARGET_UNKNOWN,
 }
-_ALSO: Final[Mapping[str, str]] = {
+_CHOICE_ALIASES: Final[Mapping[str, str]] = {
     "tập thể": "unit", "đơn vị": "unit", "phòng, ban": "division", "6 tháng": "half-year", "sáu tháng": "half-year",
     "6 tháng đầu năm": "half-year", "báo cáo 6 tháng": "half-year", "năm": "yearly", "báo cáo năm": "yearly",
     "12 tháng": "yearly", "≥": "at-least", ">=": "at-least", "tối thiểu": "at-least", "không dưới": "at-least",
     "≤": "at-most", "<=": "at-most", "tối đa": "at-most", "không quá": "at-most",
 }  # fmt: skip
-"""What else offices write for a choice whose words are ours."""
+"""Alternative spellings that users type for the built-in choices, mapped to their codes."""
 
 
-def _meant(choice: Choice, rules: Rules, label: str) -> set[str]:
-    """The codes that people call *label*, however they write it."""
+def _matching_codes(choice: Choice, rules: Rules, label: str) -> set[str]:
+    """Return the codes that *label* could refer to, allowing for differences in spelling."""
     known = options(choice, rules)
-    if label.casefold() in _ALSO and _ALSO[label.casefold()] in known:
-        return {_ALSO[label.casefold()]}
-    fold = comparable_unit if choice == "unit" else comparable
-    also = {
-        "unit": [(one.code, one.full) for one in rules.units],
-        "criterion": [(one.code, one.name) for one in rules.criteria],
+    if label.casefold() in _CHOICE_ALIASES and _CHOICE_ALIASES[label.casefold()] in known:
+        return {_CHOICE_ALIASES[label.casefold()]}
+    normalise = comparable_unit if choice == "unit" else comparable
+    aliases = {
+        "unit": [(item.code, item.full) for item in rules.units],
+        "criterion": [(item.code, item.name) for item in rules.criteria],
     }.get(choice, [])
-    names = [(code, fold(name)) for code, name in [*known.items(), *also] if name]
-    wanted = fold(label)
-    found = {code for code, name in names if wanted and name == wanted}
-    found |= {code for code in known if code.casefold() == label.casefold()}
-    if not found and choice == "unit" and " " in wanted:
-        # In a table of one cluster a department is called by its province.
-        found = {code for code, name in names if name.endswith(f" {wanted}")}
-    return found
+    names = [(code, normalise(name)) for code, name in [*known.items(), *aliases] if name]
+    wanted = normalise(label)
+    codes = {code for code, name in names if wanted and name == wanted}
+    codes |= {code for code in known if code.casefold() == label.casefold()}
+    if not codes and choice == "unit" and " " in wanted:
+        # Within one cluster, users often refer to a department by its province.
+        codes = {code for code, name in names if name.endswith(f" {wanted}")}
+    return codes
 
 
 def chosen(column: Column, choice: Choice, rules: Rules, label: str, code: str) -> str:
     """
-    The code that a name and the hidden code beside it stand for; either may be missing.
+    Resolve a drop-down cell's *label* and the adjacent hidden *code*, either of which may be empty, to a code.
 
-    A code written as the name will do. An empty list takes every code of the right form. Raises CellFaultError.
+    A code typed in place of the label is accepted. If the list is empty, any well-formed code is accepted.
+    Raises ``CellFaultError``.
     """
     known = options(choice, rules)
-    meant = _meant(choice, rules, label) or ({label} if label else set())
-    if code and len(meant) != 1:
-        meant = {code} if not meant or code in meant else meant
-    unknown = _UNKNOWN.get(choice, SheetCode.CHOICE_UNKNOWN)
+    candidates = _matching_codes(choice, rules, label) or ({label} if label else set())
+    if code and len(candidates) != 1:
+        candidates = {code} if not candidates or code in candidates else candidates
+    unknown = _UNKNOWN_CHOICE_CODES.get(choice, SheetCode.CHOICE_UNKNOWN)
     wanted = ", ".join(known.values())
-    if code and meant and code not in meant and code in known:
+    if code and candidates and code not in candidates and code in known:
         raise CellFaultError(unknown, f"{known[code]} ({code})", f"{label} ({code})")
-    if len(meant) != 1:
+    if len(candidates) != 1:
         raise CellFaultError(unknown, wanted, label or code)
-    [one] = meant
-    if one in known or ((column.open or not known) and _well_formed(choice, one)):
-        return one
+    [resolved] = candidates
+    if resolved in known or ((column.open or not known) and _is_well_formed(choice, resolved)):
+        return resolved
     raise CellFaultError(unknown, wanted, label or code)
 
 
 def in_measure(column: Column, rules: Rules, values: Mapping[str, Any], raw: Raw) -> Raw:
-    """A percentage as its number, where the column holds percentages in this row; raises CellFaultError elsewhere."""
+    """Strip the percent sign from a cell if the row is measured in percent; raise ``CellFaultError`` if it is not."""
     as_text = isinstance(raw, str) and raw.rstrip().endswith("%")
     if column.measure is None or not (as_text or (isinstance(raw, Shown) and raw.percent)):
         return raw
@@ -188,45 +190,45 @@ def in_measure(column: Column, rules: Rules, values: Mapping[str, Any], raw: Raw
     return replace(raw, percent=False) if isinstance(raw, Shown) else str(raw).rstrip().rstrip("%")
 
 
-def _well_formed(choice: Choice, code: str) -> bool:
-    form = {"unit": _CODE, "criterion": TypeAdapter(base.CriterionNumber)}.get(choice, _SLUG)
+def _is_well_formed(choice: Choice, code: str) -> bool:
+    adapter = {"unit": _CODE, "criterion": TypeAdapter(base.CriterionNumber)}.get(choice, _SLUG)
     try:
-        form.validate_python(code)
+        adapter.validate_python(code)
     except ValidationError:
         return False
     return True
 
 
-def _fits(form: TypeAdapter[Any], value: object, code: SheetCode, expected: str) -> Any:
+def _validate(adapter: TypeAdapter[Any], value: object, code: SheetCode, expected: str) -> Any:
     try:
-        return form.validate_python(value)
+        return adapter.validate_python(value)
     except ValidationError:
         raise CellFaultError(code, expected, value) from None
 
 
 def points(raw: Raw) -> Decimal:
-    """Points: at most five digits and two decimals."""
-    return _decimal(raw, _POINTS, "số có tối đa 5 chữ số và 2 chữ số thập phân")
+    """Parse a cell as points, with at most five digits and two decimals."""
+    return _parse_decimal(raw, _POINTS, "số có tối đa 5 chữ số và 2 chữ số thập phân")
 
 
 def figure(raw: Raw) -> Decimal:
-    """What was counted or measured: at most 15 digits and two decimals."""
-    return _decimal(raw, _FIGURE, "số có tối đa 15 chữ số và 2 chữ số thập phân")
+    """Parse a cell as a measured figure, with at most 15 digits and two decimals."""
+    return _parse_decimal(raw, _FIGURE, "số có tối đa 15 chữ số và 2 chữ số thập phân")
 
 
-def _decimal(raw: Raw, form: TypeAdapter[Decimal], expected: str) -> Decimal:
+def _parse_decimal(raw: Raw, adapter: TypeAdapter[Decimal], expected: str) -> Decimal:
     number = number_of(raw)
-    if abs(number.adjusted()) > 20:  # noqa: PLR2004 - written out it would be endless
+    if abs(number.adjusted()) > 20:  # noqa: PLR2004 - too long to write without an exponent
         raise CellFaultError(SheetCode.NUMBER_INVALID, expected, raw)
     if number != round(number, 2):
         raise CellFaultError(SheetCode.NUMBER_TOO_FINE, "tối đa hai chữ số thập phân", text_of(raw))
     plain = f"{number.normalize():f}"
-    exact: Decimal = _fits(form, plain, SheetCode.NUMBER_INVALID, expected)
+    exact: Decimal = _validate(adapter, plain, SheetCode.NUMBER_INVALID, expected)
     return exact
 
 
 def whole(raw: Raw) -> int:
-    """A whole number from 1."""
+    """Parse a cell as a positive integer."""
     number = whole_of(raw)
     if not 1 <= number <= 2**53:
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số nguyên từ 1", raw)
@@ -234,51 +236,53 @@ def whole(raw: Raw) -> int:
 
 
 def day(raw: Raw) -> date:
-    """A day."""
+    """Parse a cell as a date."""
     return day_of(raw)
 
 
 def slug(raw: Raw) -> str:
-    """A code chosen by the publisher."""
+    """Parse a cell as a slug, a lowercase identifier that the publisher chooses."""
     expected = "chữ thường không dấu, số, dấu gạch ngang; tối đa 48 ký tự"
-    found: str = _fits(_SLUG, label_of(raw), SheetCode.VALUE_INVALID, expected)
-    return found
+    value: str = _validate(_SLUG, label_of(raw), SheetCode.VALUE_INVALID, expected)
+    return value
 
 
 def name(raw: Raw) -> str:
-    """A name in at most 300 characters."""
-    found: str = _fits(_NAME, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 300 ký tự")
-    return found
+    """Parse a cell as a name of at most 300 characters."""
+    value: str = _validate(_NAME, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 300 ký tự")
+    return value
 
 
 def text(raw: Raw) -> str:
-    """A text in at most 8,000 characters."""
-    found: str = _fits(_TEXT, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 8000 ký tự")
-    return found
+    """Parse a cell as a text of at most 8,000 characters."""
+    value: str = _validate(_TEXT, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 8000 ký tự")
+    return value
 
 
 def shown(raw: Raw) -> None:
-    """Nothing: the column is there to be looked at."""
+    """Ignore the cell; this is the parser for display-only columns."""
     _ = raw
 
 
 def one_hash(raw: Raw) -> str:
-    """The SHA-256 of a file."""
+    """Parse a cell as the hexadecimal SHA-256 hash of a file."""
     expected = "64 ký tự 0-9, a-f (SHA-256)"
-    found: str = _fits(_SHA256, label_of(raw).lower(), SheetCode.VALUE_INVALID, expected)
-    return found
+    digest: str = _validate(_SHA256, label_of(raw).lower(), SheetCode.VALUE_INVALID, expected)
+    return digest
 
 
 def hashes(raw: Raw) -> tuple[str, ...]:
-    """Hashes of files, parted by blanks, commas or lines."""
-    return tuple(one_hash(part) for part in _parts(raw))
+    """Parse a cell as a list of file hashes separated by whitespace, commas or semicolons."""
+    return tuple(one_hash(part) for part in _split_list(raw))
 
 
 def unit_codes(raw: Raw) -> tuple[str, ...]:
-    """Codes of units, parted by blanks, commas or lines."""
+    """Parse a cell as a list of unit codes separated by whitespace, commas or semicolons."""
     expected = "mã đơn vị, ví dụ LCA, LCH"
-    return tuple(_fits(_CODE, part, SheetCode.UNIT_UNKNOWN, expected) for part in _parts(raw))
+    return tuple(
+        _validate(_CODE, part, SheetCode.UNIT_UNKNOWN, expected) for part in _split_list(raw)
+    )
 
 
-def _parts(raw: Raw) -> list[str]:
-    return [part for part in _PARTED.split(label_of(raw)) if part]
+def _split_list(raw: Raw) -> list[str]:
+    return [part for part in _LIST_SEPARATORS.split(label_of(raw)) if part]

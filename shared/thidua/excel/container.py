@@ -1,8 +1,8 @@
 """
-The file before anybody reads it as a workbook: bounded, without tricks, and written anew.
+Safe unpacking of a zipped workbook: size limits, rejection of active content, and a sanitised copy.
 
-A reader of workbooks believes sizes and places that the file states of itself. Here every part is unpacked
-within a bound and counted, and only the clean copy goes on. ECMA-376 parts 1 and 2 name the parts.
+Workbook libraries trust the sizes and positions that a file declares. This module unpacks and measures every
+part within limits, and passes on only the sanitised copy. The parts are defined in ECMA-376 parts 1 and 2.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ _LINKS: Final = re.compile(r"^xl/(externallinks/|connections\.xml|querytables/)"
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """The clean copy of a file, and facts of its sheets by the part's name."""
+    """A sanitised copy of an .xlsx file, with the metadata of each sheet keyed by sheet name."""
 
     clean: bytes
     sheets: dict[str, SheetFacts]
 
 
 def bounded(raw: bytes) -> bytes:
-    """The file as it came; raises WorkbookError when it is too large for any form."""
+    """Return *raw* unchanged; raise ``WorkbookError`` if it exceeds the maximum file size."""
     if len(raw) > MAX_FILE:
         raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte", f"{len(raw)} byte")
     return raw
@@ -45,16 +45,16 @@ def bounded(raw: bytes) -> bytes:
 
 def open_container(raw: bytes) -> Container:
     """
-    The clean copy of a workbook.
+    Unpack and check an .xlsx file, and return its sanitised copy.
 
-    Raises WorkbookError, and nothing else, for everything that is no .xlsx within the bounds, or carries
-    macros, links to elsewhere, document types or paths that leave the file.
+    Raises only ``WorkbookError``: if the file is not an .xlsx file within the limits, or contains macros,
+    external links, DOCTYPE declarations or paths that escape the archive.
     """
     return clean_container(unpacked(bounded(raw)))
 
 
 def clean_container(parts: dict[str, bytes]) -> Container:
-    """The same for parts that were unpacked."""
+    """Check the already unpacked parts of an .xlsx file as :func:`open_container` does, and return its sanitised copy."""
     names = {name.lower() for name in parts}
     if "xl/workbook.xml" not in names or "[content_types].xml" not in names:
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, ".xlsx", "")
@@ -65,39 +65,41 @@ def clean_container(parts: dict[str, bytes]) -> Container:
     lengths: list[int] = []
     for name, part in parts.items():
         if not name.lower().startswith("xl/worksheets/") and _is_xml(name):
-            found = string_lengths(part)
-            if found and lengths:
+            part_lengths = string_lengths(part)
+            if part_lengths and lengths:
                 raise WorkbookError(SheetCode.FILE_UNSAFE, "một bảng chuỗi", name)
-            lengths = found or lengths
+            lengths = part_lengths or lengths
     formats = [
         form for name in parts if _STYLES.search(name) for form in number_formats(parts[name])
     ]
-    # A workbook may keep its sheets under any name: every part is read as if it were one.
+    # A workbook may store its sheets under any name, so scan every XML part as if it were a sheet.
     facts = {
         name.lower(): sheet_facts(part, lengths, formats)
         for name, part in parts.items()
         if _is_xml(name)
     }
-    return Container(_packed(parts), _by_sheet(parts, facts))
+    return Container(_repack(parts), _facts_by_sheet_name(parts, facts))
 
 
 def _is_xml(name: str) -> bool:
     return name.lower().endswith((".xml", ".rels", ".vml")) or "." not in name.rpartition("/")[2]
 
 
-def _by_sheet(parts: dict[str, bytes], facts: dict[str, SheetFacts]) -> dict[str, SheetFacts]:
-    """The facts by the name of the sheet."""
+def _facts_by_sheet_name(
+    parts: dict[str, bytes], facts: dict[str, SheetFacts]
+) -> dict[str, SheetFacts]:
+    """Re-key the sheet metadata from part names to sheet names."""
     lower = {name.lower(): part for name, part in parts.items()}
     relations = elements(lower.get("xl/_rels/workbook.xml.rels", b"<r/>"), "Relationship")
-    if any(one.get("Type", "").endswith("/externalLink") for one in relations):
+    if any(relation.get("Type", "").endswith("/externalLink") for relation in relations):
         raise WorkbookError(SheetCode.FILE_LINKS)
-    targets = {one.get("Id"): one.get("Target", "") for one in relations}
-    found: dict[str, SheetFacts] = {}
+    targets = {relation.get("Id"): relation.get("Target", "") for relation in relations}
+    by_name: dict[str, SheetFacts] = {}
     for sheet in elements(lower["xl/workbook.xml"], "sheet"):
         target = targets.get(sheet.get("id"), "").lower()
         place = target[1:] if target.startswith("/") else f"xl/{target}"
-        found[sheet.get("name", "")] = facts.get(place, SheetFacts())
-    return found
+        by_name[sheet.get("name", "")] = facts.get(place, SheetFacts())
+    return by_name
 
 
 def _is_macro_book(parts: dict[str, bytes]) -> bool:
@@ -106,7 +108,7 @@ def _is_macro_book(parts: dict[str, bytes]) -> bool:
 
 
 def unpacked(raw: bytes) -> dict[str, bytes]:
-    """The parts of a file that is packed as .xlsx and .ods are, by name; raises WorkbookError for every other."""
+    """Unzip an .xlsx or .ods file into its parts by name; raise ``WorkbookError`` if it is invalid or too large."""
     parts: dict[str, bytes] = {}
     left = MAX_UNPACKED
     try:
@@ -115,14 +117,14 @@ def unpacked(raw: bytes) -> dict[str, bytes]:
             if len(listed) > MAX_PARTS:
                 given = f"{len(listed)} phần"
                 raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_PARTS} phần", given)
-            # What the file says of itself is enough to refuse it, and never enough to trust it.
+            # The declared sizes are enough to reject the file, but cannot be trusted to accept it.
             if sum(info.file_size for info in listed) > MAX_UNPACKED:
                 raise _unpacked_too_large()
             for info in listed:
                 if info.is_dir():
                     continue
                 _check_name(info, parts)
-                part = _read(archive, info, left)
+                part = _read_part(archive, info, left)
                 left -= len(part)
                 parts[info.filename] = part
     except zipfile.BadZipFile:
@@ -137,12 +139,12 @@ def _check_name(info: zipfile.ZipInfo, before: dict[str, bytes]) -> None:
     name = info.filename
     if info.flag_bits & 0x1:
         raise WorkbookError(SheetCode.FILE_ENCRYPTED, ".xlsx", "")
-    climbs = name.startswith("/") or "\\" in name or ":" in name or ".." in name.split("/")
-    if climbs or not name.isprintable() or name.lower() in {old.lower() for old in before}:
+    escapes_archive = name.startswith("/") or "\\" in name or ":" in name or ".." in name.split("/")
+    if escapes_archive or not name.isprintable() or name.lower() in {old.lower() for old in before}:
         raise WorkbookError(SheetCode.FILE_UNSAFE, "tên phần bình thường, không trùng", name)
 
 
-def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo, left: int) -> bytes:
+def _read_part(archive: zipfile.ZipFile, info: zipfile.ZipInfo, left: int) -> bytes:
     part = bytearray()
     with archive.open(info) as stream:
         while chunk := stream.read(_CHUNK):
@@ -156,7 +158,7 @@ def _unpacked_too_large() -> WorkbookError:
     return WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_UNPACKED} byte sau khi giải nén")
 
 
-def _packed(parts: dict[str, bytes]) -> bytes:
+def _repack(parts: dict[str, bytes]) -> bytes:
     target = io.BytesIO()
     with zipfile.ZipFile(target, "w", zipfile.ZIP_STORED) as archive:
         for name, part in parts.items():

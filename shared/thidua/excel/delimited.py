@@ -1,7 +1,8 @@
 """
-A form saved as text with separators (.csv, Unicode text): one sheet, in which every cell is what it showed.
+A reader for forms saved as delimited text (.csv or Unicode text): one sheet of the values as they were displayed.
 
-Nothing in such a file names its separator. It is the one under which a row of headings of our forms appears.
+Such a file does not declare its delimiter, so the reader picks the one that yields the heading row of a known
+form.
 """
 
 from __future__ import annotations
@@ -20,39 +21,39 @@ from thidua.excel.scanning import Bounds, SheetFacts
 from thidua.excel.sheet import Sheet
 
 NAME: Final = "CSV"
-"""What its only sheet is called in faults."""
+"""The sheet name used in error messages for a delimited file."""
 _SEPARATORS: Final = (",", ";", "\t")
 _EXPECTED: Final = ".xlsx, .xls, .ods, hoặc CSV có dòng tiêu đề của mẫu"
 _CONTROLS: Final = re.compile(r"[\x00-\x08\x0e-\x1f]")
 _TOO_NARROW: Final = re.compile("#{2,}")
-"""What Excel saves of a number for which its column had no room."""
+"""The text that Excel saves for a number whose column was too narrow to show it."""
 _FORMULA: Final = re.compile(r"=[\w(+\-\"$'].*", re.DOTALL)
 
 
 def sheet_of(raw: bytes) -> Sheet:
-    """The sheet of a text; raises WorkbookError for what is no text in Unicode, or has no headings of a form."""
-    text = _text(raw)
+    """Parse delimited text as a sheet; raise ``WorkbookError`` if it is not Unicode text or lacks a form's headings."""
+    text = _decode(raw)
     for separator in _SEPARATORS:
-        sheet, fault = _sheet(text, separator)
+        sheet, fault = _parse_rows(text, separator)
         if any(headings_of(form, sheet) for form in FORMS.values()):
             if fault is not None:
                 raise fault
             return sheet
-    # An old code page has no sign for half of the Vietnamese letters, and leaves question marks.
+    # A legacy code page lacks half of the Vietnamese letters and replaces them with question marks.
     if text.isascii() and broken_text(text):
         raise WorkbookError(SheetCode.CSV_NOT_UNICODE)
     raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED)
 
 
-def _text(raw: bytes) -> str:
+def _decode(raw: bytes) -> str:
     if raw.lstrip().startswith((b"<", b"\xef\xbb\xbf<")):
-        # Some programs give a web page the name of a workbook.
+        # Some programs save a web page with a workbook's file extension.
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED, "HTML, XML")
-    wide = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+    is_utf16 = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     try:
-        text = raw.decode("utf-16" if wide else "utf-8-sig")
+        text = raw.decode("utf-16" if is_utf16 else "utf-8-sig")
     except UnicodeDecodeError:
-        is_text = not wide and not _CONTROLS.search(raw.decode("latin-1"))
+        is_text = not is_utf16 and not _CONTROLS.search(raw.decode("latin-1"))
         code = SheetCode.CSV_NOT_UNICODE if is_text else SheetCode.FILE_NOT_XLSX
         raise WorkbookError(code, "" if is_text else _EXPECTED) from None
     if _CONTROLS.search(text):
@@ -60,8 +61,8 @@ def _text(raw: bytes) -> str:
     return text
 
 
-def _sheet(text: str, separator: str) -> tuple[Sheet, WorkbookError | None]:
-    """The rows under a separator, as far as they can be read, and what stands after them."""
+def _parse_rows(text: str, separator: str) -> tuple[Sheet, WorkbookError | None]:
+    """Parse *text* with *separator*; return the rows that could be read and the error that stopped parsing, if any."""
     sheet = Sheet(NAME, [], SheetFacts())
     bounds = Bounds()
     lines = csv.reader(
@@ -70,13 +71,13 @@ def _sheet(text: str, separator: str) -> tuple[Sheet, WorkbookError | None]:
     try:
         for row, line in enumerate(lines, 1):
             bounds.element(len(line) + 1)
-            for column, said in enumerate(line, 1):
-                if said:
-                    bounds.fill(row, column, len(said))
-                if _FORMULA.fullmatch(said):
+            for column, value in enumerate(line, 1):
+                if value:
+                    bounds.fill(row, column, len(value))
+                if _FORMULA.fullmatch(value):
                     sheet.facts.broken[row, column] = ""
-                elif _TOO_NARROW.fullmatch(said):
-                    sheet.facts.unclear[row, column] = f"ô hiện {said}"
+                elif _TOO_NARROW.fullmatch(value):
+                    sheet.facts.unclear[row, column] = f"ô hiện {value}"
             sheet.cells.append([*line])
     except WorkbookError as error:
         return sheet, error

@@ -1,4 +1,4 @@
-"""Files that a workbook names: people write the name, and size and hash are found."""
+"""Lookup of the evidence files that a workbook names, to determine their size and hash."""
 
 from __future__ import annotations
 
@@ -11,35 +11,35 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 if TYPE_CHECKING:
     from pathlib import Path
 
-_FOLDERS: Final = re.compile(r".*[/\\]", re.DOTALL)
-_PARTED: Final = re.compile(r"[;\n]+")
+_DIRECTORY_PREFIX: Final = re.compile(r".*[/\\]", re.DOTALL)
+_NAME_SEPARATORS: Final = re.compile(r"[;\n]+")
 
 
 class FoundFile(NamedTuple):
-    """A file's hash and size; without a hash it is chosen later, and the event is made without it."""
+    """The SHA-256 and size of an evidence file; an empty hash means it is selected later and left out of the event."""
 
     sha256: str
     bytes: int
 
 
 NAMED: Final = "named_files"
-"""Beside what a row says: the files it names that are chosen later."""
+"""The key in a row's values that lists the named evidence files that the user will select later."""
 
 Files: TypeAlias = Callable[[str], FoundFile | None]
-"""Finds a file by the name that stands in the workbook."""
+"""A function that looks up an evidence file by the name written in the workbook."""
 
 
 def nowhere(_name: str) -> None:
-    """No file: there is no folder to look in."""
+    """Find no file; this is the lookup to use when there is no folder to search."""
 
 
 def beside(workbook: Path) -> Files:
-    """The files in the folder of a workbook; capitals and the form of Unicode do not matter."""
+    """Return a lookup for the files in a workbook's folder that ignores case and Unicode normalisation form."""
 
     def find(name: str) -> FoundFile | None:
-        wanted = _folded(file_name(name))
+        wanted = _normalise_name(file_name(name))
         for path in workbook.absolute().parent.iterdir():
-            if _folded(path.name) == wanted and path.is_file():
+            if _normalise_name(path.name) == wanted and path.is_file():
                 with path.open("rb") as file:
                     sha256 = hashlib.file_digest(file, "sha256").hexdigest()
                 return FoundFile(sha256, path.stat().st_size)
@@ -49,14 +49,14 @@ def beside(workbook: Path) -> Files:
 
 
 def file_name(text: str) -> str:
-    """The name of a file without the folders before it, of Windows too."""
-    return _FOLDERS.sub("", text.strip())
+    """Return a file name without its POSIX or Windows directory prefix."""
+    return _DIRECTORY_PREFIX.sub("", text.strip())
 
 
 def names_in(text: str) -> list[str]:
-    """The names in a cell, parted by semicolons or lines."""
-    return [name for part in _PARTED.split(text) if (name := part.strip())]
+    """Split a cell's text into file names at semicolons and line breaks."""
+    return [name for part in _NAME_SEPARATORS.split(text) if (name := part.strip())]
 
 
-def _folded(name: str) -> str:
+def _normalise_name(name: str) -> str:
     return unicodedata.normalize("NFC", name).casefold()

@@ -1,4 +1,4 @@
-"""Recorded events back into the form they were imported from; what is written is read again before it is given out."""
+"""Export of recorded events to the spreadsheet form they were imported from, verified by reading the result back."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class NotExpressibleError(RejectError):
-    """The form cannot hold these events so that reading it gives the same again."""
+    """The error raised if events cannot be written to a spreadsheet form without losing content."""
 
     remedy = "Dùng tệp sự kiện JSON thay cho Excel. / Use the events as JSON instead of Excel."
 
@@ -27,26 +27,27 @@ class NotExpressibleError(RejectError):
 
 def exported(rules: Rules, events: Iterable[Told], unit: str | None = None) -> bytes:
     """
-    The workbook of the cycle's events of this kind, of one *unit* or all.
+    Return a workbook with a cycle's events of the form's kind, for one *unit* or for all.
 
-    A later event replaces an earlier one of the same thing, as in the log. Raises NotExpressibleError when
-    reading the workbook would not give the same events (a text of blanks, an old encoding, too many rows).
+    As in the log, a later event replaces an earlier one about the same thing. Raises ``NotExpressibleError``
+    if reading the workbook back would not give the same events (whitespace-only text, a legacy encoding, too
+    many rows).
     """
     form = FORMS[rules.kind]
-    said = [
+    matching = [
         data
-        for told in events
-        if event_of(told.type) is event_of(form.wire_type) and told.subject == rules.subject
-        if (data := told.parsed()) is not None
+        for event in events
+        if event_of(event.type) is event_of(form.wire_type) and event.subject == rules.subject
+        if (data := event.parsed()) is not None
         if unit in (None, getattr(data, "unit", unit))
     ]
-    standing = newest(form, said)
-    raw = filled(rules, [row for data in standing for row in form.spread(data)])
-    if not standing:
+    current = newest(form, matching)
+    raw = filled(rules, [row for data in current for row in form.spread(data)])
+    if not current:
         return raw
     report = check(raw, rules=rules)
     if report.faults:
         raise NotExpressibleError(report.faults[0].text())
-    if [draft.data for draft in report.drafts] != standing:
-        raise NotExpressibleError(f"{len(standing)} sự kiện / events")
+    if [draft.data for draft in report.drafts] != current:
+        raise NotExpressibleError(f"{len(current)} sự kiện / events")
     return raw

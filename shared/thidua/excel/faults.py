@@ -1,4 +1,4 @@
-"""What may be wrong with a workbook: one code for each fault, its words in Vietnamese and English, and where it is."""
+"""Workbook validation errors: their codes, their Vietnamese and English messages, and their locations."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from typing import Any, Final
 from thidua.errors import RejectError, StopError
 
 FAULTS_SHEET: Final = "Danh sách lỗi"
-"""The sheet that a marked workbook has more."""
-_LONGEST: Final = 120
+"""The name of the sheet that lists all errors in an annotated workbook."""
+_MAX_QUOTED_LENGTH: Final = 120
 
 
 class SheetCode(StrEnum):
-    """Name of a fault; one that the refusal catalogue has too means the same there."""
+    """The code of a workbook validation error; a code that is also in the refusal catalogue has the same meaning there."""
 
     FILE_TOO_LARGE = "FILE_TOO_LARGE"
     FILE_NOT_XLSX = "FILE_NOT_XLSX"
@@ -67,17 +67,17 @@ _SAVE_EN: Final = "Open it in Excel and save it as “Excel Workbook (.xlsx)”.
 _PICK_VI: Final = "Chọn lại giá trị trong danh sách thả xuống của ô."
 _PICK_EN: Final = "Choose a value from the cell's drop-down list."
 
-_WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
+_MESSAGES: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.FILE_TOO_LARGE: (
         "Tệp quá lớn",
         "Xóa các trang tính và định dạng thừa rồi lưu lại, hoặc chia thành nhiều tệp.",
         "The file is too large",
-        "Remove sheets and formats that are not needed, or divide it.",
+        "Remove sheets and formats that are not needed, or split the file.",
     ),
     SheetCode.FILE_NOT_XLSX: (
         "Tệp không phải bảng tính của biểu mẫu",
         _SAVE_VI,
-        "This is no workbook of a form",
+        "The file is not a spreadsheet form",
         _SAVE_EN,
     ),
     SheetCode.FILE_OLD_XLS: (
@@ -102,7 +102,7 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
         "Tệp bị hỏng",
         "Mở bằng Excel (Excel sẽ sửa tệp) rồi lưu thành tệp mới.",
         "The file is damaged",
-        "Open it in Excel, which mends it, and save it as a new file.",
+        "Open it in Excel, which repairs it, and save it as a new file.",
     ),
     SheetCode.FILE_UNSAFE: (
         "Cấu trúc tệp không an toàn",
@@ -113,7 +113,7 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.FILE_MACROS: (
         "Tệp có macro",
         "Lưu lại dạng “Excel Workbook (.xlsx)”, không phải .xlsm.",
-        "The file holds macros",
+        "The file contains macros",
         "Save it as “Excel Workbook (.xlsx)”, not as .xlsm.",
     ),
     SheetCode.FILE_LINKS: (
@@ -125,20 +125,20 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.FILE_NOT_FOUND: (
         "Không tìm thấy tệp minh chứng",
         "Đặt tệp này cạnh tệp Excel và ghi đúng tên, hoặc điền biểu mẫu trên bàn làm việc và chọn tệp ở đó.",
-        "The file of evidence is not there",
+        "The evidence file was not found",
         "Put it beside the workbook under this name, or use the form on the desk and choose it there.",
     ),
     SheetCode.SHEET_TOO_LARGE: (
         "Trang tính quá lớn",
         "Chỉ giữ lại các dòng, cột của biểu mẫu; chia thành nhiều tệp nếu cần.",
         "The sheet is too large",
-        "Keep the form's rows and columns only; divide the file if need be.",
+        "Keep the form's rows and columns only; split the file if necessary.",
     ),
     SheetCode.TEMPLATE_UNKNOWN: (
         "Không nhận ra biểu mẫu",
         "Dùng tệp mẫu lấy bằng “thidua excel template” hoặc từ trang Nộp Excel, không xóa trang ẩn của mẫu.",
         "The form is not recognised",
-        "Use a template made by “thidua excel template” or taken from the upload page; keep its hidden sheet.",
+        "Use a template made by “thidua excel template” or downloaded from the upload page; keep its hidden sheet.",
     ),
     SheetCode.TEMPLATE_OTHER: (
         "Tệp là mẫu của việc khác hoặc năm khác",
@@ -155,19 +155,19 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.SHEET_EMPTY: (
         "Không có dòng số liệu nào",
         "Điền số liệu vào các ô trống dưới dòng tiêu đề.",
-        "There is no row of figures",
+        "There are no data rows",
         "Fill the cells under the headings.",
     ),
     SheetCode.SHEET_HIDDEN: (
         "Trang tính bị ẩn nhưng đã điền số liệu",
         "Bỏ ẩn để nộp cả trang này, hoặc xóa trang nếu không nộp.",
         "A hidden sheet is filled in",
-        "Show the sheet if it is to be sent, or delete it.",
+        "Unhide the sheet to submit it, or delete it.",
     ),
     SheetCode.HEADING_UNKNOWN: (
         "Cột có số liệu nhưng không có trong mẫu",
         "Đổi tiêu đề cột này về đúng tên trong mẫu; cột ghi riêng thì chuyển sang trang khác.",
-        "A column with figures is not of the form",
+        "A column with data is not part of the form",
         "Give the column the template's heading; move notes of your own to another sheet.",
     ),
     SheetCode.HEADING_MISSING: (
@@ -179,20 +179,20 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.HEADING_TWICE: (
         "Cột xuất hiện hai lần",
         "Giữ lại một cột mang tiêu đề này.",
-        "A column stands twice",
+        "A column appears twice",
         "Keep one column with this heading.",
     ),
     SheetCode.CELLS_MERGED: (
         "Ô bị gộp trong vùng số liệu",
         "Bỏ gộp ô (Trang đầu → Phối và căn giữa) và điền vào từng ô.",
-        "Cells are merged among the figures",
+        "Cells are merged in the data area",
         "Unmerge them and fill each cell.",
     ),
     SheetCode.ROW_HIDDEN: (
         "Dòng bị ẩn nhưng có số liệu",
         "Bỏ ẩn hoặc bỏ lọc để xem lại dòng này; xóa số liệu nếu không nộp.",
-        "A hidden row holds figures",
-        "Show the row and look at it; clear it if it is not to be sent.",
+        "A hidden row contains data",
+        "Unhide the row and check it; clear it if it should not be submitted.",
     ),
     SheetCode.FORMULA_ERROR: (
         "Công thức cho kết quả lỗi",
@@ -227,8 +227,8 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.VALUE_INVALID: (
         "Giá trị chưa đúng",
         "Sửa lại theo cột “Hướng dẫn” của mẫu.",
-        "The value is not right",
-        "Correct it as the guidance sheet says.",
+        "The value is invalid",
+        "Correct it according to the instructions sheet.",
     ),
     SheetCode.VALUES_DIFFER: (
         "Các dòng của cùng một bản ghi giá trị khác nhau",
@@ -239,7 +239,7 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.NUMBER_INVALID: (
         "Số chưa đúng",
         "Nhập số thường, ví dụ 19,5; không kèm chữ hay dấu %.",
-        "The number is not right",
+        "The number is invalid",
         "Write a plain number such as 19.5, without letters or %.",
     ),
     SheetCode.NUMBER_AMBIGUOUS: (
@@ -263,7 +263,7 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.DATE_INVALID: (
         "Ngày chưa đúng",
         "Nhập ngày dạng ngày/tháng/năm, ví dụ 26/10/2020.",
-        "The date is not right",
+        "The date is invalid",
         "Write day/month/year, such as 26/10/2020.",
     ),
     SheetCode.CHOICE_UNKNOWN: (
@@ -299,7 +299,7 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
     SheetCode.SCORE_STEP_WRONG: (
         "Điểm không đúng bước chấm",
         "Làm tròn điểm theo bước chấm của bảng điểm.",
-        "Points between the steps",
+        "The points are not a multiple of the scoring step",
         "Round the points to the table's step.",
     ),
     SheetCode.SCORES_INCOMPLETE: (
@@ -330,20 +330,22 @@ _WORDS: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
         "Nội dung chưa đúng mẫu của sự kiện",
         "Sửa lại theo trang “Hướng dẫn” của mẫu.",
         "The content does not follow the event's schema",
-        "Correct it as the guidance sheet says.",
+        "Correct it according to the instructions sheet.",
     ),
 }
 
 
 def quoted(value: object) -> str:
-    """What was given, as it may be shown: printable, at most 120 characters."""
-    text = "".join(char if char.isprintable() else " " for char in str(value)[: _LONGEST + 1])
-    return text if len(text) <= _LONGEST else f"{text[: _LONGEST - 1]}…"
+    """Return a user-supplied value made safe for display: printable characters only, at most 120 of them."""
+    text = "".join(
+        char if char.isprintable() else " " for char in str(value)[: _MAX_QUOTED_LENGTH + 1]
+    )
+    return text if len(text) <= _MAX_QUOTED_LENGTH else f"{text[: _MAX_QUOTED_LENGTH - 1]}…"
 
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """One fault: which sheet, row (from 1) and column it is in, what was expected there and what stands there."""
+    """A workbook validation error with its sheet, 1-based row and column, and the expected and actual values."""
 
     code: SheetCode
     expected: str = ""
@@ -355,48 +357,48 @@ class Fault:
 
     @property
     def title_vi(self) -> str:
-        """What is wrong, in Vietnamese."""
-        return _WORDS[self.code][0]
+        """The error's title in Vietnamese."""
+        return _MESSAGES[self.code][0]
 
     @property
     def fix_vi(self) -> str:
-        """What to do about it, in Vietnamese."""
-        return _WORDS[self.code][1]
+        """The suggested fix in Vietnamese."""
+        return _MESSAGES[self.code][1]
 
     @property
     def title_en(self) -> str:
-        """What is wrong, in English."""
-        return _WORDS[self.code][2]
+        """The error's title in English."""
+        return _MESSAGES[self.code][2]
 
     @property
     def fix_en(self) -> str:
-        """What to do about it, in English."""
-        return _WORDS[self.code][3]
+        """The suggested fix in English."""
+        return _MESSAGES[self.code][3]
 
     @property
     def where(self) -> str:
-        """The place in words: ``trang “Tự chấm”, dòng 14, cột “Điểm” (ô E14)``."""
+        """The error's location in Vietnamese, such as ``trang “Tự chấm”, dòng 14, cột “Điểm” (ô E14)``."""
         parts = [
             f"trang “{self.sheet}”" if self.sheet else "",
             f"dòng {self.row}" if self.row else "",
             f"cột “{self.column}”" if self.column else "",
         ]
-        said = ", ".join(part for part in parts if part)
-        return f"{said} (ô {self.cell})" if self.cell else said or "cả tệp"
+        location = ", ".join(part for part in parts if part)
+        return f"{location} (ô {self.cell})" if self.cell else location or "cả tệp"
 
     @property
     def short_vi(self) -> str:
-        """Fault and fix in one line of Vietnamese, for the cell beside it."""
-        asked = f" Cần: {self.expected}." if self.expected else ""
+        """The error and its fix as one line of Vietnamese, for the error column of an annotated workbook."""
+        expected_text = f" Cần: {self.expected}." if self.expected else ""
         given = f" Nhận được: {self.given}." if self.given else ""
-        return f"{self.title_vi}.{asked}{given} {self.fix_vi}"
+        return f"{self.title_vi}.{expected_text}{given} {self.fix_vi}"
 
     def text(self) -> str:
-        """The whole fault for a terminal, Vietnamese first."""
+        """Format the error for a terminal, in Vietnamese followed by English."""
         return f"{self.code} – {self.where}: {self.short_vi} / {self.title_en}. {self.fix_en}"
 
     def document(self) -> dict[str, Any]:
-        """The fault as JSON with permanent names."""
+        """Return the error as JSON data with stable field names."""
         return {
             "code": self.code.value,
             "sheet": self.sheet,
@@ -413,19 +415,19 @@ class Fault:
 
 
 class WorkbookError(RejectError):
-    """A file that cannot be read as a workbook of ours at all; ``fault`` says why."""
+    """The error raised if a file cannot be read as one of the spreadsheet forms at all; ``fault`` gives the reason."""
 
     def __init__(self, code: SheetCode, expected: str = "", given: str = "") -> None:
         self.fault = Fault(code, expected, quoted(given))
         super().__init__(self.fault.text())
 
     def diagnostics(self) -> str:
-        """What the person with the file does."""
+        """Return the suggested fix in Vietnamese and English."""
         return f"{self.fault.fix_vi} / {self.fault.fix_en}"
 
 
 class ExcelMissingError(StopError):
-    """The libraries that read and write workbooks are not installed."""
+    """The error raised if the libraries that read and write workbooks are not installed."""
 
     remedy = "pip install XlsxWriter python-calamine openpyxl xlrd"
 

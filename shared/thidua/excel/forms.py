@@ -1,4 +1,4 @@
-"""The forms: which columns, which rows make one event, and how an event is spread over rows again."""
+"""Definitions of the spreadsheet forms: their columns, and how rows are grouped into events and events split into rows."""
 
 from __future__ import annotations
 
@@ -21,18 +21,19 @@ RULES_SHEET: Final = "_thidua"
 GUIDE_SHEET: Final = "Hướng dẫn"
 MAGIC: Final = "thidua-excel"
 CHUNK: Final = 30_000
-"""So many characters of the rules stand in one cell."""
+"""The number of characters of the serialised rules stored in each cell of the hidden sheet."""
 HEADING_ROW: Final = 3
-"""The row of headings, from 1."""
+"""The 1-based number of the heading row in a generated workbook."""
 
 
 @dataclass(frozen=True, slots=True)
 class Form:
     """
-    One kind of workbook.
+    The definition of one kind of spreadsheet form.
 
-    ``record``: rows that agree in these columns make one event; without any, each row does. ``whole``: the
-    template lists the rows that a record must have. ``again``: what identifies an event that a later one replaces.
+    ``record``: rows with equal values in these columns make one event; if it is empty, each row does.
+    ``whole``: a record must include every row that the template lists. ``again``: returns the identity of an
+    event, so that a later event with the same identity replaces it.
     """
 
     kind: Kind
@@ -50,11 +51,13 @@ class Form:
     spare: int = 200
 
 
-def _measure(key: str) -> Callable[[Rules, Mapping[str, Any]], str | None]:
-    """What the target in the column *key* is measured in."""
+def _target_measure_lookup(key: str) -> Callable[[Rules, Mapping[str, Any]], str | None]:
+    """Return a function that looks up the unit of measure of the target named in a row's column *key*."""
 
     def of_row(rules: Rules, values: Mapping[str, Any]) -> str | None:
-        return next((one.measure for one in rules.targets if one.code == values.get(key)), None)
+        return next(
+            (target.measure for target in rules.targets if target.code == values.get(key)), None
+        )
 
     return of_row
 
@@ -101,7 +104,7 @@ FORMS: Final[dict[Kind, Form]] = {
                 Column("report", "Kỳ báo cáo", c.name, "Chọn kỳ báo cáo ở mỗi dòng có số liệu.", choice="report", needed=True, width=20),
                 Column("summary", "Tóm tắt", c.text, "Ghi ở dòng đầu của đơn vị.", shared=True, width=44),
                 Column("figure", "Chỉ tiêu", c.name, "Chọn, hoặc ghi mã của số liệu khác.", choice="target", open=True, frame=True, width=36),
-                Column("value", "Số liệu", c.figure, "Để trống: không báo cáo chỉ tiêu này.", width=12, measure=_measure("figure")),
+                Column("value", "Số liệu", c.figure, "Để trống: không báo cáo chỉ tiêu này.", width=12, measure=_target_measure_lookup("figure")),
                 Column("file_name", "Tệp minh chứng", c.name, "Tên tệp, đặt cạnh tệp này.", files=True, width=30),
                 Column("file_bytes", "Số byte", c.whole, "Không cần ghi.", hidden=True, width=12),
                 Column("file_sha256", "Mã băm SHA-256", c.one_hash, "Không cần ghi.", hidden=True, width=24),
@@ -150,7 +153,7 @@ FORMS: Final[dict[Kind, Form]] = {
                 _UNIT,
                 Column("target", "Chỉ tiêu", c.name, "Chọn chỉ tiêu của giao ước.", choice="target", needed=True, frame=True, width=44),
                 Column("pledged", "Mức giao ước", c.shown, "Để xem; không sửa.", frame=True, fixed=True, width=16),
-                Column("value", "Kết quả", c.figure, "Ví dụ 82,5.", needed=True, width=12, measure=_measure("target")),
+                Column("value", "Kết quả", c.figure, "Ví dụ 82,5.", needed=True, width=12, measure=_target_measure_lookup("target")),
                 Column("as_of", "Tính đến ngày", c.day, "Ngày/tháng/năm.", needed=True, width=16),
                 _NOTE,
                 _EVIDENCE,
@@ -160,15 +163,15 @@ FORMS: Final[dict[Kind, Form]] = {
         ),
     )
 }  # fmt: skip
-"""The form of each kind."""
+"""The form definitions, keyed by kind."""
 
 
 def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decimal | None:
-    """What a column that is only looked at shows in a row."""
+    """Return the value that the display-only column *key* shows in a row."""
     if form.kind == "tu-cham" and key == "maximum":
-        line = next((one for one in rules.criteria if one.code == values.get("criterion")), None)
+        line = next((item for item in rules.criteria if item.code == values.get("criterion")), None)
         return None if line is None else line.maximum
-    goal = next((one for one in rules.targets if one.code == values.get("target")), None)
+    goal = next((item for item in rules.targets if item.code == values.get("target")), None)
     if goal is None:
         return None
     sign = "≥" if goal.sense == "at-least" else "≤"
@@ -176,20 +179,20 @@ def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decim
 
 
 def title_in(form: Form, subject: str) -> str:
-    """The first line of a form of one cycle."""
+    """Return the title line of a form for the cycle *subject*."""
     return f"{form.title} – {subject}"
 
 
 def newest(form: Form, events: list[EventData]) -> list[EventData]:
-    """The events that stand: a later one replaces an earlier one of the same thing."""
-    standing: dict[tuple[object, ...], EventData] = {}
+    """Return the current events, dropping each one that a later event with the same identity replaces."""
+    current: dict[tuple[object, ...], EventData] = {}
     for event in events:
         identity = form.again(event)
-        standing.pop(identity, None)
-        standing[identity] = event
-    return list(standing.values())
+        current.pop(identity, None)
+        current[identity] = event
+    return list(current.values())
 
 
 def form_of(kind: str) -> Form | None:
-    """The form of a kind, if there is one."""
+    """Return the form definition for *kind*, or ``None`` if there is none."""
     return FORMS.get(cast("Kind", kind))

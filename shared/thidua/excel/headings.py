@@ -1,4 +1,4 @@
-"""Where a form stands on a sheet: its row of headings, which column holds what, and columns that nobody reads."""
+"""Detection of a form's heading row on a sheet, the position of each column, and columns that are not part of the form."""
 
 from __future__ import annotations
 
@@ -18,49 +18,53 @@ if TYPE_CHECKING:
     from thidua.excel.book import Sheet
     from thidua.excel.forms import Form
 
-_WITHIN: Final = 30
-"""Rows from the top in which headings are looked for."""
-_FAULTS: Final = comparable("Lỗi")
+_MAX_HEADING_ROW: Final = 30
+"""The number of rows from the top that are searched for headings."""
+_ERROR_HEADING: Final = comparable("Lỗi")
 _IN_BRACKETS: Final = re.compile(r"\([^)]*\)")
 _NUMBERING: Final = re.compile(r"\(?(?:[A-Z]|\d{1,2})\)?(?:\s*=.*)?")
-"""A column's number under its heading, as statistics have it: ``A``, ``(1)``, ``(3)=(1)/(2)``."""
+"""A column number below a heading, as used in statistical tables: ``A``, ``(1)``, ``(3)=(1)/(2)``."""
 
 
 @dataclass(frozen=True, slots=True)
 class Headings:
-    """The row of headings, from 1, and the columns under them."""
+    """The 1-based heading row of a sheet and the positions of its columns."""
 
     row: int
     places: dict[str, int]
-    """The number of each known column, from 1, by its heading; codes with `CODE_OF` before it."""
+    """The 1-based number of each known column by heading; the headings of code columns start with ``CODE_OF``."""
     strange: tuple[int, ...]
-    """Columns with a heading that is not of the form."""
+    """The numbers of the columns whose heading is not part of the form."""
     twice: tuple[int, ...]
 
 
-def _folded(raw: Raw) -> str:
-    """A heading without what people add in brackets: a measure, a hint."""
+def _normalise_heading(raw: Raw) -> str:
+    """Normalise a heading for comparison, dropping bracketed additions such as a unit of measure or a hint."""
     return comparable(_IN_BRACKETS.sub(" ", str(raw)))
 
 
 def headings_of(form: Form, sheet: Sheet) -> Headings | None:
-    """The row most like the form's headings; ``None`` when less than half of them stand in one."""
-    wanted = {_folded(column.heading) for column in form.columns}
-    rows = enumerate(sheet.cells[:_WITHIN], 1)
-    like = [(len(wanted & {_folded(raw) for raw in cells}), -row) for row, cells in rows]
-    most, row = max(like, default=(0, 0))
-    return _columns(form, sheet, -row) if most * 2 >= len(wanted) else None
+    """Find the row that best matches the form's headings; return ``None`` if no row has at least half of them."""
+    wanted = {_normalise_heading(column.heading) for column in form.columns}
+    rows = enumerate(sheet.cells[:_MAX_HEADING_ROW], 1)
+    scores = [
+        (len(wanted & {_normalise_heading(raw) for raw in cells}), -row) for row, cells in rows
+    ]
+    best, row = max(scores, default=(0, 0))
+    return _locate_columns(form, sheet, -row) if best * 2 >= len(wanted) else None
 
 
-def _columns(form: Form, sheet: Sheet, row: int) -> Headings:
-    known = {_folded(column.heading): column.heading for column in form.columns}
-    known |= {_folded(CODE_OF + heading): CODE_OF + heading for heading in known.values()}
+def _locate_columns(form: Form, sheet: Sheet, row: int) -> Headings:
+    known = {_normalise_heading(column.heading): column.heading for column in form.columns}
+    known |= {
+        _normalise_heading(CODE_OF + heading): CODE_OF + heading for heading in known.values()
+    }
     places: dict[str, int] = {}
     strange, twice = [], []
     for number, raw in enumerate(sheet.cells[row - 1], 1):
-        heading = known.get(_folded(raw))
+        heading = known.get(_normalise_heading(raw))
         if heading is None:
-            if _folded(raw) not in {"", _FAULTS}:
+            if _normalise_heading(raw) not in {"", _ERROR_HEADING}:
                 strange.append(number)
         elif heading in places:
             twice += [] if heading.startswith(CODE_OF) else [number]
@@ -70,22 +74,23 @@ def _columns(form: Form, sheet: Sheet, row: int) -> Headings:
 
 
 def first_row(sheet: Sheet, headings: Headings) -> int:
-    """The first row of figures, from 1: under the headings may stand their numbers."""
+    """Return the 1-based number of the first data row, skipping a row of column numbers below the headings."""
     below = sheet.cells[headings.row] if headings.row < len(sheet.cells) else []
-    said = [
+    texts = [
         f"{raw:g}" if isinstance(raw, float) else str(raw).strip()
         for raw in below
         if not is_blank(raw)
     ]
-    numbered = len(said) > 1 and all(map(_NUMBERING.fullmatch, said))
+    numbered = len(texts) > 1 and all(map(_NUMBERING.fullmatch, texts))
     return headings.row + (2 if numbered else 1)
 
 
 def faults_of(form: Form, sheet: Sheet, headings: Headings) -> list[Fault]:
     """
-    What is wrong with the headings.
+    Return the errors in a sheet's headings.
 
-    A column that is missing was probably renamed: one with figures under a heading of its own is then to blame.
+    A missing column was probably renamed, so the error points to any column that has data under an unknown
+    heading.
     """
 
     def place(number: int) -> Place:
@@ -108,21 +113,21 @@ def faults_of(form: Form, sheet: Sheet, headings: Headings) -> list[Fault]:
         ]
     needed = [column for column in missing if column.needed]
     if len(needed) > len(renamed):
-        faults += [_missing(sheet, headings, column) for column in needed]
+        faults += [_missing_heading_fault(sheet, headings, column) for column in needed]
     return faults
 
 
-def _missing(sheet: Sheet, headings: Headings, column: Column) -> Fault:
+def _missing_heading_fault(sheet: Sheet, headings: Headings, column: Column) -> Fault:
     return Fault(SheetCode.HEADING_MISSING, column.heading, "", sheet.name, headings.row)
 
 
 def unread(sheet: Sheet, headings: Headings) -> Iterator[str]:
-    """The user's own columns beside the form's, such as ``K “Ghi chú riêng”``."""
+    """Yield the non-empty columns that the user added to the form, such as ``K “Ghi chú riêng”``."""
     known = set(headings.places.values()) | set(headings.twice)
     first = first_row(sheet, headings)
     for number in range(1, max(map(len, sheet.cells), default=0) + 1):
         heading = sheet.raw(headings.row, number)
-        if number in known or _folded(heading) == _FAULTS:
+        if number in known or _normalise_heading(heading) == _ERROR_HEADING:
             continue
         if any(sheet.is_filled(row, number) for row in range(first, len(sheet.cells) + 1)):
             yield f"{column_letters(number)} “{quoted(heading)}”"

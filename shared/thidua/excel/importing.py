@@ -1,4 +1,4 @@
-"""The events of a checked workbook sent one after another, and what became of each."""
+"""Sequential submission of a validated workbook's events, with the outcome of each."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """What became of one event: a state of the outbox, ``recorded`` when it stands in the log."""
+    """The outcome of submitting one event: its outbox state, which is ``recorded`` once it is in the log."""
 
     outcome: str
     hash: str
@@ -24,29 +24,30 @@ class Sent:
 
     @property
     def position(self) -> int | None:
-        """Where it stands in the log."""
+        """The event's position in the log, or ``None`` if it has none."""
         return self.document.get("position")
 
 
 class Sending(Protocol):
-    """Whatever brings an event to the door and learns what became of it."""
+    """The interface for submitting an event to the door (ingestion gateway) and getting its outcome."""
 
     def send(self, told: Told) -> Sent:
-        """Sign and send one event; raises nothing for a refusal or a door that is away."""
+        """Sign and submit one event; do not raise if it is refused or the gateway is unavailable."""
 
 
 @dataclass(frozen=True, slots=True)
 class OutboxSending:
     """
-    Sends through a publisher's outbox, each event after the one before it was judged.
+    A sender that submits events through a publisher's outbox, waiting for each decision before the next event.
 
-    The same rows are the same events: an import that was cut off is run again and says nothing twice.
+    Identical rows produce identical events, so an interrupted import can be rerun without creating
+    duplicates.
     """
 
     client: PublisherClient
 
     def send(self, told: Told) -> Sent:
-        """Queue the event, send it, and tell how far it came."""
+        """Queue and submit the event, and return the state it reached."""
         item = self.client.publish(
             told.type, told.subject, told.data, event_id=event_id(told), again=True
         )
@@ -55,7 +56,7 @@ class OutboxSending:
 
 
 def event_id(told: Told) -> str:
-    """An id made of what the event says."""
+    """Return a deterministic event id derived from the event's type, subject and data."""
     content = json.dumps([told.type, told.subject, told.data], sort_keys=True, ensure_ascii=False)
     return f"excel-{hashlib.sha256(content.encode()).hexdigest()[:40]}"
 
@@ -64,9 +65,9 @@ def send_all(
     events: Sequence[Told], sending: Sending, told: Callable[[int, Sent], object] | None = None
 ) -> list[Sent]:
     """
-    Send events in order and stop at the first that is not recorded; what stands before it stays recorded.
+    Submit events in order and stop at the first one that is not recorded; earlier events stay recorded.
 
-    *told* hears of each.
+    The callback *told* receives the index and outcome of each event.
     """
     results: list[Sent] = []
     for number, event in enumerate(events):

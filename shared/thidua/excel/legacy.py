@@ -1,8 +1,8 @@
 """
-Text in the old single-byte Vietnamese encodings TCVN3 and VNI, as it stands in workbooks of the years before Unicode.
+Detection and decoding of the single-byte Vietnamese encodings TCVN3 and VNI, found in pre-Unicode workbooks.
 
-Such a cell holds Latin letters and signs (``Së V¨n hãa``, ``Sôû Vaên hoùa``) that a font of its
-time showed as Vietnamese. It is recognised when its words are Vietnamese syllables only after decoding.
+Such a cell contains Latin letters and symbols (``Së V¨n hãa``, ``Sôû Vaên hoùa``) that a special font
+displayed as Vietnamese. It is detected when its words are valid Vietnamese syllables only after decoding.
 Sources: TCVN 5712:1993 (VN3) and the published table of the VNI fonts for Windows.
 """
 
@@ -24,8 +24,8 @@ _TCVN3: Final = str.maketrans(
     )
 )
 
-_ALONE: Final = dict(zip("ñôöæóòîÑÔÖÆÓÒÎ", "đơưỉĩịỵĐƠƯỈĨỊỴ", strict=True))
-_AFTER: Final = {
+_VNI_SINGLE_LETTERS: Final = dict(zip("ñôöæóòîÑÔÖÆÓÒÎ", "đơưỉĩịỵĐƠƯỈĨỊỴ", strict=True))
+_VNI_MARKS_BY_BASE: Final = {
     "aeouyôö": dict(zip("ùøûõï", "\u0301\u0300\u0309\u0303\u0323", strict=True)),
     "aeo": {
         "â": "\u0302",
@@ -37,19 +37,23 @@ _AFTER: Final = {
     },
 }
 _VNI_PAIRS: Final = {
-    case(base + mark): unicodedata.normalize("NFC", case(_ALONE.get(base, base)) + written)
-    for bases, marks in _AFTER.items()
+    case(base + mark): unicodedata.normalize(
+        "NFC", case(_VNI_SINGLE_LETTERS.get(base, base)) + written
+    )
+    for bases, marks in _VNI_MARKS_BY_BASE.items()
     for base in bases
     for mark, written in marks.items()
     for case in (str.lower, str.upper, str.capitalize)
 } | {
-    # The mark of a capital may be written small: a font showed both alike.
-    base.upper() + mark: unicodedata.normalize("NFC", _ALONE.get(base, base).upper() + written)
-    for bases, marks in _AFTER.items()
+    # A capital letter may be followed by a lowercase mark; the fonts displayed both alike.
+    base.upper() + mark: unicodedata.normalize(
+        "NFC", _VNI_SINGLE_LETTERS.get(base, base).upper() + written
+    )
+    for bases, marks in _VNI_MARKS_BY_BASE.items()
     for base in bases
     for mark, written in marks.items()
 }
-_VNI: Final = {**_ALONE, **_VNI_PAIRS}
+_VNI: Final = {**_VNI_SINGLE_LETTERS, **_VNI_PAIRS}
 _VNI_PARTS: Final = re.compile("|".join(sorted(map(re.escape, _VNI), key=len, reverse=True)))
 
 _ONSETS: Final = "ngh|ng|nh|gh|gi|kh|ph|qu|th|tr|ch|b|c|d|đ|g|h|k|l|m|n|p|r|s|t|v|x"
@@ -60,19 +64,19 @@ _NUCLEI: Final = (
 _CODAS: Final = "ch|ng|nh|c|m|n|p|t"
 _SYLLABLE: Final = re.compile(rf"(?:{_ONSETS})?(?:{_NUCLEI})(?:{_CODAS})?")
 _TONES: Final = frozenset("\u0300\u0301\u0303\u0309\u0323")
-# Letters, and the signs that stood for letters; what follows a digit is a unit such as "5 µm".
+# Letters, and the symbols that encoded letters. Text after a digit is a unit of measure, such as "5 µm".
 _WORDS: Final = re.compile(r"(?<![\d\w])(?<!\d )(?:[^\W\d_]|[¡-¾×÷])+")
 _SIGNS: Final = re.compile(r"[¡-¾×÷]+")
 _ABBREVIATION: Final = re.compile("[BCDĐGHKLMNPQRSTVXƯ]{2,10}")
-"""Of documents and offices: QĐ, HĐND, TƯ."""
-_LOST: Final = re.compile(r"(?<!\S)([^\W\d_]+)\?([^\W\d_]+)(?!\S)")
-"""A word with a question mark where a letter was, or two words without a blank between them."""
+"""An abbreviation of a document type or an office, such as QĐ, HĐND or TƯ."""
+_LOST_LETTER: Final = re.compile(r"(?<!\S)([^\W\d_]+)\?([^\W\d_]+)(?!\S)")
+"""A word in which a question mark replaced a letter, or two words joined by a question mark without a space."""
 _UNICODE_ONLY: Final = re.compile("[ăđĩũơưĂĐĨŨƠƯ\u1ea0-\u1ef9\u0300\u0301\u0303\u0309\u0323]")
 
 
 @dataclass(frozen=True, slots=True)
 class Legacy:
-    """The encoding a text is in, and the text in Unicode."""
+    """A detected legacy encoding and the text converted to Unicode."""
 
     encoding: str
     text: str
@@ -80,7 +84,7 @@ class Legacy:
 
 @lru_cache(maxsize=10_000)
 def is_syllable(word: str) -> bool:
-    """Whether *word* is built like a Vietnamese syllable, with one tone at most."""
+    """Return whether *word* has the structure of a Vietnamese syllable with at most one tone mark."""
     marks = unicodedata.normalize("NFD", word.lower())
     bare = "".join(char for char in marks if char not in _TONES)
     tones = len(marks) - len(bare)
@@ -88,34 +92,34 @@ def is_syllable(word: str) -> bool:
 
 
 def from_tcvn3(text: str) -> str:
-    """*text*, written in TCVN3, in Unicode."""
+    """Convert TCVN3-encoded *text* to Unicode."""
     return text.translate(_TCVN3)
 
 
 def from_vni(text: str) -> str:
-    """*text*, written in VNI, in Unicode."""
+    """Convert VNI-encoded *text* to Unicode."""
     return _VNI_PARTS.sub(lambda part: _VNI[part.group()], text)
 
 
 def legacy_encoding(text: str) -> Legacy | None:
     """
-    The old encoding *text* is in, wholly or in some of its words; ``None`` for Unicode and for every other language.
+    Detect whether all or part of *text* is in a legacy encoding; return ``None`` for Unicode and for other languages.
 
-    Every word that is not plain ASCII must be a syllable or an abbreviation when decoded, and one of them no
-    syllable as it stands.
+    Every non-ASCII word must decode to a syllable or an abbreviation, and at least one must not be a syllable
+    before decoding.
     """
     if text.isascii():
         return None
-    found: dict[str, None] = dict.fromkeys(_WORDS.findall(text))
-    words = [word for word in found if not word.isascii() and not _SIGNS.fullmatch(word)]
+    unique_words: dict[str, None] = dict.fromkeys(_WORDS.findall(text))
+    words = [word for word in unique_words if not word.isascii() and not _SIGNS.fullmatch(word)]
     odd = [word for word in words if not _UNICODE_ONLY.search(word) and not is_syllable(word)]
     mixed = _UNICODE_ONLY.search(text) is not None
-    # Beside Unicode one odd word may be foreign; one with a sign in it, such as ``®Þnh``, is not.
+    # In Unicode text a single odd word may be foreign, unless it contains a symbol, as ``®Þnh`` does.
     if not odd or (mixed and len(odd) == 1 and not re.search("[¡-¾]", odd[0])):
         return None
-    read = odd if mixed else words
+    to_decode = odd if mixed else words
     for encoding, decode in (("TCVN3", from_tcvn3), ("VNI", from_vni)):
-        if all(_is_word(decode(word)) for word in read):
+        if all(_is_word(decode(word)) for word in to_decode):
             if not mixed:
                 return Legacy(encoding, decode(text))
             for word in odd:
@@ -129,20 +133,21 @@ def _is_word(word: str) -> bool:
 
 
 def broken_text(text: str) -> bool:
-    """Whether letters were lost on the way: a sign for an unknown letter, marks in their place, UTF-8 read as Latin."""
-    lost = _LOST.findall(text) if "?" in text else []
-    # One question may be followed by its answer: both are words then, as the halves of ``n?m`` are not.
+    """Return whether *text* was corrupted: it has replacement characters, ``?`` for letters, or UTF-8 decoded as Latin."""
+    lost = _LOST_LETTER.findall(text) if "?" in text else []
+    # A question may be followed directly by its answer; both halves are then syllables, unlike those of
+    # ``n?m``.
     if (
         "\ufffd" in text
         or len(lost) > 1
         or not all(is_syllable(half) for word in lost for half in word)
     ):
         return True
-    return any(map(_is_latin_for_utf8, text.split()))
+    return any(map(_is_utf8_decoded_as_latin, text.split()))
 
 
 @lru_cache(maxsize=10_000)
-def _is_latin_for_utf8(word: str) -> bool:
+def _is_utf8_decoded_as_latin(word: str) -> bool:
     if word.isascii() or _UNICODE_ONLY.search(word):
         return False
     try:

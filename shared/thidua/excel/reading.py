@@ -1,4 +1,4 @@
-"""One sheet of a form, read into the records its rows make, with every fault of its cells."""
+"""Parsing of one sheet of a form into records (the rows of one event each) and cell-level errors."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 _HASHES: Final = re.compile(r"(?:[\s,;]*\b[0-9a-fA-F]{64}\b)+[\s,;]*")
 
 
-class _Line(NamedTuple):
-    """A row with something in it, whether somebody filled it in, and what is wrong with its cells."""
+class _ParsedRow(NamedTuple):
+    """A non-empty row, whether the user filled it in, and the errors in its cells."""
 
     row: Row
     touched: bool
@@ -29,7 +29,7 @@ class _Line(NamedTuple):
 
 
 class SheetReading:
-    """What a sheet says: ``records``, each the rows of one event, and ``faults``."""
+    """The parsed content of one sheet: ``records``, each a list of the rows of one event, and ``faults``, its errors."""
 
     def __init__(
         self,
@@ -45,22 +45,22 @@ class SheetReading:
         self.faults: list[Fault] = faults_of(form, sheet, headings)
         self.skipped = 0
         self._choices: dict[tuple[str, str, str], str] = {}
-        self._merged()
-        self.records = self._records(self._lines())
+        self._check_merged_cells()
+        self.records = self._group_records(self._parse_rows())
 
     def place(self, row: int, column: Column) -> Place:
-        """Where the cell of a column is in a row."""
+        """Return the location of the cell in *row* and *column*."""
         return self._place_at(row, self.headings.places.get(column.heading, 1))
 
     def column(self, key: str) -> Column:
-        """The column called *key*."""
+        """Return the form's column with the given *key*."""
         return next(column for column in self.form.columns if column.key == key)
 
     def _place_at(self, row: int, number: int) -> Place:
         heading = str(self.sheet.raw(self.headings.row, number))
         return Place(self.sheet.name, row, number, heading)
 
-    def _merged(self) -> None:
+    def _check_merged_cells(self) -> None:
         last = max(self.headings.places.values(), default=0)
         for area in self.sheet.facts.merged:
             if area.bottom >= self.headings.row and area.left <= last:
@@ -68,10 +68,14 @@ class SheetReading:
                 given = f"{area.bottom - area.top + 1} × {area.right - area.left + 1} ô"
                 self.faults.append(place.fault(SheetCode.CELLS_MERGED, "từng ô riêng", given))
 
-    def _lines(self) -> list[_Line]:
+    def _parse_rows(self) -> list[_ParsedRow]:
         lines = []
         first = first_row(self.sheet, self.headings)
-        columns = [one for one in self.form.columns if one.heading in self.headings.places]
+        columns = [
+            candidate
+            for candidate in self.form.columns
+            if candidate.heading in self.headings.places
+        ]
         for number in range(first, len(self.sheet.cells) + 1):
             values: Values = {}
             faults: list[Fault] = []
@@ -83,7 +87,7 @@ class SheetReading:
                     continue
                 touched |= not column.frame and not column.fixed
                 try:
-                    value = self._value(column, number, at, values)
+                    value = self._parse_cell(column, number, at, values)
                 except CellFaultError as error:
                     place = self._place_at(number, at)
                     faults.append(place.fault(error.code, error.expected, error.given))
@@ -92,56 +96,60 @@ class SheetReading:
                     if value is not None and value != ():
                         values[column.key] = value
             if values or faults:
-                lines.append(_Line(Row(number, values, frozenset(bad)), touched, faults))
+                lines.append(_ParsedRow(Row(number, values, frozenset(bad)), touched, faults))
         return lines
 
-    def _value(self, column: Column, row: int, at: int, values: Values) -> Any:
+    def _parse_cell(self, column: Column, row: int, at: int, values: Values) -> Any:
         broken = self.sheet.facts.broken.get((row, at))
         if broken is not None:
             code = SheetCode.FORMULA_ERROR if broken else SheetCode.FORMULA_UNCALCULATED
             raise CellFaultError(code, "kết quả của công thức", broken)
         shown = self.sheet.shown(row, at)
         if column.files:
-            return self._files(column, shown, values, row)
+            return self._parse_evidence_cell(column, shown, values, row)
         if column.choice is None:
             return column.read(in_measure(column, self.rules, values, shown))
-        beside = self.sheet.raw(row, self.headings.places.get(CODE_OF + column.heading, 0))
-        said = (column.key, label_of(shown), "" if is_blank(beside) else label_of(beside))
-        # A sheet names few things on many rows, and each is compared with every name of a list.
-        if said not in self._choices:
-            self._choices[said] = chosen(column, column.choice, self.rules, *said[1:])
-        return self._choices[said]
+        code_cell = self.sheet.raw(row, self.headings.places.get(CODE_OF + column.heading, 0))
+        cache_key = (
+            column.key,
+            label_of(shown),
+            "" if is_blank(code_cell) else label_of(code_cell),
+        )
+        # Cache the result: many rows repeat a few names, and each lookup compares against the whole list.
+        if cache_key not in self._choices:
+            self._choices[cache_key] = chosen(column, column.choice, self.rules, *cache_key[1:])
+        return self._choices[cache_key]
 
-    def _files(self, column: Column, shown: Raw, values: Values, row: int) -> Any:
-        """Hashes as they stand; a name alone is looked for."""
+    def _parse_evidence_cell(self, column: Column, shown: Raw, values: Values, row: int) -> Any:
+        """Parse an evidence cell: use hashes as written, and look up the files for which only a name is given."""
         if column.key == "file_name":
             name = file_name(column.read(shown))
-            beside = self.headings.places.get(self.column("file_sha256").heading, 0)
-            if not self.sheet.is_filled(row, beside):
-                found = self._found(name)
+            hash_column = self.headings.places.get(self.column("file_sha256").heading, 0)
+            if not self.sheet.is_filled(row, hash_column):
+                found = self._find_file(name)
                 values |= {"file_sha256": found.sha256, "file_bytes": found.bytes}
                 values[NAMED] = () if found.sha256 else (name,)
             return name
         text = text_of(shown)
         if _HASHES.fullmatch(text):
             return column.read(shown)
-        chosen_files = {name: self._found(name) for name in names_in(text)}
-        # Files that are chosen later are evidence already.
-        values[column.key] = tuple(one.sha256 for one in chosen_files.values() if one.sha256)
+        chosen_files = {name: self._find_file(name) for name in names_in(text)}
+        # Files that will be selected later already count as evidence.
+        values[column.key] = tuple(file.sha256 for file in chosen_files.values() if file.sha256)
         values[NAMED] = tuple(
-            file_name(name) for name, one in chosen_files.items() if not one.sha256
+            file_name(name) for name, file in chosen_files.items() if not file.sha256
         )
         return values[column.key]
 
-    def _found(self, name: str) -> FoundFile:
+    def _find_file(self, name: str) -> FoundFile:
         found = self.files(name)
         if found is None:
             raise CellFaultError(SheetCode.FILE_NOT_FOUND, "", name)
         return found
 
-    def _records(self, lines: list[_Line]) -> list[list[Row]]:
-        """Rows that belong together; rows that the template listed and nobody filled in are left out."""
-        records: dict[tuple[object, ...], list[_Line]] = {}
+    def _group_records(self, lines: list[_ParsedRow]) -> list[list[Row]]:
+        """Group rows into records, leaving out the template's prefilled rows that the user did not fill in."""
+        records: dict[tuple[object, ...], list[_ParsedRow]] = {}
         for line in lines:
             row = line.row
             for column in self.form.columns:
@@ -160,16 +168,16 @@ class SheetReading:
             self.skipped += len(record) - len(chosen_lines)
             for line in chosen_lines:
                 self.faults += line.faults
-                self._complete(line.row)
+                self._check_row(line.row)
             kept.append([line.row for line in chosen_lines])
         return kept
 
-    def _complete(self, row: Row) -> None:
+    def _check_row(self, row: Row) -> None:
         if row.number in self.sheet.facts.hidden:
             self.faults.append(Fault(SheetCode.ROW_HIDDEN, "", "", self.sheet.name, row.number))
         for column in self.form.columns:
             if column.heading not in self.headings.places:
-                # Its heading is the fault.
+                # The missing heading is already reported.
                 continue
             if column.needed and column.key not in row.values and column.key not in row.bad:
                 place = self.place(row.number, column)

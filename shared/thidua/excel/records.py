@@ -1,4 +1,4 @@
-"""Rows of a form into the data of one event, what only the rows together show to be wrong, and events back into rows."""
+"""Conversion between spreadsheet rows and event data for each form, and validation that spans the rows of a record."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ Values: TypeAlias = dict[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A row of the sheet: its number and what was read, by the columns' keys; blank cells are absent."""
+    """A parsed sheet row: its number and its values by column key, without the blank cells."""
 
     number: int
     values: Values
     bad: frozenset[str] = frozenset()
-    """Columns whose cell is at fault already."""
+    """The keys of the columns whose cell already has an error."""
 
 
 @dataclass(frozen=True, slots=True)
 class Wrong:
-    """A fault that only the rows of a record together show: in which row and column it is mended."""
+    """An error found by validating the rows of a record together, with the row and column in which to fix it."""
 
     row: Row
     key: str
@@ -37,31 +37,33 @@ class Wrong:
     given: object = ""
 
 
-def _shared(rows: list[Row], key: str) -> Any:
+def _first_value(rows: list[Row], key: str) -> Any:
     return next((row.values[key] for row in rows if key in row.values), None)
 
 
-def _present(values: Values) -> Values:
+def _without_empty(values: Values) -> Values:
     return {key: value for key, value in values.items() if value not in (None, ())}
 
 
-def _fill(rows: list[Values], head: Values, every: Values) -> list[Values]:
-    """Rows of one record: *every* in each, *head* in the first."""
+def _build_rows(rows: list[Values], head: Values, every: Values) -> list[Values]:
+    """Build the rows of one record, adding the values in *every* to each row and those in *head* to the first."""
     rows = rows or [{}]
-    return [_present({**every, **(head if at == 0 else {}), **row}) for at, row in enumerate(rows)]
+    return [
+        _without_empty({**every, **(head if at == 0 else {}), **row}) for at, row in enumerate(rows)
+    ]
 
 
 def number_in_words(number: Decimal) -> str:
-    """A number as people write it, without zeros that say nothing."""
+    """Format a number for display, without trailing zeros."""
     return display_number(Decimal(f"{number.normalize():f}"))
 
 
 def nothing(_rules: Rules, _rows: list[Row]) -> Iterator[Wrong]:
-    """No fault: what the cells say is all there is to see."""
+    """Yield no errors; this is the validator for forms that need no record-level checks."""
     yield from ()
 
 
-def _twice(rows: list[Row], key: str) -> Iterator[Wrong]:
+def _duplicate_errors(rows: list[Row], key: str) -> Iterator[Wrong]:
     seen: dict[object, int] = {}
     for row in rows:
         value = row.values.get(key)
@@ -73,21 +75,21 @@ def _twice(rows: list[Row], key: str) -> Iterator[Wrong]:
 
 
 def registration(_rules: Rules, rows: list[Row]) -> Values:
-    """The registration that a unit's rows make."""
+    """Build the data of a registration event from a unit's rows."""
     aims = [
-        _present({name: row.values.get(name) for name in ("title", "who", "number")})
+        _without_empty({name: row.values.get(name) for name in ("title", "who", "number")})
         for row in rows
         if "title" in row.values
     ]
     goals = [row.values["goal"] for row in rows if "goal" in row.values]
-    women = _shared(rows, "women_percent")
-    return _present(
+    women = _first_value(rows, "women_percent")
+    return _without_empty(
         {"unit": rows[0].values["unit"], "aims": aims, "goals": goals, "women_percent": women}
     )
 
 
 def registration_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """A registration names a title; who and how many stand beside one."""
+    """Yield errors if a registration names no title, or a row gives a recipient or number without a title."""
     if not any("title" in row.values for row in rows):
         yield Wrong(rows[0], "title", SheetCode.VALUE_MISSING, "ít nhất một danh hiệu")
     for row in rows:
@@ -96,29 +98,29 @@ def registration_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
 
 
 def registration_spread(data: u.ParticipationRegistered) -> list[Values]:
-    """The rows of a registration: aims and goals side by side."""
+    """Convert a registration event to rows, with aims and goals in parallel columns."""
     rows: list[Values] = [{} for _ in range(max(len(data.aims), len(data.goals)))]
     for row, aim in zip(rows, data.aims, strict=False):
         row |= {"title": aim.title, "who": aim.who, "number": aim.number}
     for row, goal in zip(rows, data.goals, strict=False):
         row["goal"] = goal
-    return _fill(rows, {"women_percent": data.women_percent}, {"unit": data.unit})
+    return _build_rows(rows, {"women_percent": data.women_percent}, {"unit": data.unit})
 
 
 # Reports.
 
-_FILE: Final = ("file_name", "file_bytes", "file_sha256")
+_FILE_COLUMNS: Final = ("file_name", "file_bytes", "file_sha256")
 
 
 def report(_rules: Rules, rows: list[Row]) -> Values:
-    """The report that rows of one unit and period make; a figure without a value is not reported."""
+    """Build the data of a report event from the rows of one unit and period, omitting figures that have no value."""
     figures = {
         row.values["figure"]: row.values["value"]
         for row in rows
         if {"figure", "value"} <= row.values.keys()
     }
     evidence = [
-        _present(
+        _without_empty(
             {
                 "name": row.values["file_name"],
                 "bytes": row.values["file_bytes"],
@@ -127,54 +129,62 @@ def report(_rules: Rules, rows: list[Row]) -> Values:
             }
         )
         for row in rows
-        if row.values.keys() >= set(_FILE) and row.values["file_sha256"]
+        if row.values.keys() >= set(_FILE_COLUMNS) and row.values["file_sha256"]
     ]
     head = rows[0].values
-    made = {"unit": head["unit"], "kind": head["report"], "summary": _shared(rows, "summary")}
-    return _present({**made, "figures": figures or None, "evidence": evidence or None})
+    fields = {
+        "unit": head["unit"],
+        "kind": head["report"],
+        "summary": _first_value(rows, "summary"),
+    }
+    return _without_empty({**fields, "figures": figures or None, "evidence": evidence or None})
 
 
 def report_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """A figure and a file stand once; a file has name, size and hash."""
-    yield from _twice([row for row in rows if "value" in row.values], "figure")
-    yield from _twice([row for row in rows if row.values.get("file_sha256")], "file_sha256")
+    """Yield errors for duplicate figures or files, a value without a figure, and files that lack a name, size or hash."""
+    yield from _duplicate_errors([row for row in rows if "value" in row.values], "figure")
+    yield from _duplicate_errors(
+        [row for row in rows if row.values.get("file_sha256")], "file_sha256"
+    )
     for row in rows:
         if "value" in row.values and "figure" not in row.values:
             yield Wrong(row, "figure", SheetCode.VALUE_MISSING, "chỉ tiêu")
-        if any(key in row.values for key in (*_FILE, "file_criterion")):
-            for key in _FILE:
-                if key not in row.values and not row.bad & set(_FILE):
+        if any(key in row.values for key in (*_FILE_COLUMNS, "file_criterion")):
+            for key in _FILE_COLUMNS:
+                if key not in row.values and not row.bad & set(_FILE_COLUMNS):
                     yield Wrong(row, key, SheetCode.VALUE_MISSING, "đủ tên tệp, số byte, mã băm")
 
 
 def report_spread(data: u.ReportSubmittedV2) -> list[Values]:
-    """The rows of a report: figures and files side by side."""
+    """Convert a report event to rows, with figures and evidence files in parallel columns."""
     rows: list[Values] = [{} for _ in range(max(len(data.figures), len(data.evidence)))]
     for row, (figure, value) in zip(rows, data.figures.items(), strict=False):
         row |= {"figure": figure, "value": value}
     for row, file in zip(rows, data.evidence, strict=False):
         row |= {"file_name": file.name, "file_bytes": file.bytes, "file_sha256": file.sha256}
         row["file_criterion"] = file.criterion
-    return _fill(rows, {"summary": data.summary}, {"unit": data.unit, "report": data.kind})
+    return _build_rows(rows, {"summary": data.summary}, {"unit": data.unit, "report": data.kind})
 
 
 # Score sheets.
 
 
 def scores(rules: Rules, rows: list[Row]) -> Values:
-    """The score sheet that a unit's rows make."""
+    """Build the data of a score sheet event from a unit's rows."""
     marks = [
-        _present({name: row.values.get(name) for name in ("criterion", "points", "value", "note")})
+        _without_empty(
+            {name: row.values.get(name) for name in ("criterion", "points", "value", "note")}
+        )
         | ({"evidence": row.values["evidence"]} if row.values.get("evidence") else {})
         for row in rows
     ]
-    version = _shared(rows, "rulebook") or rules.rulebook
-    return _present({"unit": rows[0].values["unit"], "rulebook": version, "marks": marks})
+    version = _first_value(rows, "rulebook") or rules.rulebook
+    return _without_empty({"unit": rows[0].values["unit"], "rulebook": version, "marks": marks})
 
 
 def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """Every line of the table once, within its range and steps, with its evidence or explanation."""
-    yield from _twice(rows, "criterion")
+    """Yield errors unless every criterion is scored once, within its range and step, with any required evidence or note."""
+    yield from _duplicate_errors(rows, "criterion")
     lines = {line.code: line for line in rules.criteria}
     for row in rows:
         line, points = lines.get(row.values.get("criterion", "")), row.values.get("points")
@@ -195,7 +205,7 @@ def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
 
 
 def scores_spread(data: u.ScoreSheetSubmittedV2) -> list[Values]:
-    """The rows of a score sheet."""
+    """Convert a score sheet event to rows, one per criterion."""
     rows = [
         {
             "criterion": mark.criterion,
@@ -206,11 +216,11 @@ def scores_spread(data: u.ScoreSheetSubmittedV2) -> list[Values]:
         }
         for mark in data.marks
     ]
-    return _fill(rows, {}, {"unit": data.unit, "rulebook": data.rulebook})
+    return _build_rows(rows, {}, {"unit": data.unit, "rulebook": data.rulebook})
 
 
 def scores_listed(rules: Rules) -> list[Values]:
-    """A row for every unit and line of the table."""
+    """Return the prefilled rows of a score sheet template, one per unit and criterion."""
     return [
         {"unit": unit.code, "criterion": line.code, "rulebook": rules.rulebook}
         for unit in rules.units
@@ -222,9 +232,9 @@ def scores_listed(rules: Rules) -> list[Values]:
 
 
 def targets(_rules: Rules, rows: list[Row]) -> Values:
-    """The draft of a pledge that its rows make."""
+    """Build the data of a pledge draft event from its rows."""
     targets = [
-        _present(
+        _without_empty(
             {
                 name: row.values.get(name)
                 for name in ("target", "name_vi", "measure", "value", "sense", "years", "of")
@@ -232,55 +242,55 @@ def targets(_rules: Rules, rows: list[Row]) -> Values:
         )
         for row in rows
     ]
-    head = {name: _shared(rows, name) for name in ("version", "theme", "text", "until")}
-    return _present({**head, "targets": targets})
+    head = {name: _first_value(rows, name) for name in ("version", "theme", "text", "until")}
+    return _without_empty({**head, "targets": targets})
 
 
 def targets_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """A target stands once; theme and text stand somewhere."""
-    yield from _twice(rows, "target")
+    """Yield errors if a pledge draft lists a target twice or lacks its theme or text."""
+    yield from _duplicate_errors(rows, "target")
     for key in ("theme", "text"):
-        if _shared(rows, key) is None:
+        if _first_value(rows, key) is None:
             yield Wrong(rows[0], key, SheetCode.VALUE_MISSING, "ghi ở dòng đầu")
 
 
 def targets_spread(data: p.PledgeDraftedV2) -> list[Values]:
-    """The rows of a draft."""
+    """Convert a pledge draft event to rows, one per target."""
     rows = [
         {
-            "target": one.target,
-            "name_vi": one.name_vi,
-            "measure": one.measure,
-            "value": one.value,
-            "sense": one.sense,
-            "years": one.years if data.until is not None else None,
-            "of": one.of,
+            "target": target.target,
+            "name_vi": target.name_vi,
+            "measure": target.measure,
+            "value": target.value,
+            "sense": target.sense,
+            "years": target.years if data.until is not None else None,
+            "of": target.of,
         }
-        for one in data.targets
+        for target in data.targets
     ]
     head = {"theme": data.theme, "text": data.text, "until": data.until}
-    return _fill(rows, head, {"version": data.version})
+    return _build_rows(rows, head, {"version": data.version})
 
 
 def targets_listed(rules: Rules) -> list[Values]:
-    """The targets of the draft before, as a start."""
+    """Return the prefilled rows of a pledge draft template: the targets of the previous draft."""
     return [
         {
             "version": rules.draft + 1,
-            "target": one.code,
-            "name_vi": one.name,
-            "measure": one.measure,
-            "value": one.value,
-            "sense": one.sense,
-            "of": one.of,
+            "target": target.code,
+            "name_vi": target.name,
+            "measure": target.measure,
+            "value": target.value,
+            "sense": target.sense,
+            "of": target.of,
         }
-        for one in rules.targets
+        for target in rules.targets
     ]
 
 
 def result(_rules: Rules, rows: list[Row]) -> Values:
-    """The result that a row says."""
-    return _present(
+    """Build the data of a target result event from its row."""
+    return _without_empty(
         {
             name: rows[0].values.get(name)
             for name in ("unit", "target", "value", "as_of", "note", "evidence")
@@ -289,7 +299,7 @@ def result(_rules: Rules, rows: list[Row]) -> Values:
 
 
 def result_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """A result is of the year: ``2020`` typed over a date is a day of 1905 to Excel."""
+    """Yield an error if a result's date is outside the cycle's year and the next; Excel reads ``2020`` as a date in 1905."""
     year, day = int(rules.subject.rpartition("/")[2]), rows[0].values.get("as_of")
     if day is not None and not year <= day.year <= year + 1:
         yield Wrong(
@@ -298,13 +308,13 @@ def result_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
 
 
 def result_spread(data: p.TargetResultReportedV2) -> list[Values]:
-    """The row of a result."""
-    made = {"unit": data.unit, "target": data.target, "value": data.value, "as_of": data.as_of}
-    return [_present({**made, "note": data.note, "evidence": data.evidence})]
+    """Convert a target result event to its single row."""
+    fields = {"unit": data.unit, "target": data.target, "value": data.value, "as_of": data.as_of}
+    return [_without_empty({**fields, "note": data.note, "evidence": data.evidence})]
 
 
 def results_listed(rules: Rules) -> list[Values]:
-    """A row for every unit and target."""
+    """Return the prefilled rows of a results template, one per unit and target that applies to it."""
     return [
         {"unit": unit.code, "target": target.code}
         for unit in rules.units

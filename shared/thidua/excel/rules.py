@@ -1,4 +1,4 @@
-"""The year's rules that a workbook is made from and checked with, gathered from events and carried in its hidden sheet."""
+"""The rules of a cycle that are used to generate and validate a workbook, collected from events and stored in it."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ MAX_EVENTS_FILE: Final = 64_000_000
 
 
 class EventsFileError(RejectError):
-    """A file of events cannot be read; says the line."""
+    """The error raised if an events file cannot be read; the message gives the line number."""
 
     remedy = (
         'Cần JSON {"type", "subject", "data"}, JWS, hoặc mỗi dòng một sự kiện (JSONL). '
@@ -43,7 +43,7 @@ class EventsFileError(RejectError):
 
 
 class RulesMissingError(RejectError):
-    """No rules of the asked cycle are among the events."""
+    """The error raised if the given events do not include the rules of the requested cycle."""
 
     remedy = (
         "Đưa vào tệp có rulebook-adopted, regulation-issued, pledge-drafted, unit-registered của năm. "
@@ -51,11 +51,11 @@ class RulesMissingError(RejectError):
     )
 
     def __init__(self, what: str) -> None:
-        super().__init__(f"Trong tệp sự kiện chưa có {what} / the events hold no {what}")
+        super().__init__(f"Trong tệp sự kiện chưa có {what} / the events contain no {what}")
 
 
 class Named(Value):
-    """A code and what it is called on the form; ``full`` is a unit's name in documents."""
+    """A code and its display name on a form; ``full`` is a unit's official name."""
 
     code: str
     name: str
@@ -63,7 +63,7 @@ class Named(Value):
 
 
 class Line(Value):
-    """A line of the scoring table."""
+    """One criterion of the scoring table."""
 
     code: str
     name: str
@@ -72,7 +72,7 @@ class Line(Value):
 
 
 class Goal(Value):
-    """A target of the pledge; ``of`` names the units that answer for it, none of them all."""
+    """A target of the pledge; ``of`` lists the units responsible for it, and is empty if all are."""
 
     code: str
     name: str
@@ -82,12 +82,16 @@ class Goal(Value):
     of: tuple[str, ...] = ()
 
     def concerns(self, unit: str) -> bool:
-        """Whether a unit answers for it."""
+        """Return whether *unit* is responsible for this target."""
         return not self.of or unit in self.of
 
 
 class Rules(Value):
-    """What the form of one cycle is made from; it travels in the workbook, the services judge by the log alone."""
+    """
+    The rules from which one cycle's form is generated.
+
+    They are stored in the workbook's hidden sheet, but the services decide on events using only the log.
+    """
 
     format: Literal[1] = FORMAT
     kind: Kind
@@ -102,14 +106,14 @@ class Rules(Value):
 
 
 class Told(Value):
-    """An event without its signature: what it says of what."""
+    """An unsigned event: its type, subject and data."""
 
     type: str
     subject: str
     data: dict[str, Any]
 
     def parsed(self) -> EventData | None:
-        """Its typed data; ``None`` when the type is unknown or the data does not fit it."""
+        """Return the event's typed data, or ``None`` if the type is unknown or the data fails validation."""
         contract = CONTRACTS.get(self.type)
         try:
             payload = {"data": self.data}
@@ -122,16 +126,17 @@ class Told(Value):
 
 def read_events(path: Path) -> list[Told]:
     """
-    The events in a file: one JSON object or array, JWS, log entries, or one of these per line.
+    Read the events in a file: a JSON object or array, JWS tokens, log entries, or one of these per line.
 
-    Refused log entries and lines of other kinds (a scenario's set-up) tell nothing. Raises EventsFileError.
+    Refused log entries and other kinds of line (such as a scenario's setup) are skipped. Raises
+    ``EventsFileError``.
     """
     try:
         with path.open("rb") as file:
             raw = file.read(MAX_EVENTS_FILE + 1)
-        # PowerShell writes UTF-16, Notepad a mark before UTF-8.
-        wide = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
-        text = raw.decode("utf-16" if wide else "utf-8-sig")
+        # PowerShell writes UTF-16, and Notepad writes UTF-8 with a byte order mark.
+        is_utf16 = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+        text = raw.decode("utf-16" if is_utf16 else "utf-8-sig")
     except OSError as error:
         raise EventsFileError(path, 0, error.strerror or str(error)) from None
     except UnicodeDecodeError as error:
@@ -142,55 +147,57 @@ def read_events(path: Path) -> list[Told]:
 
 
 def parse_events(text: str, name: object = "-") -> list[Told]:
-    """The events in *text*, as `read_events` reads them."""
+    """Parse the events in *text*, in any format that :func:`read_events` accepts."""
     try:
-        whole = json.loads(text)
+        document = json.loads(text)
     except (ValueError, RecursionError):
         lines = enumerate(text.split("\n"), 1)
-        told = [_of_line(line.strip(), number, name) for number, line in lines if line.strip()]
+        events = [
+            _event_from_line(line.strip(), number, name) for number, line in lines if line.strip()
+        ]
     else:
-        given = whole if isinstance(whole, list) else [whole]
-        told = [_of_value(value, number, name) for number, value in enumerate(given, 1)]
-    return [one for one in told if one is not None]
+        values = document if isinstance(document, list) else [document]
+        events = [_event_from_json(value, number, name) for number, value in enumerate(values, 1)]
+    return [event for event in events if event is not None]
 
 
-def _of_line(line: str, number: int, name: object) -> Told | None:
+def _event_from_line(line: str, number: int, name: object) -> Told | None:
     if not line.startswith("{"):
-        return _of_jws(line, number, name)
+        return _event_from_jws(line, number, name)
     try:
-        return _of_value(json.loads(line), number, name)
+        return _event_from_json(json.loads(line), number, name)
     except (ValueError, RecursionError) as error:
         raise EventsFileError(name, number, str(error)) from None
 
 
-def _of_value(value: object, number: int, name: object) -> Told | None:
+def _event_from_json(value: object, number: int, name: object) -> Told | None:
     if isinstance(value, str):
-        return _of_jws(value, number, name)
+        return _event_from_jws(value, number, name)
     if not isinstance(value, dict):
         raise EventsFileError(name, number, "cần một đối tượng / an object is expected")
     if "jws" in value or "said" in value:
         recorded = isinstance(value.get("jws"), str) and "refused" not in value
-        return _of_jws(value["jws"], number, name) if recorded else None
+        return _event_from_jws(value["jws"], number, name) if recorded else None
     if "entry_hash" in value and isinstance(value.get("event"), dict):
         # A line of `thidua export`.
         recorded = value.get("outcome") == "recorded"
-        return _told(value["event"], number, name) if recorded else None
+        return _event_from_dict(value["event"], number, name) if recorded else None
     if value.get("expect") is not None or not {"type", "subject", "data"} <= value.keys():
         return None
-    return _told(value, number, name)
+    return _event_from_dict(value, number, name)
 
 
-def _of_jws(token: str, number: int, name: object) -> Told:
+def _event_from_jws(token: str, number: int, name: object) -> Told:
     try:
         payload = json.loads(parse_jws(token).payload)
     except (ThiduaError, ValueError, RecursionError) as error:
         raise EventsFileError(name, number, str(error)) from None
     if not isinstance(payload, dict):
         raise EventsFileError(name, number, "JWS")
-    return _told(payload, number, name)
+    return _event_from_dict(payload, number, name)
 
 
-def _told(value: dict[str, Any], number: int, name: object) -> Told:
+def _event_from_dict(value: dict[str, Any], number: int, name: object) -> Told:
     try:
         return Told(type=value["type"], subject=value["subject"], data=value["data"])
     except (KeyError, ValidationError):
@@ -199,21 +206,23 @@ def _told(value: dict[str, Any], number: int, name: object) -> Told:
 
 def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rules:
     """
-    The rules of *cycle* for a form; without it, of the only cycle that has a rulebook or a pledge.
+    Collect a form's rules for *cycle* from *events*; by default, for the only cycle that has a rulebook or pledge.
 
-    Raises RulesMissingError when what the form is made from is not among the events.
+    Raises ``RulesMissingError`` if an event that the form needs is missing.
     """
     events = tuple(events)
     subject = cycle or _only_cycle(events)
     if not CYCLE_SUBJECT.fullmatch(subject):
         raise RulesMissingError(f"năm thi đua “{quoted(subject)}”, dạng BVHTTDL/BGPB/2020")
     authority, _, year = subject.split("/")
-    said = [(told.subject, data) for told in events if (data := told.parsed()) is not None]
-    of_cycle = [data for where, data in said if where == subject]
+    parsed_events = [
+        (event.subject, data) for event in events if (data := event.parsed()) is not None
+    ]
+    of_cycle = [data for where, data in parsed_events if where == subject]
     rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV2)]
     regulations = [
         data
-        for where, data in said
+        for where, data in parsed_events
         if isinstance(data, u.RegulationIssuedV2) and where == authority and data.year == int(year)
     ]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
@@ -225,7 +234,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         regulation=regulations[-1] if regulations else None,
         pledge=drafts[-1] if drafts else None,
         revised=revised,
-        units=_units(said, subject),
+        units=_member_units(parsed_events, subject),
     )
 
 
@@ -239,7 +248,7 @@ def rules_of(
     revised: dict[str, Decimal],
     units: tuple[Named, ...],
 ) -> Rules:
-    """The rules of a form from the events that make them; raises RulesMissingError."""
+    """Build a form's rules from the rulebook, regulation and pledge; raise ``RulesMissingError`` if one it needs is absent."""
     if kind == "tu-cham" and rulebook is None:
         raise RulesMissingError("quy chế và bảng điểm / rulebook-adopted")
     if kind == "dang-ky" and regulation is None:
@@ -275,20 +284,22 @@ def rules_of(
 
 
 def _only_cycle(events: tuple[Told, ...]) -> str:
-    making = wire_names(u.RulebookAdoptedV2, p.PledgeDraftedV2)
-    found = sorted({told.subject for told in events if told.type in making})
-    if len(found) != 1 or found[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
-        which = f"--cycle ({', '.join(found)})" if found else "rulebook-adopted, pledge-drafted"
+    rule_types = wire_names(u.RulebookAdoptedV2, p.PledgeDraftedV2)
+    subjects = sorted({event.subject for event in events if event.type in rule_types})
+    if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
+        which = (
+            f"--cycle ({', '.join(subjects)})" if subjects else "rulebook-adopted, pledge-drafted"
+        )
         raise RulesMissingError(which)
-    return found[0]
+    return subjects[0]
 
 
-def _units(said: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]:
-    """The members of the cluster in the year, by the name they bear last."""
+def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]:
+    """Return the units that are members of the cluster in the cycle's year, with their latest names."""
     _, cluster, year = subject.split("/")
     names: dict[str, tuple[str, str]] = {}
     members: dict[str, None] = {}
-    for _, data in said:
+    for _, data in events:
         if isinstance(data, (u.UnitRegisteredV2, u.UnitRenamedV2)):
             names[data.unit] = data.short_vi, data.name_vi
         elif isinstance(data, u.MembershipStarted):
@@ -300,5 +311,5 @@ def _units(said: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]
             and data.last_day.year < int(year)
         ):
             members.pop(data.unit, None)
-    called = ((code, *names.get(code, (code, ""))) for code in members)
-    return tuple(Named(code=code, name=name, full=full) for code, name, full in called)
+    named_units = ((code, *names.get(code, (code, ""))) for code in members)
+    return tuple(Named(code=code, name=name, full=full) for code, name, full in named_units)

@@ -1,8 +1,9 @@
 """
-One pass over the XML of a workbook's parts: what is counted before a library builds cells from it.
+A streaming scan of a workbook's XML parts that enforces size limits before a library builds cells from them.
 
-Libraries lay a sheet out as far as its last cell and copy shared text into every cell that names it, so a
-small file can ask for much memory; here the last cell, the cells, their text and merged areas are bounded.
+Libraries allocate a sheet up to its last cell and copy a shared string into every cell that refers to it, so
+a small file can consume a lot of memory. The scan limits the last cell's position, the number of cells, their
+text and the merged areas.
 """
 
 from __future__ import annotations
@@ -21,20 +22,20 @@ MAX_ROWS: Final = 5_000
 MAX_COLUMNS: Final = 200
 MAX_CELLS: Final = 100_000
 MAX_ELEMENTS: Final = 300_000
-"""Cells and rows of a sheet with the empty ones that carry a format."""
+"""The maximum number of cells and rows in a sheet, including empty ones that only have a format."""
 SHEET: Final = 1_000
-"""As many elements as take the memory of an empty sheet."""
+"""The number of elements that use as much memory as an empty sheet."""
 MAX_TEXT: Final = 8_000_000
-"""Characters in all cells together: a text shared by many cells counts for each."""
+"""The maximum number of characters in all cells; a shared string counts once for each cell that uses it."""
 MAX_STRINGS: Final = 100_000
-_PLACE: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
-_AREA: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})(?::([A-Z]{1,3})([0-9]{1,7}))?")
+_CELL_REFERENCE: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
+_RANGE_REFERENCE: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})(?::([A-Z]{1,3})([0-9]{1,7}))?")
 _INDEX: Final = re.compile(r"\s*([0-9]{1,7})\s*")
 
 
 @dataclass(frozen=True, slots=True)
 class Area:
-    """A rectangle of cells, from its first row and column to its last, counted from 1."""
+    """A rectangular range of cells, with inclusive 1-based bounds."""
 
     top: int
     left: int
@@ -44,7 +45,7 @@ class Area:
 
 @dataclass(slots=True)
 class Bounds:
-    """What was counted of a sheet or of a whole file; every method raises WorkbookError for more than a form needs."""
+    """Running totals for a sheet or a file; each method raises ``WorkbookError`` when a size limit is exceeded."""
 
     elements: int = 0
     merged: int = 0
@@ -52,13 +53,13 @@ class Bounds:
     text: int = 0
 
     def element(self, times: int = 1) -> None:
-        """Count rows or cells, were they empty."""
+        """Count *times* rows or cells, including empty ones, towards the element limit."""
         self.elements += times
         if self.elements > MAX_ELEMENTS:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_ELEMENTS} dòng và ô", "")
 
     def merge(self, area: Area) -> None:
-        """Count merged cells."""
+        """Count the cells of a merged area towards the merged cell limit."""
         height, width = area.bottom - area.top + 1, area.right - area.left + 1
         self.merged += height * width
         if self.merged > MAX_CELLS:
@@ -66,7 +67,7 @@ class Bounds:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_CELLS} ô gộp", given)
 
     def fill(self, row: int, column: int, length: int, times: int = 1) -> None:
-        """Count a cell with a text of *length*, or *times* the same, the last of them in *row* and *column*."""
+        """Count *times* cells of *length* characters each towards the limits; the last is at *row* and *column*."""
         self.cells += times
         if row > MAX_ROWS or column > MAX_COLUMNS or self.cells > MAX_CELLS:
             raise WorkbookError(
@@ -77,7 +78,7 @@ class Bounds:
         self.write(length * times)
 
     def write(self, length: int) -> None:
-        """Count characters."""
+        """Count *length* characters towards the text limit."""
         self.text += length
         if self.text > MAX_TEXT:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_TEXT} ký tự", "nhiều hơn")
@@ -85,22 +86,22 @@ class Bounds:
 
 @dataclass(slots=True)
 class SheetFacts:
-    """What the library for values does not tell of a sheet: hidden rows, merged cells, formulas without a result."""
+    """Sheet metadata that the cell-reading library does not expose: hidden rows, merged cells, formats and formula results."""
 
     hidden: set[int] = field(default_factory=set)
     merged: list[Area] = field(default_factory=list)
     broken: dict[tuple[int, int], str] = field(default_factory=dict)
-    """Cells whose formula has no result (an empty text), or an error for one."""
+    """The cells whose formula has no result (mapped to an empty string) or evaluates to an error (mapped to its text)."""
     formats: dict[tuple[int, int], str] = field(default_factory=dict)
-    """Number formats of the numbers and days that have one."""
+    """The number format of each number or date cell that has one."""
     results: dict[tuple[int, int], tuple[str, str]] = field(default_factory=dict)
-    """The kept results of formulas: their type, as the file names it, and their text."""
+    """The cached result of each formula cell: its type as named in the file, and its text."""
     unclear: dict[tuple[int, int], str] = field(default_factory=dict)
-    """Cells that do not show the number or day they keep, and what they show."""
+    """The cells whose displayed text does not match their stored number or date, with a description of the mismatch."""
 
 
 def parse_xml(part: bytes, parser: expat.XMLParserType | None = None) -> None:
-    """Run *parser* over a part; raises WorkbookError for a document type and for what is no XML."""
+    """Run *parser* over an XML part; raise ``WorkbookError`` if it has a DOCTYPE or is not well-formed."""
     parser = parser or expat.ParserCreate()
 
     def doctype(*_: object) -> None:
@@ -114,12 +115,12 @@ def parse_xml(part: bytes, parser: expat.XMLParserType | None = None) -> None:
 
 
 def elements(part: bytes, name: str) -> list[dict[str, str]]:
-    """The attributes of every element called *name*, in order."""
+    """Return the attributes of every XML element called *name*, in document order."""
     found: list[dict[str, str]] = []
 
     def start(tag: str, attributes: dict[str, str]) -> None:
-        if _local(tag) == name:
-            found.append({_local(key): value for key, value in attributes.items()})
+        if _local_name(tag) == name:
+            found.append({_local_name(key): value for key, value in attributes.items()})
 
     parser = expat.ParserCreate()
     parser.StartElementHandler = start
@@ -128,11 +129,11 @@ def elements(part: bytes, name: str) -> list[dict[str, str]]:
 
 
 def string_lengths(part: bytes) -> list[int]:
-    """How long each shared string of a part is; none when it holds none."""
+    """Return the length of each shared string in an XML part; the list is empty if the part has none."""
     lengths: list[int] = []
 
     def start(name: str, _: dict[str, str]) -> None:
-        if _local(name) == "si":
+        if _local_name(name) == "si":
             lengths.append(0)
             if len(lengths) > MAX_STRINGS:
                 raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_STRINGS} chuỗi", "")
@@ -148,8 +149,8 @@ def string_lengths(part: bytes) -> list[int]:
     return lengths
 
 
-class _Scan:
-    """One pass over a sheet's XML."""
+class _SheetScanner:
+    """The expat handlers and state for a single pass over a sheet's XML."""
 
     def __init__(self, lengths: list[int], formats: Sequence[str]) -> None:
         self.facts = SheetFacts()
@@ -158,66 +159,66 @@ class _Scan:
         self._row = self._column = 0
         self._bounds = Bounds()
         self._kind = ""
-        self._inside = ""
+        self._value_element = ""
         self._value: list[str] = []
         self._formula = False
 
     def start(self, name: str, attributes: dict[str, str]) -> None:
-        match _local(name):
+        match _local_name(name):
             case "row":
                 self._bounds.element()
-                given = _INDEX.fullmatch(attributes.get("r", ""))
-                self._row = int(given[1]) if given else self._row + 1
+                row_number = _INDEX.fullmatch(attributes.get("r", ""))
+                self._row = int(row_number[1]) if row_number else self._row + 1
                 self._column = 0
                 if attributes.get("hidden") in {"1", "true"}:
                     self.facts.hidden.add(self._row)
             case "c":
                 self._bounds.element()
-                self._to(attributes.get("r", ""))
+                self._move_to_cell(attributes.get("r", ""))
                 self._kind, self._value, self._formula = attributes.get("t", ""), [], False
                 style = _INDEX.fullmatch(attributes.get("s", ""))
                 self._style = int(style[1]) if style else 0
             case "v" | "t" as part:
-                self._inside = part
+                self._value_element = part
             case "f":
                 self._formula = True
             case "mergeCell":
-                self._merge(attributes.get("ref", ""))
+                self._record_merged_area(attributes.get("ref", ""))
             case _:
                 pass
 
-    def _merge(self, given: str) -> None:
-        place = _AREA.fullmatch(given)
+    def _record_merged_area(self, reference: str) -> None:
+        place = _RANGE_REFERENCE.fullmatch(reference)
         if place is None:
-            raise WorkbookError(SheetCode.FILE_DAMAGED, "A1:B2", given)
+            raise WorkbookError(SheetCode.FILE_DAMAGED, "A1:B2", reference)
         left, top, right, bottom = place.groups()
         area = Area(int(top), column_number(left), int(bottom or top), column_number(right or left))
         self._bounds.merge(area)
         self.facts.merged.append(area)
 
-    def _to(self, given: str) -> None:
-        place = _PLACE.fullmatch(given)
+    def _move_to_cell(self, reference: str) -> None:
+        place = _CELL_REFERENCE.fullmatch(reference)
         if place is not None:
             self._column, self._row = column_number(place[1]), int(place[2])
-        elif given:
-            raise WorkbookError(SheetCode.FILE_DAMAGED, "A1 … XFD1048576", given)
+        elif reference:
+            raise WorkbookError(SheetCode.FILE_DAMAGED, "A1 … XFD1048576", reference)
         else:
             self._column += 1
 
     def text(self, data: str) -> None:
-        if self._inside:
+        if self._value_element:
             self._value.append(data)
 
     def end(self, name: str) -> None:
-        match _local(name):
+        match _local_name(name):
             case "v" | "t":
-                self._inside = ""
+                self._value_element = ""
             case "c":
-                self._cell("".join(self._value))
+                self._record_cell("".join(self._value))
             case _:
                 pass
 
-    def _cell(self, value: str) -> None:
+    def _record_cell(self, value: str) -> None:
         if not value:
             if self._formula and self._kind != "str":
                 self.facts.broken[self._row, self._column] = ""
@@ -237,8 +238,8 @@ class _Scan:
 
 
 def sheet_facts(part: bytes, lengths: list[int], formats: Sequence[str] = ()) -> SheetFacts:
-    """The facts of a sheet, with the number *formats* of its styles; raises WorkbookError beyond its bounds."""
-    scan = _Scan(lengths, formats)
+    """Scan a sheet's XML for its metadata, given its styles' number *formats*; raise ``WorkbookError`` if it is too large."""
+    scan = _SheetScanner(lengths, formats)
     parser = expat.ParserCreate()
     parser.buffer_text = True
     parser.StartElementHandler = scan.start
@@ -248,12 +249,12 @@ def sheet_facts(part: bytes, lengths: list[int], formats: Sequence[str] = ()) ->
     return scan.facts
 
 
-def _local(name: str) -> str:
+def _local_name(name: str) -> str:
     return name.rpartition(":")[2]
 
 
 def column_number(letters: str) -> int:
-    """The number of a column from 1: ``A`` → 1, ``AA`` → 27."""
+    """Convert column letters to a 1-based column number: ``A`` → 1, ``AA`` → 27."""
     number = 0
     for letter in letters:
         number = number * 26 + ord(letter) - ord("A") + 1
@@ -261,7 +262,7 @@ def column_number(letters: str) -> int:
 
 
 def column_letters(number: int) -> str:
-    """The letters of a column counted from 1: 27 → ``AA``."""
+    """Convert a 1-based column number to column letters: 27 → ``AA``."""
     letters = ""
     while number:
         number, rest = divmod(number - 1, 26)

@@ -1,4 +1,4 @@
-"""What was read, said back in words before anybody signs it: ``82,5 %``, ``ngày 5 tháng 12 năm 2020``."""
+"""Display of parsed cell values for the user to confirm before signing: ``82,5 %``, ``ngày 5 tháng 12 năm 2020``."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ if TYPE_CHECKING:
 
 
 def row_in_words(form: Form, rules: Rules, row: Row) -> tuple[tuple[str, str], ...]:
-    """The headings of a row's cells and what each was understood to say."""
+    """Return the heading and the formatted, parsed value of each visible, non-empty cell in a row."""
     return tuple(
-        (column.heading, _words(column, rules, row, row.values[column.key]))
+        (column.heading, _format_value(column, rules, row, row.values[column.key]))
         for column in form.columns
         if not column.hidden and row.values.get(column.key, ()) != ()
     )
 
 
-def _words(column: Column, rules: Rules, row: Row, value: Any) -> str:
+def _format_value(column: Column, rules: Rules, row: Row, value: Any) -> str:
     match value:
         case Decimal():
             measure = column.measure(rules, row.values) if column.measure else None

@@ -1,4 +1,4 @@
-"""Names as offices write them, made comparable: any case, either place of a tone, full name or abbreviation."""
+"""Normalisation of Vietnamese names for comparison, ignoring case, tone mark placement and common abbreviations."""
 
 from __future__ import annotations
 
@@ -8,32 +8,41 @@ from typing import Final
 
 _TONES: Final = "\u0300\u0301\u0303\u0309\u0323"
 _WORD: Final = re.compile(r"[^\W_]+")
-_CULTURE: Final = {"vh": "văn hóa", "tt": "thể thao", "dl": "du lịch", "gđ": "gia đình"}
+_SECTOR_ABBREVIATIONS: Final = {
+    "vh": "văn hóa",
+    "tt": "thể thao",
+    "dl": "du lịch",
+    "gđ": "gia đình",
+}
 _DEPARTMENT: Final = re.compile(r"(s?)((?:vh|tt|dl|gđ)+)")
-_LEFT_OUT: Final = frozenset({"và", "tỉnh", "thành", "phố", "tp"})
-"""What a unit's full name has between its parts, and its short one has not."""
+_IGNORED_WORDS: Final = frozenset({"và", "tỉnh", "thành", "phố", "tp"})
+"""Words that appear in a unit's full name but not in its short name."""
 
 
 def comparable(text: str) -> str:
-    """*text* so that two ways to write one name are equal: ``Văn  hoá`` and ``VĂN HÓA``."""
+    """Normalise *text* so that different spellings of a name are equal, such as ``Văn  hoá`` and ``VĂN HÓA``."""
     words = _WORD.findall(unicodedata.normalize("NFC", text).casefold())
-    return " ".join(map(_tone_last, words))
+    return " ".join(map(_move_tone_to_end, words))
 
 
 def comparable_unit(text: str) -> str:
-    """The same for a unit: ``Sở VHTTDL Lào Cai`` and ``Sở Văn hóa, Thể thao và Du lịch tỉnh Lào Cai``."""
+    """
+    Normalise a unit's name for comparison, expanding its abbreviations.
+
+    ``Sở VHTTDL Lào Cai`` and ``Sở Văn hóa, Thể thao và Du lịch tỉnh Lào Cai`` give the same result.
+    """
     words = []
     for word in _WORD.findall(unicodedata.normalize("NFC", text).casefold()):
         short = _DEPARTMENT.fullmatch(word)
         if short:
             parts = re.findall("vh|tt|dl|gđ", short[2])
-            words += ["sở"] * bool(short[1]) + [_CULTURE[part] for part in parts]
-        elif word not in _LEFT_OUT:
+            words += ["sở"] * bool(short[1]) + [_SECTOR_ABBREVIATIONS[part] for part in parts]
+        elif word not in _IGNORED_WORDS:
             words.append(word)
     return comparable(" ".join(words))
 
 
-def _tone_last(word: str) -> str:
-    """A syllable with its tone behind it, as ``hoá`` and ``hóa`` are one."""
+def _move_tone_to_end(word: str) -> str:
+    """Move a syllable's tone mark to the end, so that ``hoá`` and ``hóa`` compare equal."""
     marks = unicodedata.normalize("NFD", word)
     return "".join(sorted(marks, key=lambda mark: mark in _TONES))

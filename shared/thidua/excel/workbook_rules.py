@@ -1,4 +1,4 @@
-"""Which rules a file is read with: those in its hidden sheet, or those of the form and year that it names."""
+"""Selection of the rules for reading a workbook: those in its hidden sheet, or those of the form and cycle in its title."""
 
 from __future__ import annotations
 
@@ -17,57 +17,61 @@ if TYPE_CHECKING:
     from thidua.excel.book import Book
 
 RulesOf: TypeAlias = Callable[[Kind, str | None], Rules | None]
-"""Finds the rules of a form, and of the year that it names, if it names one."""
-_TITLE_WITHIN: Final = 10
-"""Rows from the top in which a form's title is looked for."""
+"""A function that looks up the rules for a kind of form and, if the file names one, a cycle."""
+_MAX_TITLE_ROW: Final = 10
+"""The number of rows from the top that are searched for a form's title."""
 
 
 def check_year(book: Book, rules: Rules) -> None:
-    """Raise WorkbookError for the template of another year or of another form."""
+    """Raise ``WorkbookError`` if the workbook is the template of a different cycle or form."""
     try:
-        own = _rules_in(book)
-        named = None if own is None else (own.kind, own.subject)
+        embedded = _embedded_rules(book)
+        named = None if embedded is None else (embedded.kind, embedded.subject)
     except WorkbookError:
         return
-    named = named or _title_of(book)
+    named = named or _parse_title(book)
     if named not in {None, (rules.kind, rules.subject)}:
         wanted = title_in(FORMS[rules.kind], rules.subject)
         raise WorkbookError(SheetCode.TEMPLATE_OTHER, wanted, title_in(FORMS[named[0]], named[1]))
 
 
-def _title_of(book: Book) -> tuple[Kind, str] | None:
-    """The form and the year that a sheet names above its headings."""
+def _parse_title(book: Book) -> tuple[Kind, str] | None:
+    """Return the form kind and cycle named in a sheet's title line, or ``None`` if there is none."""
     for sheet in book.sheets:
-        for said in (str(raw) for row in sheet.cells[:_TITLE_WITHIN] for raw in row):
+        for text in (str(raw) for row in sheet.cells[:_MAX_TITLE_ROW] for raw in row):
             for form in FORMS.values():
-                subject = said.removeprefix(title_in(form, ""))
-                if subject != said and CYCLE_SUBJECT.fullmatch(subject):
+                subject = text.removeprefix(title_in(form, ""))
+                if subject != text and CYCLE_SUBJECT.fullmatch(subject):
                     return form.kind, subject
     return None
 
 
 def rules_of_book(book: Book, known: RulesOf | None) -> Rules:
-    """The rules in a workbook, else those of the form that it looks like; raises WorkbookError where nobody knows them."""
-    own = _rules_in(book)
-    if own is not None:
-        return own
-    kind, subject = _title_of(book) or (None, None)
-    like = [
+    """Return the rules stored in a workbook, or else those of the form it matches; raise ``WorkbookError`` if unknown."""
+    embedded = _embedded_rules(book)
+    if embedded is not None:
+        return embedded
+    kind, subject = _parse_title(book) or (None, None)
+    matching_kinds = [
         form.kind
         for form in FORMS.values()
         if kind in {None, form.kind} and any(headings_of(form, sheet) for sheet in book.sheets)
     ]
-    found = known(like[0], subject) if known is not None and len(like) == 1 else None
-    if found is None:
+    rules = (
+        known(matching_kinds[0], subject)
+        if known is not None and len(matching_kinds) == 1
+        else None
+    )
+    if rules is None:
         code = SheetCode.RULES_UNKNOWN if book.is_text else SheetCode.TEMPLATE_UNKNOWN
         raise WorkbookError(code, f"trang ẩn {RULES_SHEET}")
-    check_year(book, found)
-    return found
+    check_year(book, rules)
+    return rules
 
 
-def _rules_in(book: Book) -> Rules | None:
-    """The rules in the hidden sheet, ``None`` without one; raises WorkbookError for one that is no longer ours."""
-    sheet = next((one for one in book.sheets if one.name == RULES_SHEET), None)
+def _embedded_rules(book: Book) -> Rules | None:
+    """Return the rules in the hidden sheet, or ``None`` if it is absent; raise ``WorkbookError`` if it is corrupted."""
+    sheet = next((candidate for candidate in book.sheets if candidate.name == RULES_SHEET), None)
     if sheet is None:
         return None
     column = [str(row[0]) for row in sheet.cells if row]

@@ -1,4 +1,4 @@
-"""The largest form that is taken, filled in every row, for a program that reads it in a process of its own."""
+"""The largest accepted form, with every row filled in, for measuring its import in a separate process."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def peak():
 
 
 def told(program: str) -> list[float]:
-    """What a process of its own prints, with what the readers in Rust and openpyxl take beside it."""
+    """Run *program* on the form in a separate process, where the readers' memory can be measured, and return its output."""
     done = subprocess.run(
         [sys.executable, "-c", FORM + program], capture_output=True, text=True, check=False
     )
@@ -45,7 +45,7 @@ def told(program: str) -> list[float]:
 
 
 def read_largest() -> tuple[float, float, float]:
-    """How many events it makes, and the CPU seconds and the peak memory in MB that reading it takes."""
+    """Return the number of events in the form, and the CPU seconds and peak memory in MB needed to read it."""
     events, seconds, megabytes = told("""
 raw = filled(rules, lines)
 began = time.process_time()

@@ -1,8 +1,9 @@
 """
-Two forms with results whose cells show something else than they keep; ``saved/`` has them in every form of a file.
+Two result forms whose cells display something other than their stored values; ``saved/`` has them in every format.
 
-LibreOffice 7.4 made ``nhu-hien.*`` and ``hoi-lai.*`` of what this module writes: ``python -m tests.shared.excel.showing_forms FOLDER``,
-then ``soffice --convert-to`` there for .xlsx, and from that for .xls, .ods and .csv.
+LibreOffice 7.4 produced ``nhu-hien.*`` and ``hoi-lai.*`` from this module's output: run ``python -m
+tests.shared.excel.showing_forms FOLDER``, then ``soffice --convert-to`` there for .xlsx, and from that for
+.xls, .ods and .csv.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ DAY = datetime(2020, 11, 21)  # noqa: DTZ001 - a cell has no zone
 
 
 def dressed(rows: list[tuple[Any, str, Any, str, Any, str]], *more: Any) -> bytes:
-    """Results, days and notes, each with the number format of its cell."""
+    """Return a result form with the given results, dates and notes, each with its cell's number format."""
 
     def dress(book: Any) -> None:
         sheet = sheet_of(book, "ket-qua")
@@ -39,7 +40,7 @@ def dressed(rows: list[tuple[Any, str, Any, str, Any, str]], *more: Any) -> byte
 
 
 def as_shown() -> bytes:
-    """Percentages, a rounded result, thousands, leading zeros and days: all clear to whoever looks."""
+    """Return a form with unambiguous formatting: percentages, rounding, thousands separators, leading zeros and dates."""
     return dressed(
         [
             (0.825, "0.0%", DAY, "dd/mm/yyyy", 203820000, "0000000000"),
@@ -51,7 +52,7 @@ def as_shown() -> bytes:
 
 
 def to_be_asked() -> bytes:
-    """A result that its cell hides, a formula's error, a hidden row, merged cells."""
+    """Return a form with a result that its format hides, a formula error, a hidden row and merged cells."""
 
     def hide(sheet: Any) -> None:
         sheet.row_dimensions[FIRST + 2].hidden = True

@@ -1,8 +1,9 @@
 """
-The five forms as two programs save them, in the ways that people, Windows and spreadsheets save and type them again.
+Variants of the five forms, as saved by two programs and then re-saved or retyped by users, Windows and spreadsheets.
 
-``saved/`` holds what LibreOffice 7.4 made of the forms that XlsxWriter writes here, as .xlsx, .xls, .ods and .csv. ``variants.md`` has the result of every
-variant; ``python -m tests.shared.excel.variants`` writes it anew.
+``saved/`` has LibreOffice 7.4's .xlsx, .xls, .ods and .csv conversions of the forms that XlsxWriter writes
+here. ``variants.md`` lists the result of every variant; ``python -m tests.shared.excel.variants`` regenerates
+it.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ HASHES: Final = ("ab" * 32, "cd" * 32)
 FIRST: Final = "as it was saved"
 
 Typed = Callable[[Column, Any], Any]
-"""What somebody types instead of a cell's value; the same value where they leave it."""
+"""A function that returns what a user types over a cell's value, or the same value to leave it unchanged."""
 
 
 def _units(kind: Kind) -> tuple[str, ...]:
@@ -48,7 +49,7 @@ def _units(kind: Kind) -> tuple[str, ...]:
 
 @cache
 def by_xlsxwriter(kind: Kind) -> bytes:
-    """A form of Lào Cai, filled in: events of 2020, and figures of every sort where those have none."""
+    """Return Lào Cai's form, filled with the events of 2020, or with sample figures where there are none."""
     rules = rules_2020(kind, *_units(kind))
     values = ("82.5", "31.25", "-28.5", "1234567")
     lines = [
@@ -69,7 +70,7 @@ def by_xlsxwriter(kind: Kind) -> bytes:
 
 @cache
 def by_libreoffice(kind: Kind) -> bytes:
-    """The same, opened and saved by LibreOffice."""
+    """Return the form from :func:`by_xlsxwriter` as LibreOffice saved it."""
     return (HERE / "saved" / f"{kind}.xlsx").read_bytes()
 
 
@@ -77,7 +78,7 @@ SAVED: Final = {"XlsxWriter": by_xlsxwriter, "LibreOffice": by_libreoffice}
 
 
 def parts(raw: bytes, change: Callable[[str, bytes], bytes]) -> bytes:
-    """The file with its parts changed."""
+    """Return a copy of a zipped workbook with *change* applied to each part."""
     target = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(raw)) as old, zipfile.ZipFile(target, "w", 8) as new:
         for name in old.namelist():
@@ -86,7 +87,7 @@ def parts(raw: bytes, change: Callable[[str, bytes], bytes]) -> bytes:
 
 
 def in_encoding(name: str, mark: bytes = b"") -> Callable[[Kind, bytes], bytes]:
-    """Every part of XML in another encoding, which it names itself."""
+    """Return a variant that re-encodes every XML part and declares the new encoding."""
 
     def encoded(_: str, part: bytes) -> bytes:
         text = re.sub(r' encoding="[^"]*"', f' encoding="{name}"', part.decode(), count=1)
@@ -96,7 +97,7 @@ def in_encoding(name: str, mark: bytes = b"") -> Callable[[Kind, bytes], bytes]:
 
 
 def typed(change: Typed) -> Callable[[Kind, bytes], bytes]:
-    """The form with other values typed into its cells; where a name changes, so does the code that a formula finds."""
+    """Return a variant that types new values into cells; if a name changes, so does the code that its formula looks up."""
 
     def edit(kind: Kind, raw: bytes) -> bytes:
         sheet = open_book(raw).sheets[0]
@@ -130,7 +131,7 @@ def _put(part: bytes, new: dict[str, Any]) -> bytes:
 
 
 def lower_by(rows: int, first: int) -> Callable[[Kind, bytes], bytes]:
-    """Empty rows put in above the row *first*."""
+    """Insert empty rows above the row *first*."""
 
     def moved(found: re.Match[str]) -> str:
         row = int(found[2])
@@ -146,18 +147,18 @@ def lower_by(rows: int, first: int) -> Callable[[Kind, bytes], bytes]:
 
 
 def names(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
-    """Names that a list offers, written otherwise."""
+    """Return a variant that respells the names chosen from drop-down lists."""
     return typed(lambda column, old: change(old) if column.choice and old else old)
 
 
 def texts(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
-    """Texts of one's own, written otherwise."""
+    """Return a variant that respells the free-text cells."""
     own = {"note", "summary", "text", "theme", "goal"}
     return typed(lambda column, old: change(old) if column.key in own and old else old)
 
 
 def numbers(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
-    """Numbers typed as text; given as ``82.5``."""
+    """Return a variant that types numbers as text; *change* receives them in the form ``82.5``."""
 
     def write(column: Column, old: Any) -> Any:
         is_typed = isinstance(old, float) and not column.fixed and column.key != "version"
@@ -167,7 +168,7 @@ def numbers(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
 
 
 def days(form: str) -> Callable[[Kind, bytes], bytes]:
-    """Days written in another order, or with other signs."""
+    """Return a variant that writes dates in another order or with other separators."""
 
     def write(column: Column, old: Any) -> Any:
         if column.read is not day or not old:
@@ -179,14 +180,14 @@ def days(form: str) -> Callable[[Kind, bytes], bytes]:
 
 
 def evidence(between: str) -> Callable[[Kind, bytes], bytes]:
-    """Several files with other signs between them."""
+    """Return a variant that uses another separator between evidence files."""
     return typed(
         lambda column, old: old.replace(", ", between) if column.key == "evidence" else old
     )
 
 
 def headings(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
-    """The row of headings, written otherwise."""
+    """Return a variant that respells the heading row."""
 
     def edit(_: Kind, raw: bytes) -> bytes:
         row = open_book(raw).sheets[0].cells[HEADING_ROW - 1]
@@ -197,18 +198,18 @@ def headings(change: Callable[[str], str]) -> Callable[[Kind, bytes], bytes]:
 
 
 def other_tone(text: str) -> str:
-    """The tone on the other vowel, as half of the country writes it."""
+    """Move the tone mark to the other vowel, as in the common alternative spelling."""
     return text.replace("hóa", "hoá").replace("Hòa", "Hoà")
 
 
 def grouped(number: str, thousands: str, point: str) -> str:
-    """A number with signs between its thousands."""
+    """Format a number with the given thousands and decimal separators."""
     whole = f"{Decimal(number):,}"
     return whole.replace(",", "\0").replace(".", point).replace("\0", thousands)
 
 
 def as_text(kind: Kind, separator: str = ",", point: str = ".") -> str:
-    """The sheet of figures as text, as LibreOffice saves it, or with other signs."""
+    """Return the data sheet as delimited text, as LibreOffice saves it or with other separators."""
     lines = csv.reader(io.StringIO((HERE / "saved" / f"{kind}.csv").read_text("utf-8"), newline=""))
     target = io.StringIO()
     csv.writer(target, delimiter=separator).writerows(
@@ -218,7 +219,7 @@ def as_text(kind: Kind, separator: str = ",", point: str = ".") -> str:
 
 
 def as_web_page(kind: Kind) -> bytes:
-    """What some systems export under the name of an .xls."""
+    """Return the form as an HTML table, which some systems export with an .xls extension."""
     lines = [escape(line).replace("\t", "<td>") for line in as_text(kind, "\t").splitlines()]
     cells = "".join(f"<tr><td>{line}</tr>" for line in lines)
     return f"<html><body><table>{cells}</table></body></html>".encode()
@@ -235,7 +236,7 @@ FILES: Final[dict[str, Callable[[Kind], bytes]]] = {
     "CSV in the code page 1252": lambda kind: as_text(kind).encode("cp1252", "replace"),
     "a web page called .xls": as_web_page,
 }  # fmt: skip
-"""The forms in files of other kinds, all from LibreOffice."""
+"""The forms in other file formats, all derived from LibreOffice's output."""
 VARIANTS: Final[dict[str, Callable[[Kind, bytes], bytes]]] = {
     FIRST: lambda _, raw: raw,
     "XML with a byte order mark": in_encoding("UTF-8", b"\xef\xbb\xbf"),
@@ -291,7 +292,9 @@ VARIANTS: Final[dict[str, Callable[[Kind, bytes], bytes]]] = {
 
 
 def outcome(kind: Kind, program: str, name: str) -> str:
-    """``same``: the same cells; ``mended``: the same events from other cells; or ``refused`` and why; – for no variant."""
+    """
+    Classify a variant: ``same`` cells, ``mended`` (the same events from other cells), ``refused``, or – if it has no effect.
+    """
     before = SAVED[program](kind)
     after = FILES[name](kind) if name in FILES else VARIANTS[name](kind, before)
     if name not in {FIRST, *FILES} and _parts(before) == _parts(after):
@@ -305,25 +308,25 @@ def outcome(kind: Kind, program: str, name: str) -> str:
 
 
 def variants_of(program: str) -> list[str]:
-    """What is tried with the forms that a program saved."""
+    """Return the names of the variants to try on the forms that *program* saved."""
     return [*VARIANTS, *(FILES if SAVED[program] is by_libreoffice else ())]
 
 
 def _known(kind: Kind, cycle: str | None) -> Rules:
-    """The rules of a file that carries none."""
+    """Look up the rules for a file that has no embedded rules."""
     assert cycle == CYCLE
     return rules_2020(kind, *_units(kind))
 
 
 @cache
 def events(kind: Kind) -> list[dict[str, Any]]:
-    """What the form says."""
+    """Return the events of the unmodified form."""
     return check(by_xlsxwriter(kind)).events()
 
 
 @cache
 def _cells(raw: bytes) -> list[Any]:
-    """What stands on each sheet, without the empty cells and rows behind it."""
+    """Return the contents of each sheet without trailing empty cells and rows."""
     sheets = []
     for sheet in open_book(raw).sheets:
         places = enumerate(sheet.cells)
@@ -339,7 +342,7 @@ def _parts(raw: bytes) -> list[bytes]:
 
 
 def table() -> str:
-    """The whole table; programs whose files come to the same share a line."""
+    """Render the table of results; programs with identical results share a row."""
     lines = [
         "# What becomes of a form that was saved or typed otherwise",
         "",
@@ -361,7 +364,7 @@ def table() -> str:
 
 
 def written(kind: Kind) -> dict[tuple[str, str], str]:
-    """The committed table's results for a form, by program and variant."""
+    """Return the committed table's results for a form, by program and variant."""
     rows = [
         [cell.strip() for cell in line.strip("|").split("|")]
         for line in TABLE.read_text(encoding="utf-8").splitlines()

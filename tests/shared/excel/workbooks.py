@@ -1,4 +1,4 @@
-"""Workbooks as departments send them: a template of 2020 with values put into its cells."""
+"""Test workbooks like those that units submit: a 2020 template with values entered in its cells."""
 
 from __future__ import annotations
 
@@ -27,24 +27,24 @@ FIRST = HEADING_ROW + 1
 
 @cache
 def rules_2020(kind: Kind, *units: str) -> Rules:
-    """The rules of 2020 for a form, of some units or all."""
+    """Return the 2020 rules for a form, for the given units or for all."""
     rules = gather(kind, EVENTS, CYCLE)
     chosen = tuple(one for one in rules.units if not units or one.code in units)
     return rules.model_copy(update={"units": chosen})
 
 
 def sheet_of(book: Any, kind: Kind) -> Any:
-    """The sheet of figures."""
+    """Return the workbook's data sheet."""
     return book[FORMS[kind].sheet]
 
 
 def column_of(sheet: Any, heading: str) -> int:
-    """The number of a column, from 1."""
+    """Return the 1-based number of the column with the given heading."""
     return next(cell.column for cell in sheet[HEADING_ROW] if cell.value == heading)
 
 
 def edited(raw: bytes, change: Callable[[Any], None]) -> bytes:
-    """A workbook after somebody worked in it."""
+    """Return a copy of a workbook after applying *change* to it with openpyxl."""
     book = openpyxl.load_workbook(io.BytesIO(raw))
     change(book)
     target = io.BytesIO()
@@ -54,14 +54,14 @@ def edited(raw: bytes, change: Callable[[Any], None]) -> bytes:
 
 @cache
 def blank(rules: Rules) -> bytes:
-    """The empty form under these rules."""
+    """Return the blank form for *rules*."""
     return template(rules)
 
 
 def with_rows(
     kind: Kind, rows: list[dict[str, Any]], *units: str, rules: Rules | None = None
 ) -> bytes:
-    """A template whose first rows are filled by heading."""
+    """Return a template whose first rows are filled with values keyed by heading."""
 
     def fill(book: Any) -> None:
         sheet = sheet_of(book, kind)
@@ -73,7 +73,7 @@ def with_rows(
 
 
 def score_sheet(changes: dict[int, dict[str, Any]] | None = None, unit: str = "LCA") -> bytes:
-    """A score sheet of 2020 with the maximum on every line; *changes* by line from 0 and heading."""
+    """Return a 2020 score sheet with maximum points everywhere; *changes* is keyed by 0-based row and heading."""
     rules = rules_2020("tu-cham", unit)
     rows: list[dict[str, Any]] = [
         {"Điểm tự chấm": float(line.maximum), "Giải trình": "Theo báo cáo năm"}
@@ -85,12 +85,12 @@ def score_sheet(changes: dict[int, dict[str, Any]] | None = None, unit: str = "L
 
 
 def found(report: Report) -> list[tuple[str, str | None]]:
-    """Code and cell of every fault."""
+    """Return the code and cell of every error in a report."""
     return [(fault.code.value, fault.cell) for fault in report.faults]
 
 
 def with_part(raw: bytes, name: str, content: bytes | Callable[[bytes], bytes]) -> bytes:
-    """The file with one part of it replaced, changed or added."""
+    """Return a copy of a zipped workbook with one part replaced, changed or added."""
     target = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(raw)) as old, zipfile.ZipFile(target, "w", 8) as new:
         names = old.namelist()

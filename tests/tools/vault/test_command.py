@@ -11,7 +11,12 @@ import redis
 from typer.testing import CliRunner
 
 from services.tools.scenarios.sandbox import JUDGES
-from services.tools.vault.commands import NotHandedInError, NotSaidError, NotTheirsError, app
+from services.tools.vault.commands import (
+    DisclosureRejectedError,
+    NotAuthorisedError,
+    RefusedEventNotFoundError,
+    app,
+)
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.audit.rejudging import Rejudging
 from thidua.cli.app import app as library
@@ -168,14 +173,14 @@ def test_nobody_else_puts_discloses_or_erases(beside: Beside) -> None:
     stranger = SigningKey.generate(Algorithm.ES256)
     forged.write_text(made.signed(stranger, "LCA/9"))
     put = ["put", str(forged), *beside.kept, *beside.asking, "--origin", ORIGIN]
-    assert isinstance(beside.run(*put).exception, NotHandedInError)
+    assert isinstance(beside.run(*put).exception, DisclosureRejectedError)
     key = SigningKey.from_pem((beside.folder / "lca.pem").read_bytes())
     edited = made.rows[0].model_copy(update={"value": "Người Khác"})
     forged.write_text(made.model_copy(update={"rows": (edited,)}).signed(key, "LCA/1"))
-    assert isinstance(beside.run(*put).exception, NotHandedInError)
+    assert isinstance(beside.run(*put).exception, DisclosureRejectedError)
     elsewhere = made.model_copy(update={"aud": "so.khac.vn/p0"})
     forged.write_text(elsewhere.signed(key, "LCA/1"))
-    assert isinstance(beside.run(*put).exception, NotHandedInError)
+    assert isinstance(beside.run(*put).exception, DisclosureRejectedError)
     forged.write_text("")
     assert isinstance(beside.run(*put).exception, DisclosureError)
     assert ref not in {one["ref"] for one in beside.listed()["kept"]}
@@ -183,10 +188,10 @@ def test_nobody_else_puts_discloses_or_erases(beside: Beside) -> None:
     beside.run("put", str(file), *beside.kept, *beside.asking, "--origin", ORIGIN)
     other = ["--source", "/units/HGI"]
     erase = ["erase", ref, *GIVEN, *beside.kept, *beside.sending, *other]
-    assert isinstance(beside.run(*erase).exception, NotTheirsError)
+    assert isinstance(beside.run(*erase).exception, NotAuthorisedError)
     out = str(beside.folder / "never.jws")
     asked = ["disclose", ref, "--out", out, "--to", "Ai đó", *GIVEN, *beside.kept]
-    assert isinstance(beside.run(*asked, *beside.identity, *other).exception, NotTheirsError)
+    assert isinstance(beside.run(*asked, *beside.identity, *other).exception, NotAuthorisedError)
     assert ref in {one["ref"] for one in beside.listed()["kept"]}
 
 
@@ -212,7 +217,7 @@ def test_the_bytes_of_an_event_refused_for_its_form_are_erased_and_no_entry_chan
     recorded = parse_jws(before[0].jws or b"").hash
     for other in (recorded, "A" * 43):
         refused = beside.run("erase", "--said", other, *beside.asking)
-        assert isinstance(refused.exception, NotSaidError)
+        assert isinstance(refused.exception, RefusedEventNotFoundError)
 
 
 @pytest.mark.parametrize(

@@ -13,9 +13,9 @@ from sqlalchemy import make_url
 from services.tools.vault.store import (
     NotInVaultError,
     RefTakenError,
-    StillKeptError,
+    RetentionNotOverError,
     Vault,
-    VaultAwayError,
+    VaultUnavailableError,
 )
 from tests.audit.persons import CYCLE, NAMES, REFS, commitment, row
 
@@ -83,7 +83,7 @@ def test_an_erased_row_is_gone_once_and_for_all_and_its_erasure_names_nobody(vau
 def test_erasing_again_is_the_same_erasure_as_it_was_first_said(vault: Vault) -> None:
     first = erase(vault)
     assert erase(vault, ground="agreement", basis="khác") == first
-    vault.said(first.ref, 40)
+    vault.set_erasure_position(first.ref, 40)
     assert [one.position for one in vault.erased()] == [40]
     assert erase(vault).position == 40
 
@@ -95,7 +95,7 @@ def test_what_was_never_there_is_not_erased(vault: Vault) -> None:
 
 def test_retention_is_over_on_the_day_after_the_last_one_and_no_sooner(vault: Vault) -> None:
     last = row("LCA").keep_until
-    with pytest.raises(StillKeptError):
+    with pytest.raises(RetentionNotOverError):
         erase(vault, ground="retention-over", today=last)
     assert vault.get(REFS["LCA"])
     assert erase(vault, ground="retention-over", today=date(2028, 1, 1)).ground == "retention-over"
@@ -144,13 +144,13 @@ def test_postgresql_writes_the_table_anew_without_what_was_erased(postgres_url: 
     ["sqlite://", "nothing", "mysql://a/b", "sqlite:////no/such/folder/vault.sqlite3"],
 )
 def test_a_vault_that_cannot_be_opened_is_named_without_its_address(url: str) -> None:
-    with pytest.raises(VaultAwayError) as refused:
+    with pytest.raises(VaultUnavailableError) as refused:
         Vault(url)
     assert "folder" not in str(refused.value)
 
 
 def test_a_database_that_is_none_is_named_without_what_it_said(tmp_path: Path) -> None:
     (tmp_path / "vault.sqlite3").write_bytes(b"no database, but " + NAMES["LCA"].encode() * 99)
-    with pytest.raises(VaultAwayError) as refused:
+    with pytest.raises(VaultUnavailableError) as refused:
         Vault(f"sqlite:///{tmp_path}/vault.sqlite3")
     assert NAMES["LCA"] not in str(refused.value)
