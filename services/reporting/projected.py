@@ -57,6 +57,7 @@ class ProjectedEntry(NamedTuple):
     data: EventData | None
     code: str | None = None
     facts: dict[str, Any] | None = None
+    correction: str | None = None
 
     @property
     def service(self) -> str:
@@ -165,6 +166,7 @@ def projected(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
         data,
         None if refused is None else refused["code"],
         None if refused is None else refused["facts"],
+        fields.correction,
     )
 
 
@@ -199,6 +201,7 @@ class _EventFields(BaseModel):
     subject: str
     time: Annotated[str, StringConstraints(pattern=_TIMESTAMP_PATTERN)]
     seq: int
+    correction: str | None = None
     data: Any
 
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.projected import UnprojectableError
+from thidua.contracts.remedies import withdrawn
+from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
     from sqlalchemy import Table
@@ -39,6 +41,7 @@ class Projection:
         self.version = version
         self.tables = tables
         self.steps: dict[type[EventData], Step] = {}
+        self.withdrawal_handlers: dict[type[EventData], Step] = {}
         self.fillers: set[type[EventData]] = set()
         self.handlers_for_all: list[Step] = []
         self.handlers_for_refused: list[Step] = []
@@ -60,6 +63,20 @@ class Projection:
                 self.steps[kind] = handler
                 if fills:
                     self.fillers.add(kind)
+
+        return register
+
+    def on_withdrawn(
+        self, *kinds: type[D]
+    ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
+        """
+        Register the decorated function as the handler for withdrawals of these event types.
+
+        The handler receives the withdrawn item, of which only the key fields are set.
+        """
+
+        def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
+            self.withdrawal_handlers |= dict.fromkeys(kinds, handler)
 
         return register
 
@@ -85,11 +102,23 @@ class Plan:
             handler for p in self.projections for handler in p.handlers_for_refused
         )
         kinds = {kind for p in self.projections for kind in p.steps}
-        self._handlers: Mapping[type, tuple[Step, ...]] = {
+        self._handlers: dict[type, tuple[Step, ...]] = {
             kind: self._handlers_for_all
             + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
             for kind in kinds
         }
+        for kind in Withdrawal.__subclasses__():
+            handlers = self._handlers.get(kind, self._handlers_for_all)
+            self._handlers[kind] = (*handlers, self._withdraw)
+
+    def _withdraw(self, entry: ProjectedEntry, withdrawal: Withdrawal, rows: Rows) -> None:
+        item = withdrawn(withdrawal)
+        if item is None:
+            msg = f"{withdrawal.event} cannot be withdrawn"
+            raise ValueError(msg)
+        for projection in self.projections:
+            if handler := projection.withdrawal_handlers.get(type(item)):
+                handler(entry, item, rows)
 
     def project(self, entry: ProjectedEntry, rows: Rows) -> None:
         """Update all read models with *entry*."""

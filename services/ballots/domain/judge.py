@@ -66,6 +66,7 @@ from thidua.deciding import (
     role_fault,
     role_required,
 )
+from thidua.deciding.corrections import check_remedy
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import Registry, heirs, local_day, roles_held
@@ -92,6 +93,8 @@ _UNIT_DOSSIER_EVENTS: Final = b.DossierSubmitted | b.DossierCompleted
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """Decide whether to record or refuse an event; every event gets a decision in every state."""
+    if refusal := check_remedy(event):
+        return refusal
     frame = view.cycle(event.subject).frame
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})

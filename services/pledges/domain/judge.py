@@ -26,6 +26,7 @@ from thidua.deciding import (
     stale_fault,
     state_fault,
 )
+from thidua.deciding.corrections import check_remedy
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import Frame, Registry, acting_chair, local_day, roles_held
 from thidua.refusals import Code
@@ -34,6 +35,8 @@ from thidua.refusals.fact_steps import Fact
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """Decide whether to record or refuse *event*; every event gets a result in every state."""
+    if refusal := check_remedy(event):
+        return refusal
     registry = view.registry(event.subject)
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):

@@ -16,7 +16,7 @@ from typing import Annotated, Any, Literal, TypeVar
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
 from thidua.clock import LOCAL
-from thidua.contracts.base import Code, Name
+from thidua.contracts.base import Code, Name, Reason
 from thidua.contracts.units import ClockAdvanced
 from thidua.errors import RejectError
 from thidua.refusals import Code as RefusalCode
@@ -87,6 +87,7 @@ class Line(_Part):
     type: str
     subject: str
     data: dict[str, Any]
+    correction: Reason | None = None
     expect: RefusalCode | None = None
     note: str | None = None
 

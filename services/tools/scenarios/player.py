@@ -109,7 +109,7 @@ class Player:
                 self.played.recorded += 1
             else:
                 self.played.refused += 1
-            if line.type in UNIT_REGISTERED and outcome is None:
+            if line.type in UNIT_REGISTERED and outcome is None and line.correction is None:
                 self._register_key(line)
             self.on_progress(done, total, line.type)
         self.settle()
@@ -142,7 +142,13 @@ class Player:
             code = line.publisher
             publisher = self._publisher(code, f"/units/{code}", f"{code}/1", self._key(code))
             self._publishers[code] = publisher
-        jws = publisher.sign(line.type, line.subject, self.words(line), time=line.sent or line.time)
+        jws = publisher.sign(
+            line.type,
+            line.subject,
+            self.words(line),
+            time=line.sent or line.time,
+            correction=line.correction,
+        )
         reply = self.deliver(jws, line.arrival)
         if reply.in_log:
             publisher.entered(line.type, jws)

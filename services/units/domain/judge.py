@@ -35,6 +35,7 @@ from thidua.contracts import classes as c
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
 from thidua.deciding import Judge, Judgement, Own, Recorded, View, naming_officers, role_required
+from thidua.deciding.corrections import check_remedy
 from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
@@ -45,6 +46,8 @@ if TYPE_CHECKING:
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """Decide whether to record or refuse *event*; every event gets a result in every state."""
+    if refusal := check_remedy(event):
+        return refusal
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
         context = registry_context(event, view, rx)

@@ -94,11 +94,13 @@ class Publisher:
         *,
         time: datetime | None = None,
         event_id: str | None = None,
+        correction: str | None = None,
     ) -> str:
         """
         Sign the next event in the chain of the service that handles *wire_type*, and return the compact JWS.
 
-        The chain head does not advance until :meth:`entered` is called.
+        The chain head does not advance until :meth:`entered` is called. Give the reason as *correction* if
+        the event corrects an earlier one.
         """
         service = service_of(wire_type)
         if service is None:
@@ -115,6 +117,7 @@ class Publisher:
             "aud": self.origin,
             "seq": head.seq + 1,
             "prev": head.hash,
+            **({} if correction is None else {"correction": correction}),
             "data": data,
         }
         return sign(

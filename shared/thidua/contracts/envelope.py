@@ -1,5 +1,5 @@
 """
-The envelope of every event: CloudEvents 1.0 JSON with the extensions ``aud``, ``seq``, ``prev``, ``seen`` and ``cause``.
+The envelope of every event: CloudEvents 1.0 JSON with the extensions ``aud``, ``seq``, ``prev``, ``seen``, ``cause`` and ``correction``.
 
 A payload is parsed and validated in one pass. An error in ``data`` is logged as a refusal, with the paths of
 the errors but no values. An error in the envelope itself is only reported to the sender.
@@ -24,7 +24,7 @@ from pydantic import (
 )
 from pydantic_core import SchemaValidator
 
-from thidua.contracts.base import EventData, Scope, Source
+from thidua.contracts.base import EventData, Reason, Scope, Source
 from thidua.contracts.registry import CONTRACTS, Event, upcast
 from thidua.text import first_not_nfc, is_nfc
 
@@ -67,6 +67,7 @@ class Envelope(BaseModel):
     prev: EventHash
     cause: EventHash | None = None
     seen: Seen | None = None
+    correction: Reason | None = None
     data: Any
 
 
@@ -255,4 +256,5 @@ def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> 
         upcast(envelope.data),
         envelope.cause,
         envelope.type,
+        envelope.correction,
     )

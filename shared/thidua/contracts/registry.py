@@ -14,6 +14,7 @@ from thidua.contracts.ballots import BallotsEvent
 from thidua.contracts.base import EventData, Scope
 from thidua.contracts.pledges import PledgesEvent
 from thidua.contracts.units import UnitsEvent
+from thidua.contracts.withdrawal import Withdrawal
 
 SERVICES: Final = ("units", "ballots", "pledges")
 """The deciding services, each with its own inbox and its own prefix of wire types."""
@@ -166,11 +167,14 @@ class Event(NamedTuple):
     data: EventData
     cause: str | None = None
     type: str = ""
+    correction: str | None = None
+    """The reason given for a correction, which replaces the item with the same key; ``None`` for other events."""
 
     @property
     def since(self) -> int:
-        """The first judge version that accepts the wire type under which the event was published."""
-        return (CONTRACTS[self.type].data if self.type else self.data).SINCE
+        """The first judge version that accepts the event as it was published."""
+        since = (CONTRACTS[self.type].data if self.type else self.data).SINCE
+        return since if self.correction is None else max(since, Withdrawal.SINCE)
 
     @property
     def unit(self) -> str | None:

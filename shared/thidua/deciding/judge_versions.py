@@ -189,6 +189,12 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A plaintext vote in a secret ballot is never stored in the log, even if its event id was already used.",
         ),
     ),
+    3: (
+        Change(
+            "Sự kiện nhập sai được đính chính hoặc rút lại bằng một sự kiện mới có nêu lý do; bản gốc vẫn được lưu.",
+            "A mistaken event is corrected or withdrawn by a new event that gives the reason; the original is kept.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

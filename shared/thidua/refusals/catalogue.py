@@ -105,6 +105,9 @@ class Code(StrEnum):
     REASON_REQUIRED = "REASON_REQUIRED"
     ALREADY_DONE = "ALREADY_DONE"
     REFERENCE_UNKNOWN = "REFERENCE_UNKNOWN"
+    REMEDY_UNAVAILABLE = "REMEDY_UNAVAILABLE"
+    ITEM_INVALID = "ITEM_INVALID"
+    ITEM_UNKNOWN = "ITEM_UNKNOWN"
     DATE_INVALID = "DATE_INVALID"
     OVERLAP = "OVERLAP"
     KEY_USED = "KEY_USED"
@@ -1353,6 +1356,55 @@ _ROWS: Final = (
             "This is already recorded",
             "Already recorded: {what}.",
             "Nothing more is needed. To change it, send a correcting event.",
+        ),
+    ),
+    _refusal(
+        Code.REMEDY_UNAVAILABLE,
+        Stage.RULE,
+        422,
+        "given",
+        vi=(
+            "Không sửa được theo cách này",
+            "Sự kiện loại “{given}” không đính chính hoặc rút lại được theo cách này.",
+            "Xem cách sửa của từng loại sự kiện trong hướng dẫn “Sửa sai sót”.",
+        ),
+        en=(
+            "This remedy is not available",
+            "An event of the type “{given}” cannot be corrected or withdrawn in this way.",
+            "Look up the remedy for this event type in the manual, under “Corrections”.",
+        ),
+    ),
+    _refusal(
+        Code.ITEM_INVALID,
+        Stage.RULE,
+        422,
+        "given",
+        "fields",
+        vi=(
+            "Chưa nêu đúng nội dung cần rút lại",
+            "Một sự kiện “{given}” được xác định bằng các trường sau: {fields}.",
+            "Ghi đúng các trường đó trong item, với giá trị của sự kiện gốc, rồi gửi thành sự kiện mới.",
+        ),
+        en=(
+            "The item to withdraw is not identified correctly",
+            "An event “{given}” is identified by these fields: {fields}.",
+            "Give exactly those fields in item, with the original event's values, and send a new event.",
+        ),
+    ),
+    _refusal(
+        Code.ITEM_UNKNOWN,
+        Stage.RULE,
+        422,
+        "given",
+        vi=(
+            "Không có nội dung để sửa",
+            "Nội dung “{given}” chưa được ghi nhận, hoặc đã được rút lại.",
+            "Kiểm tra lại nội dung gốc. Nếu nhầm đơn vị hoặc mã, hãy rút lại bản sai rồi gửi bản mới.",
+        ),
+        en=(
+            "There is nothing to correct or withdraw",
+            "“{given}” was never recorded, or has been withdrawn.",
+            "Check the original. If its unit or code is wrong, withdraw it and publish a new event.",
         ),
     ),
     _refusal(

@@ -78,15 +78,27 @@ class Story(Generic[S]):
         )
 
     def given(
-        self, at: str | datetime, source: str, data: EventData, subject: str | None = None
+        self,
+        at: str | datetime,
+        source: str,
+        data: EventData,
+        subject: str | None = None,
+        *,
+        correction: str | None = None,
     ) -> Event:
         """Record an event without asking the judge. It may belong to another service."""
-        event = self.event(at, source, data, subject)
+        event = self.event(at, source, data, subject)._replace(correction=correction)
         self._record(event)
         return event
 
     def when(
-        self, at: str | datetime, source: str, data: EventData, subject: str | None = None
+        self,
+        at: str | datetime,
+        source: str,
+        data: EventData,
+        subject: str | None = None,
+        *,
+        correction: str | None = None,
     ) -> Judgement:
         """
         Submit an event to the judge and return the decision.
@@ -94,7 +106,7 @@ class Story(Generic[S]):
         As in the real service, any derived events that are due are recorded first. If the event is accepted,
         it and the events derived from it are added to the story.
         """
-        event = self.event(at, source, data, subject)
+        event = self.event(at, source, data, subject)._replace(correction=correction)
         self.due(event.subject, event.rx)
         judgement = self.judge.judge(event, self.fold.view(), event.rx)
         if isinstance(judgement, Recorded):

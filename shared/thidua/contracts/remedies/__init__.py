@@ -1,0 +1,81 @@
+"""For every event type that people publish: who can correct or withdraw it, until when, and with what effect."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from pydantic import TypeAdapter, ValidationError
+
+from thidua.contracts.registry import service_of
+from thidua.contracts.remedies import ballots, cycles, pledges, registry
+from thidua.contracts.remedies.remedy import Bilingual, NoRemedy, Remedy
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from thidua.contracts.base import EventData
+    from thidua.contracts.withdrawal import Withdrawal
+
+__all__ = ["REMEDIES", "Bilingual", "NoRemedy", "Remedy", "item_of", "withdrawn", "withdrawn_type"]
+
+REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
+    **registry.REMEDIES,
+    **cycles.REMEDIES,
+    **ballots.REMEDIES,
+    **pledges.REMEDIES,
+}
+"""The remedy of each event type, keyed by the class of its newest version."""
+
+_WITHDRAWABLE: Final = {
+    (service_of(kind.TYPE), kind.SCOPE, kind.word()): kind
+    for kind, remedy in REMEDIES.items()
+    if isinstance(remedy, Remedy) and remedy.withdrawn_by
+}
+
+
+def item_of(data: EventData) -> dict[str, str]:
+    """Return the fields that identify *data* within its subject, as a withdrawal lists them in ``item``."""
+    return {
+        name: str(getattr(data, name))
+        for name in _key(type(data))
+        if getattr(data, name) is not None
+    }
+
+
+def withdrawn_type(withdrawal: Withdrawal) -> type[EventData] | None:
+    """Return the event type that *withdrawal* names, or ``None`` if it cannot withdraw that type."""
+    return _WITHDRAWABLE.get((service_of(withdrawal.TYPE), withdrawal.SCOPE, withdrawal.event))
+
+
+def withdrawn(withdrawal: Withdrawal) -> EventData | None:
+    """
+    Return the item that *withdrawal* names, as event data of which only the key fields may be read.
+
+    Return ``None`` if the type cannot be withdrawn or ``item`` is not a valid key for it.
+    """
+    kind = withdrawn_type(withdrawal)
+    if kind is None:
+        return None
+    key, given = set(_key(kind)), withdrawal.item
+    if not {name for name in key if kind.model_fields[name].is_required()} <= given.keys() <= key:
+        return None
+    try:
+        values = {name: _parser(kind, name).validate_strings(text) for name, text in given.items()}
+    except ValidationError:
+        return None
+    return kind.model_construct(**values)
+
+
+def _key(kind: type[EventData]) -> tuple[str, ...]:
+    remedy = REMEDIES.get(kind)
+    return remedy.key if isinstance(remedy, Remedy) else ()
+
+
+@cache
+def _parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
+    field = kind.model_fields[name]
+    annotation: Any = (
+        Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
+    )
+    return TypeAdapter(annotation)

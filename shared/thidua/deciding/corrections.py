@@ -1,0 +1,46 @@
+"""The checks that every judge applies to corrections and withdrawals before its own rules."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from thidua.contracts.base import Role
+from thidua.contracts.remedies import REMEDIES, Remedy, item_of, withdrawn, withdrawn_type
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding.judge import Refused, role_required
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from thidua.contracts import Event, EventData
+
+_OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
+
+
+def check_remedy(event: Event) -> Refused | None:
+    """Refuse a correction or withdrawal that the remedy of its event type does not provide for."""
+    data = event.data
+    if event.correction is not None:
+        remedy = REMEDIES.get(type(data))
+        if not (isinstance(remedy, Remedy) and remedy.correctable):
+            return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.word()})
+    if isinstance(data, Withdrawal) and withdrawn(data) is None:
+        kind = withdrawn_type(data)
+        remedy = None if kind is None else REMEDIES[kind]
+        if not isinstance(remedy, Remedy):
+            return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.event})
+        return Refused(Code.ITEM_INVALID, {"given": data.event, "fields": list(remedy.key)})
+    return None
+
+
+def check_withdrawer(event: Event, item: EventData, roles: frozenset[Role]) -> Refused | None:
+    """Refuse the withdrawal of *item* unless one of the publisher's *roles* allows it."""
+    remedy = REMEDIES[type(item)]
+    required = remedy.withdrawn_by if isinstance(remedy, Remedy) else ()
+    is_own = item_of(item).get("unit", event.unit) == event.unit
+    usable = roles if is_own else roles - _OWN_ITEMS_ONLY
+    return None if usable.intersection(required) else role_required(required, usable)
+
+
+def unknown_item(item: EventData) -> Refused:
+    """Return the refusal for a correction or withdrawal of an item that is not in force."""
+    return Refused(Code.ITEM_UNKNOWN, {"given": " ".join((item.word(), *item_of(item).values()))})
