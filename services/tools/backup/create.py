@@ -25,7 +25,14 @@ from services.reporting.projection import Plan
 from services.reporting.projections import ALL
 from services.reporting.reading import Reading
 from services.tools.backup.atomic_folder import Draft
-from services.tools.backup.manifest import HeldFigures, HeldLog, KeysManifest, Manifest
+from services.tools.backup.manifest import (
+    MANIFEST,
+    SUM,
+    HeldFigures,
+    HeldLog,
+    KeysManifest,
+    Manifest,
+)
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import Beyond, take_beyond
 from services.tools.operations.doctor import without_secrets
@@ -244,7 +251,8 @@ def make_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     """
     with Draft(target) as draft:
         for path in sorted(source.rglob("*")):
-            if path.is_file():
+            # Secrets that were restored by copying such a folder still contain its manifest.
+            if path.is_file() and path not in (source / MANIFEST, source / SUM):
                 draft.copy(path, path.relative_to(source).as_posix())
         manifest = KeysManifest(
             origin=origin, made=format_instant(WallClock().now()), files=draft.files
