@@ -17,6 +17,7 @@ HERE := not postgres and not redis and not faults and not docker and not bench a
 
 help:
 	@echo "make demo            play the seed year and leave the pages on http://127.0.0.1:8080"
+	@echo "make run             the whole system on this machine, keeping its data in thidua-data/"
 	@echo "make test            the rules, the log and the seed year, on this machine's Redis and SQLite"
 	@echo "make test-quick      within a minute: the tests nearest to what changed since main"
 	@echo "make test-system     what starts many processes or takes long: kills, backups, restores"
@@ -70,6 +71,10 @@ servers: $(STAMP)
 
 demo: server
 	@$(BIN)/thidua demo $(ARGS)
+
+.PHONY: run
+run: server
+	@$(BIN)/thidua serve $(ARGS)
 
 test: server
 	@THIDUA_TEST_SERVERS=local $(BIN)/python -m pytest -q $(WORKERS) -m "not system and $(HERE)" $(ARGS)

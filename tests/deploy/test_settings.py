@@ -14,8 +14,12 @@ import yaml
 from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
+from services.tools.backup.commands import backup
+from services.tools.operations.doctor import doctor
 from services.tools.operations.init import init
 from services.tools.operations.redis_access import grant
+from services.tools.operations.status import parked_list
+from services.tools.serve.commands import serve
 from tests.deploy.stack import DEPLOY, variables
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
@@ -49,7 +53,8 @@ def options_of(command: Any) -> set[str]:
     return {one.envvar for one in told if getattr(one, "envvar", None)}
 
 
-KNOWN = FIELDS | options_of(init) | options_of(grant) | {"THIDUA_VAULT_URL"}
+COMMANDS = (init, grant, serve, backup, doctor, parked_list)
+KNOWN = FIELDS.union(*map(options_of, COMMANDS), {"THIDUA_VAULT_URL"})
 
 
 def test_every_setting_a_container_gets_is_one_the_code_reads() -> None:

@@ -107,7 +107,7 @@ def commands() -> dict[str, Command]:
 
     def walk(words: str, command: Command) -> None:
         inner = getattr(command, "commands", None)
-        if inner is None:
+        if not inner:
             found[words] = command
         for name, one in (inner or {}).items():
             walk(f"{words} {name}", one)
@@ -129,7 +129,8 @@ def called(line: str) -> list[tuple[str, list[str]]]:
     """The commands a line calls, each with the options it shows; ``sign|send`` calls both."""
     calls = []
     for part in re.split(r"\s(?:&&|\|)\s", line):
-        words = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", part).split()
+        direct = re.sub(r"thidua admin (?:--data \S+ )?(?=[a-z])", "thidua ", part)
+        words = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", direct).split()
         shown = [option.strip("[]") for option in words if option.startswith(("--", "[--"))]
         for name in commands():
             needed = name.split()

@@ -100,11 +100,17 @@ def backup(
     ] = None,
     secrets: Annotated[
         Path | None,
-        typer.Option(help="Where keys and passwords are: deploy/secrets; else HOME."),
+        typer.Option(
+            help="Where keys and passwords are: deploy/secrets; else HOME.",
+            envvar="THIDUA_SECRETS_DIR",
+        ),
     ] = None,
     configuration: Annotated[
         list[Path] | None,
-        typer.Option(help="A file of settings without secrets, such as .env; any number of them."),
+        typer.Option(
+            help="A file of settings without secrets, such as .env; any number of them.",
+            envvar="THIDUA_CONFIGURATION",
+        ),
     ] = None,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,

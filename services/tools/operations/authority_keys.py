@@ -60,7 +60,11 @@ def authority_keys(
         bool, typer.Option("--compared", help="The check codes were compared: sign and send.")
     ] = False,
     home: Annotated[
-        Path, typer.Option(help="Folder that the log was founded from: founded.json and keys.")
+        Path,
+        typer.Option(
+            help="Folder that the log was founded from: founded.json and keys.",
+            envvar="THIDUA_HOME",
+        ),
     ] = Path("thidua-home"),
     root_key: Annotated[
         Path | None, typer.Option(help="The authority's root key; else HOME/keys/root.pem.")

@@ -39,7 +39,11 @@ def correct_clock(
         bool, typer.Option("--yes", help="The time shown is right: sign and send.")
     ] = False,
     home: Annotated[
-        Path, typer.Option(help="Folder that the log was founded from: founded.json and keys.")
+        Path,
+        typer.Option(
+            help="Folder that the log was founded from: founded.json and keys.",
+            envvar="THIDUA_HOME",
+        ),
     ] = Path("thidua-home"),
     root_key: Annotated[
         Path | None, typer.Option(help="The authority's root key; else HOME/keys/root.pem.")

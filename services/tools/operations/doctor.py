@@ -93,7 +93,11 @@ def doctor(
     ] = False,
     at: Annotated[
         list[str] | None,
-        typer.Option(help="Where a process is asked: NAME=URL, once for each.", metavar="NAME=URL"),
+        typer.Option(
+            help="Where a process is asked: NAME=URL, once for each.",
+            metavar="NAME=URL",
+            envvar="THIDUA_PROCESS_URLS",
+        ),
     ] = None,
 ) -> None:
     """

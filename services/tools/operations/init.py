@@ -184,9 +184,9 @@ def init(
         settings = Settings.model_validate({key: at for key, at in given.items() if at})
         rx_ms = _first_moment(founded_at, settings)
         url = settings.redis_url.get_secret_value()
-        if once and _is_founded(origin, url, home / RECORD):
+        if once and is_founded(origin, url, home / RECORD):
             if not (home / RECORD).exists():
-                asyncio.run(_record_again(home, url))
+                asyncio.run(record_again(home, url))
             typer.echo(f"{origin}: đã khởi tạo từ trước / founded before, nothing was written")
             return
         founding = plan(
@@ -231,7 +231,7 @@ def write_record(home: Path, origin: str, entries: int, root_kid: str, root_spki
     return record
 
 
-async def _record_again(home: Path, redis_url: str) -> None:
+async def record_again(home: Path, redis_url: str) -> None:
     """Write the record that a founding did not come to, out of the log's first entries, if they are there."""
     client = new_client(redis_url)
     try:
@@ -246,7 +246,7 @@ async def _record_again(home: Path, redis_url: str) -> None:
         write_record(home, opened.origin, len(first), opened.root_kid, opened.root_spki)
 
 
-def _is_founded(origin: str, redis_url: str, record: Path) -> bool:
+def is_founded(origin: str, redis_url: str, record: Path) -> bool:
     """Whether the log is there; raises when another one is, or when it was and is no longer."""
     held = asyncio.run(founded_origin(redis_url))
     if held == origin:

@@ -60,7 +60,10 @@ PolicyFile = Annotated[
     Path | None, typer.Option(help="Policy with log key, witnesses and quorum, and root key.")
 ]
 Home = Annotated[
-    Path, typer.Option(help="Folder that the log was founded from: founded.json and keys.")
+    Path,
+    typer.Option(
+        help="Folder that the log was founded from: founded.json and keys.", envvar="THIDUA_HOME"
+    ),
 ]
 HOME = Path("thidua-home")
 

@@ -181,7 +181,11 @@ def status(
     ] = False,
     at: Annotated[
         list[str] | None,
-        typer.Option(help="Where a process is asked: NAME=URL, once for each.", metavar="NAME=URL"),
+        typer.Option(
+            help="Where a process is asked: NAME=URL, once for each.",
+            metavar="NAME=URL",
+            envvar="THIDUA_PROCESS_URLS",
+        ),
     ] = None,
     backup_marker: Annotated[
         Path | None,
@@ -213,7 +217,8 @@ def status(
     if not (inside or given) and not before.ready:
         note(
             "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
-            "With TLS on, or on other ports, nothing is seen from here: use `make status`."
+            "With TLS on, or on other ports, nothing is seen from here: use `make status`.\n"
+            "Với thidua serve / for thidua serve: thidua admin --data DIR status"
         )
     raise typer.Exit(Exit.FAILED if told.needs else Exit.GOOD)
 
@@ -256,7 +261,7 @@ def _parked() -> None:
 def parked_list(
     as_json: AsJson = False,
     reporting: Annotated[
-        str, typer.Option(help="Address of the pages.")
+        str, typer.Option(help="Address of the pages.", envvar="THIDUA_PAGES_URL")
     ] = f"http://{LOOPBACK}:{PORTS[PAGES]}",
 ) -> None:
     """

@@ -41,10 +41,19 @@ OF_ONE_CONNECTION: Final = {b"connection", b"keep-alive", b"transfer-encoding", 
 class PortTakenError(ThiduaError):
     """Somebody else listens on the port of the one site."""
 
-    remedy = "Chọn cổng khác / choose another one: make demo ARGS='--port 8090'"
+    remedy = "Chọn cổng khác / choose another one: --port 8090 (make: ARGS='--port 8090')"
 
     def __init__(self, port: int) -> None:
         super().__init__(f"cổng {port} đang được dùng / port {port} is taken")
+
+
+class PortForbiddenError(ThiduaError):
+    """This user may not listen on the site's port."""
+
+    remedy = PortTakenError.remedy
+
+    def __init__(self, port: int) -> None:
+        super().__init__(f"không có quyền mở cổng {port} / no permission to listen on port {port}")
 
 
 def forwarding(address: Callable[[Process], str], client: httpx.AsyncClient) -> ASGIApp:
@@ -114,6 +123,8 @@ def one_site(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     """
     try:
         listening = socket.create_server((LOOPBACK, port))
+    except PermissionError as error:
+        raise PortForbiddenError(port) from error
     except OSError:
         raise PortTakenError(port) from None
     limits = httpx.Limits(max_connections=None)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Self
+from typing import TYPE_CHECKING, Any, Final, Self
 
 from thidua.service.embedded_redis import (
     LOOPBACK,
@@ -25,6 +25,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from types import TracebackType
 
+    from services.routing import Process
+
 DECIDING: Final = ("units", "ballots", "pledges")
 ALL: Final = ("door", *DECIDING, "reporting")
 APART: Final = ("door", *DECIDING, "projector", "archive", "web")
@@ -32,6 +34,10 @@ APART: Final = ("door", *DECIDING, "projector", "archive", "web")
 _KEYS: Final = {"archive": "reporting"}
 SLOW_SECONDS: Final = 10.0
 """So often it is said who is still waited for."""
+
+
+def _spawn(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    return subprocess.Popen(command, **options)  # noqa: S603 - our own module
 
 
 @dataclass(slots=True)
@@ -49,10 +55,18 @@ class System:
     ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in ALL})
     running: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
     say: Callable[[str], None] = lambda _text: None
+    keys: Path | None = None
+    """The folder of the signing keys, if it is not ``folder/keys``."""
+    spawn: Callable[..., subprocess.Popen[bytes]] = _spawn
+    """Starts a process from its name, its command and the options of ``Popen``."""
 
     def url(self, name: str) -> str:
         """Where a process answers."""
         return f"http://{LOOPBACK}:{self.ports[name]}"
+
+    def address(self, process: Process) -> str:
+        """Return the URL to which the site forwards the requests for *process*."""
+        return self.url("reporting" if process == "web" else process)
 
     @property
     def redis_url(self) -> str:
@@ -69,25 +83,25 @@ class System:
 
     def launch(self, name: str) -> None:
         """Start one process without waiting for it."""
-        log = (self.folder / f"{name}.log").open("ab")
         kept = {
             "THIDUA_ARCHIVE_DIR": str(self.folder / "archive"),
             "THIDUA_VOTING_PAGE": "/",
         }
         environment = {**os.environ, **kept, **self.environment}
         role, port = name.partition("@")[0], self.ports.setdefault(name, free_port())
-        key = self.folder / "keys" / f"{_KEYS.get(role, role)}.pem"
+        key = (self.keys or self.folder / "keys") / f"{_KEYS.get(role, role)}.pem"
         if key.exists():
             environment["THIDUA_SIGNING_KEY_FILE"] = str(key)
         command = [sys.executable, "-m", "services", "run", role, "--port", str(port)]
-        self.running[name] = subprocess.Popen(  # noqa: S603 - our own module
-            command,
-            env=environment,
-            stdout=log,
-            stderr=subprocess.STDOUT,
-            cwd=Path(__file__).parents[3],
-        )
-        log.close()
+        with (self.folder / f"{name}.log").open("ab") as log:
+            self.running[name] = self.spawn(
+                name,
+                command,
+                env=environment,
+                stdout=log,
+                stderr=subprocess.STDOUT,
+                cwd=Path(__file__).parents[3],
+            )
 
     def wait_ready(self, *names: str) -> None:
         """
@@ -97,7 +111,7 @@ class System:
         """
         begun = time.monotonic()
         slow_after = SLOW_SECONDS
-        while waiting := [name for name in names if not self._is_ready(name)]:
+        while waiting := [name for name in names if not self.is_ready(name)]:
             waited = time.monotonic() - begun
             ended = [name for name in waiting if self.running[name].poll() is not None]
             if ended or waited > START_SECONDS:
@@ -110,7 +124,8 @@ class System:
                 )
             time.sleep(0.1)
 
-    def _is_ready(self, name: str) -> bool:
+    def is_ready(self, name: str) -> bool:
+        """Return whether a process passes its readiness check."""
         # A plain connection: while processes start, the processor is theirs.
         asking = HTTPConnection(LOOPBACK, self.ports[name], timeout=2)
         try:

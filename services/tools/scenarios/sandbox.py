@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from services.routing import Process
     from services.tools.scenarios.format import Scenario
     from thidua.deciding.genesis import Founding
 
@@ -151,11 +150,7 @@ def sandbox(
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
     }
     system = System(folder, environment, valkey, say=say)
-
-    def address(process: Process) -> str:
-        return system.url("reporting" if process == "web" else process)
-
-    with system, nullcontext("") if port is None else one_site(port, address) as site:
+    with system, nullcontext("") if port is None else one_site(port, system.address) as site:
         asyncio.run(found(founding, valkey.url))
         system.start()
         yield Sandbox(scenario, system, founding, site)

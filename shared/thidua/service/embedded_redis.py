@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from importlib import import_module
 from pathlib import Path
-from typing import Final
+from typing import IO, Final
 
 import redis
 
@@ -145,9 +145,7 @@ class RedisServer:
         words = [word for key, value in options.items() for word in (f"--{key}", value)]
         log = self.folder / "server.log"
         with log.open("ab") as output:
-            self.process = subprocess.Popen(  # noqa: S603 - a binary of our own choice
-                [str(self.binary), *words], stdout=output, stderr=subprocess.STDOUT
-            )
+            self.process = self._spawn([str(self.binary), *words], output)
         deadline = time.monotonic() + START_SECONDS
         with redis.Redis.from_url(self.url) as client:
             while time.monotonic() < deadline and self.process.poll() is None:
@@ -158,6 +156,9 @@ class RedisServer:
                 else:
                     return
         raise NotStartedError(self.binary.name, log, self.process.poll())
+
+    def _spawn(self, command: list[str], output: IO[bytes]) -> subprocess.Popen[bytes]:
+        return subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)  # noqa: S603 - a binary of our own choice
 
     def stop(self) -> None:
         """Stop it and wait."""

@@ -1,0 +1,1 @@
+"""The single-machine deployment: ``thidua serve`` and ``thidua admin``."""

@@ -1,0 +1,75 @@
+"""
+Child processes that can be found again after their parent was killed.
+
+Each child inherits a lock on its own pid file. The kernel releases the lock when the child ends, so
+a file that is still locked names a live child, never a stranger that reuses the id after a reboot.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Final
+
+from thidua.errors import RetryError
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+KILL_SECONDS: Final = 60.0
+_WRITE_PID_AND_RUN: Final = ("/bin/sh", "-c", 'echo $$ >"$0" && exec "$@"')
+"""The child writes its id itself, because the parent may be killed right after starting it."""
+
+
+class OrphanError(RetryError):
+    """A process of an earlier run does not end."""
+
+    def __init__(self, pid_file: Path) -> None:
+        super().__init__(
+            f"{pid_file}: tiến trình của lần chạy trước chưa dừng / a process of an earlier run has not ended"
+        )
+
+
+def spawn(pid_file: Path, command: Sequence[str], **options: Any) -> subprocess.Popen[bytes]:
+    """Start *command* in place of any earlier holder of *pid_file*; *options* go to ``Popen``."""
+    kill_holder(pid_file)
+    with pid_file.open("wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        # A session of its own: Ctrl-C reaches only the parent, which then stops Redis last.
+        return subprocess.Popen(  # noqa: S603 - our own commands, passed as arguments
+            [*_WRITE_PID_AND_RUN, str(pid_file), *command],
+            stdin=subprocess.DEVNULL,
+            pass_fds=[lock.fileno()],
+            start_new_session=True,
+            **options,
+        )
+
+
+def kill_orphans(folder: Path) -> None:
+    """Kill every process that still holds a pid file in *folder*."""
+    for pid_file in folder.glob("*.pid"):
+        kill_holder(pid_file)
+
+
+def kill_holder(pid_file: Path) -> None:
+    """Kill the process group that holds *pid_file*, if any, and remove the file once it has ended."""
+    deadline = time.monotonic() + KILL_SECONDS
+    with suppress(FileNotFoundError), pid_file.open("rb") as lock:
+        while True:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                if time.monotonic() > deadline:
+                    raise OrphanError(pid_file) from None
+                # The whole group: Redis forks to rewrite its file. Acknowledged data is on disk already.
+                with suppress(ValueError, ProcessLookupError, PermissionError):
+                    os.killpg(int(pid_file.read_bytes()), signal.SIGKILL)
+                time.sleep(0.02)
+            else:
+                pid_file.unlink()
+                return

@@ -1,0 +1,171 @@
+"""``thidua serve`` runs the whole system on a data folder; ``thidua admin`` runs an operator command on it."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import sys
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+import typer
+
+from services.tools.operations.founding_record import FoundingRecord
+from services.tools.scenarios.forwarder import one_site
+from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
+from services.tools.serve.deployment import deployment
+from services.tools.serve.genesis import AUTHORITY, NAME, ORIGIN, ensure_log
+from services.tools.serve.settings import operator_environment, service_environment
+from services.tools.serve.supervisor import Supervisor
+from thidua.cli.answers import note
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from services.tools.scenarios.processes import System
+
+DEFAULT_DATA: Final = Path("thidua-data")
+Data = Annotated[
+    Path, typer.Option(help="Thư mục dữ liệu / the data folder.", envvar="THIDUA_DATA")
+]
+_THIDUA: Final = (sys.executable, "-P", "-c", "from thidua.cli.app import main; main()")
+_NOT_FOR_ADMIN: Final = frozenset({"access", "admin", "demo", "init", "serve"})
+"""``access`` would grant rights on a Redis whose port and users last for one run only."""
+
+
+def serve(
+    *,
+    data: Data = DEFAULT_DATA,
+    port: Annotated[
+        int, typer.Option(min=0, max=65535, help="Port of the site; 0 picks a free one.")
+    ] = 8080,
+    name: Annotated[
+        str | None, typer.Option(help="First start: the authority's name in Vietnamese.")
+    ] = None,
+    authority: Annotated[
+        str | None, typer.Option(help="First start: the authority's code, such as BVHTTDL.")
+    ] = None,
+    origin: Annotated[
+        str | None, typer.Option(help="First start: the log's name, such as thidua.bnv.gov.vn/p0.")
+    ] = None,
+) -> None:
+    """
+    Chạy cả hệ thống trên một máy, có lưu dữ liệu. / Run the whole system on this machine and keep its data.
+
+    The first start initialises a real log. Ctrl-C stops everything.
+    """
+    folder = DataFolder(data.expanduser().resolve())
+    given = {NAME: name, AUTHORITY: authority, ORIGIN: origin}
+    options = {setting: value for setting, value in given.items() if value is not None}
+    _interrupt_on_signals()
+    with suppress(KeyboardInterrupt), folder.exclusive(), ExitStack() as stack:
+        _report(f"Đang khởi động / starting: {folder.path}")
+        system = stack.enter_context(deployment(folder, _report))
+        site = stack.enter_context(one_site(port, system.address))
+        is_new = ensure_log(folder, system.redis_url, options, _ask)
+        system.environment = service_environment(folder)
+        write_whole(folder.addresses, json.dumps(_addresses(system)).encode())
+        stack.callback(folder.addresses.unlink, missing_ok=True)
+        Supervisor(system, _report).run(
+            lambda: typer.echo("\n".join(_welcome(folder, site, is_new=is_new)))
+        )
+    _report("Đã dừng / stopped")
+
+
+# A group, because it leaves the options after its first argument to the command that is run.
+admin = typer.Typer(
+    help="Chạy một lệnh vận hành trên thư mục dữ liệu của thidua serve. / Run an operator command on the data folder of thidua serve.",
+    subcommand_metavar="",
+)
+
+
+@admin.callback(invoke_without_command=True)
+def _admin(
+    command: Annotated[
+        list[str], typer.Argument(help="A thidua command with its arguments, such as: status.")
+    ],
+    *,
+    data: Data = DEFAULT_DATA,
+) -> None:
+    """Give the command the folder's stores, keys and addresses; start Redis for it if the system is stopped."""
+    folder = DataFolder(data.expanduser().resolve())
+    if command[0] in _NOT_FOR_ADMIN or command[0].startswith("-"):
+        raise typer.BadParameter(f"{command[0]}: không dùng được ở đây / is not available here")
+    if "--help" in command:
+        raise typer.Exit(_run(command, {}))
+    if command[0] != "restore" and not (folder.lock.exists() or folder.record.exists()):
+        raise FolderError(folder.path, "chưa có dữ liệu / has no data yet (thidua serve)")
+    _interrupt_on_signals()
+    with ExitStack() as stack:
+        try:
+            stack.enter_context(folder.exclusive())
+        except FolderInUseError:
+            if not folder.addresses.exists():
+                raise
+            addresses = json.loads(folder.addresses.read_bytes())
+        else:
+            _report("thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis")
+            addresses = _addresses(stack.enter_context(deployment(folder, _report)))
+        raise typer.Exit(_run(command, operator_environment(folder, addresses)))
+
+
+def _run(command: list[str], environment: Mapping[str, str]) -> int:
+    code = subprocess.call([*_THIDUA, *command], env={**os.environ, **environment})  # noqa: S603 - the operator's own arguments
+    return code if code >= 0 else 128 - code
+
+
+def _addresses(system: System) -> dict[str, str]:
+    return {name: system.url(name) for name in system.ports}
+
+
+def _interrupt_on_signals() -> None:
+    """Turn the first stop signal into ``KeyboardInterrupt``, and let no later one cut the shutdown short."""
+    numbers = [signal.SIGINT, signal.SIGTERM]
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it on purpose
+        numbers.append(signal.SIGHUP)
+
+    def interrupt(*_: object) -> None:
+        for number in numbers:
+            signal.signal(number, signal.SIG_IGN)
+        raise KeyboardInterrupt
+
+    for number in numbers:
+        signal.signal(number, interrupt)
+
+
+def _report(message: str) -> None:
+    # The system keeps running when its terminal or pipe has gone.
+    with suppress(OSError):
+        note(message)
+
+
+def _ask(question: str, default: str) -> str:
+    if not sys.stdin.isatty():
+        return default
+    question = f"{question} (không đổi được về sau / permanent)"
+    return str(typer.prompt(question, default=default, err=True)).strip()
+
+
+def _welcome(folder: DataFolder, site: str, *, is_new: bool) -> Iterator[str]:
+    record = FoundingRecord.read(folder.home)
+    command = f"thidua admin --data {shlex.quote(str(folder.path))}"
+    yield f"Đang chạy / running: {site}/"
+    yield f"  sổ / log:            {record.origin}"
+    yield f"  cơ quan / authority: {record.authority}"
+    yield f"  kiểm tra / check:    {command} status"
+    if is_new:
+        yield ""
+        yield "Đã khởi tạo sổ mới. Việc tiếp theo / a new log was initialised. Next:"
+        yield "1. Hai người của cơ quan tạo khóa / two people of the authority make their keys:"
+        yield f"     {site}/ban-lam-viec/khoa"
+        yield "2. Đăng ký hai dòng trên phiếu khóa / register the lines from their key slips:"
+        yield f'     {command} log authority-keys "…" "…"'
+        yield "3. Sao lưu, cất khóa ở nơi khác / back up, and keep the keys somewhere else:"
+        yield f"     {command} backup BACKUP --keys KEYS"
+        yield "Hướng dẫn / manual: docs/vi/mot-may.md, docs/single-machine.md"
+    yield "Ctrl-C để dừng / press Ctrl-C to stop"

@@ -1,0 +1,136 @@
+"""The folder in which a single-machine deployment keeps everything."""
+
+from __future__ import annotations
+
+import os
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from services.tools.operations.init import RECORD
+from services.tools.operations.provision import FOUNDING
+from thidua.errors import RetryError, ThiduaError
+from thidua.operating_system import locked, sync_folder
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+PRIVATE: Final = 0o700
+
+
+class FolderError(ThiduaError):
+    """The folder cannot be used as a data folder."""
+
+    remedy = (
+        "Hãy chọn thư mục trống hoặc thư mục dữ liệu của chính bạn bằng --data. / "
+        "Use --data to name an empty folder, or a data folder that you own."
+    )
+
+    def __init__(self, folder: Path, reason: str) -> None:
+        super().__init__(f"{folder}: {reason}")
+
+
+class FolderInUseError(RetryError):
+    """Another command holds the folder's lock."""
+
+    remedy = "Hãy dừng lệnh đó hoặc chờ lệnh đó chạy xong. / Stop that command, or wait until it has finished."
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(
+            f"{folder}: một lệnh thidua serve hoặc thidua admin khác đang dùng thư mục này / "
+            "is already in use by another thidua serve or thidua admin"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class DataFolder:
+    """The layout of a data folder. ``secrets`` is laid out like ``deploy/secrets``, so keys move between the two."""
+
+    path: Path
+
+    @property
+    def settings(self) -> Path:
+        return self.path / "settings.env"
+
+    @property
+    def secrets(self) -> Path:
+        return self.path / "secrets"
+
+    @property
+    def home(self) -> Path:
+        """The folder of the log's keys and of its genesis record."""
+        return self.secrets / FOUNDING
+
+    @property
+    def record(self) -> Path:
+        return self.home / RECORD
+
+    @property
+    def redis(self) -> Path:
+        return self.path / "redis"
+
+    @property
+    def archive(self) -> Path:
+        return self.path / "archive"
+
+    @property
+    def evidence(self) -> Path:
+        return self.path / "evidence"
+
+    @property
+    def logs(self) -> Path:
+        return self.path / "logs"
+
+    @property
+    def run(self) -> Path:
+        """The folder of locks, process ids and addresses, all valid for one run only."""
+        return self.path / "run"
+
+    @property
+    def redis_url(self) -> Path:
+        return self.run / "redis_url"
+
+    @property
+    def addresses(self) -> Path:
+        """The file in which a running ``thidua serve`` lists the addresses of its processes."""
+        return self.run / "addresses.json"
+
+    @property
+    def lock(self) -> Path:
+        return self.run / "thidua.lock"
+
+    @contextmanager
+    def exclusive(self) -> Iterator[None]:
+        """Create the folder if necessary and lock it; raise :class:`FolderError` or :class:`FolderInUseError`."""
+        with ExitStack() as stack:
+            try:
+                self._check()
+                self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)
+                stack.enter_context(locked(self.lock, wait=False))
+                self.path.chmod(PRIVATE)
+                for folder in (self.secrets, self.redis, self.archive, self.evidence, self.logs):
+                    folder.mkdir(mode=PRIVATE, exist_ok=True)
+                self.addresses.unlink(missing_ok=True)
+                # A synced file is still lost in a power cut if the folders above it are not.
+                sync_folder(self.path)
+                if os.access(self.path.parent, os.R_OK):
+                    sync_folder(self.path.parent)
+            except BlockingIOError:
+                raise FolderInUseError(self.path) from None
+            except OSError as error:
+                reason = f"không ghi được / cannot be written ({error.strerror})"
+                raise FolderError(self.path, reason) from error
+            yield
+
+    def _check(self) -> None:
+        """Refuse to take over a folder that is another user's or has another purpose."""
+        if not self.path.exists():
+            return
+        names = {entry.name for entry in self.path.iterdir()} - {"lost+found", ".DS_Store"}
+        # Files that root wrote here would lock the owner out.
+        if self.path.stat().st_uid != os.geteuid():
+            raise FolderError(self.path, "thuộc người dùng khác / belongs to another user")
+        prepared = {self.settings.name, self.secrets.name, self.run.name}
+        if names - prepared and not (self.lock.exists() or self.record.exists()):
+            raise FolderError(self.path, "đang chứa các tệp khác / contains other files")

@@ -1,0 +1,74 @@
+"""The Redis server and the processes of a data folder."""
+
+from __future__ import annotations
+
+import subprocess
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import IO, TYPE_CHECKING, Any
+
+from services.tools.operations.provision import digest_of, new_password, write_private
+from services.tools.scenarios.processes import System
+from services.tools.serve.children import kill_orphans, spawn
+from services.tools.servers.installer import ensure_server
+from thidua.service.embedded_redis import LOOPBACK, RedisServer
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from pathlib import Path
+
+    from services.tools.serve.data_folder import DataFolder
+
+
+@dataclass(slots=True, kw_only=True)
+class PrivateRedis(RedisServer):
+    """A server that requires a password, because every user of the machine can reach its port."""
+
+    pid_file: Path
+    password: str = field(repr=False)
+
+    @property
+    def url(self) -> str:
+        return f"redis://default:{self.password}@{LOOPBACK}:{self.port}/0"
+
+    def _spawn(self, command: list[str], output: IO[bytes]) -> subprocess.Popen[bytes]:
+        return spawn(self.pid_file, command, stdout=output, stderr=subprocess.STDOUT)
+
+
+@contextmanager
+def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[System]:
+    """
+    Start the Redis server of *folder*, which the caller has locked, and yield its system.
+
+    The system's own processes are not started yet. Everything is stopped at the end.
+    """
+
+    def spawn_process(name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+        return spawn(folder.run / f"{name}.pid", command, **options)
+
+    kill_orphans(folder.run)
+    redis = _redis(folder, ensure_server(report))
+    system = System(folder.logs, {}, redis, keys=folder.home / "keys", spawn=spawn_process)
+    try:
+        with system:
+            redis.start()
+            yield system
+    finally:
+        # A signal may have arrived between starting a process and recording it.
+        kill_orphans(folder.run)
+
+
+def _redis(folder: DataFolder, binary: Path) -> PrivateRedis:
+    """Configure a server with a new password, which is passed in files: command lines are public."""
+    password, users = new_password(), folder.run / "redis_users.acl"
+    write_private(users, f"user default on #{digest_of(password)} ~* &* +@all\n")
+    server = PrivateRedis(
+        folder.redis,
+        binary,
+        # Snapshots differ between Redis and Valkey versions, and the machine's server may change.
+        settings={"aclfile": str(users), "aof-use-rdb-preamble": "no"},
+        pid_file=folder.run / "redis.pid",
+        password=password,
+    )
+    write_private(folder.redis_url, server.url)
+    return server

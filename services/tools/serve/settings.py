@@ -1,0 +1,76 @@
+"""``settings.env``, and the environment that processes and operator commands get from a data folder."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING, Final
+
+from dotenv import dotenv_values
+from sqlalchemy import URL
+
+from services.tools.operations.founding_record import FoundingRecord
+from services.tools.serve.data_folder import FolderError
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from services.tools.serve.data_folder import DataFolder
+
+DEFAULTS: Final = {"THIDUA_REDIS_ENTRIES": "100000"}
+OPTIONAL_SECRETS: Final = {
+    "THIDUA_WITNESSES": "witnesses",
+    "THIDUA_PUBLISHER_TOKENS_FILE": "publisher_tokens",
+    "THIDUA_SIGNATURE_ROOTS": "signature_roots.pem",
+}
+"""Settings that name a file, and the file in ``secrets`` that is used if it exists."""
+
+
+def read_settings(folder: DataFolder) -> dict[str, str]:
+    """Return the ``THIDUA_*`` settings that have a value in ``settings.env``."""
+    try:
+        values = dotenv_values(folder.settings, interpolate=False, encoding="utf-8-sig")
+    except UnicodeDecodeError:
+        raise FolderError(folder.settings, "phải lưu dạng UTF-8 / must be saved as UTF-8") from None
+    return {name: value for name, value in values.items() if value and name.startswith("THIDUA_")}
+
+
+def service_environment(folder: DataFolder) -> dict[str, str]:
+    """Return the variables to set, on top of the caller's own, for a process that works on *folder*."""
+    files = {
+        name: str(folder.secrets / file)
+        for name, file in OPTIONAL_SECRETS.items()
+        if (folder.secrets / file).exists()
+    }
+    defaults = {name: value for name, value in DEFAULTS.items() if name not in os.environ}
+    fixed = {
+        "THIDUA_DATABASE_URL": _sqlite_url(folder, "reporting.sqlite3"),
+        "THIDUA_VAULT_URL": _sqlite_url(folder, "vault.sqlite3"),
+        "THIDUA_ARCHIVE_DIR": str(folder.archive),
+        "THIDUA_EVIDENCE_FOLDER": str(folder.evidence),
+        "THIDUA_REDIS_FOLDER": str(folder.redis),
+    }
+    if folder.record.exists():
+        record = FoundingRecord.read(folder.home)
+        fixed |= {"THIDUA_ORIGIN": record.origin, "THIDUA_ROOT_SPKI": record.root_spki}
+    # NAME_FILE takes precedence over NAME: one left in the shell would lead to another deployment.
+    unset = {f"{name}_FILE": "" for name in fixed}
+    redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url)}
+    return defaults | files | read_settings(folder) | unset | fixed | redis
+
+
+def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables that point every operator command at *folder* and its processes."""
+    return service_environment(folder) | {
+        "THIDUA_HOME": str(folder.home),
+        "THIDUA_SECRETS_DIR": str(folder.secrets),
+        "THIDUA_CONFIGURATION": str(folder.settings) if folder.settings.exists() else "",
+        "THIDUA_OPERATOR_URL_FILE": str(folder.redis_url),
+        "THIDUA_URL": addresses["door"],
+        "THIDUA_PAGES_URL": addresses["reporting"],
+        "THIDUA_PROCESS_URLS": " ".join(f"{name}={url}" for name, url in addresses.items()),
+    }
+
+
+def _sqlite_url(folder: DataFolder, name: str) -> str:
+    """Escape the path: "?" and "%" in a folder's name have a meaning in a URL."""
+    return URL.create("sqlite", database=str(folder.path / name)).render_as_string()

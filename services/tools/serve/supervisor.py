@@ -1,0 +1,130 @@
+"""Keeps the processes of a system running."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final, NoReturn
+
+from services.tools.scenarios.processes import ALL
+from thidua.errors import ThiduaError
+from thidua.service.embedded_redis import NotStartedError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from services.tools.scenarios.processes import System
+
+REDIS: Final = "redis"
+FIRST_DELAY: Final = 0.5
+LONGEST_DELAY: Final = 30.0
+STABLE_SECONDS: Final = 60.0
+"""A process that ran for this long is restarted after the first delay again."""
+SLOW_SECONDS: Final = 30.0
+POLL_SECONDS: Final = 0.2
+BAD_SETTINGS: Final = 2
+"""The exit code of a process that rejects its settings."""
+LOG_BYTES: Final = 10 * 2**20
+
+
+class SettingsRejectedError(ThiduaError):
+    """A process rejected its settings, so restarting it is pointless."""
+
+    remedy = "Hãy sửa settings.env rồi chạy lại. / Correct settings.env and try again."
+
+    def __init__(self, name: str, log: Path) -> None:
+        last_lines = log.read_text(encoding="utf-8", errors="replace").splitlines()[-2:]
+        super().__init__(f"{name} ({log}): " + "\n".join(last_lines))
+
+
+def restart_delay(previous: float, uptime: float) -> float:
+    """Return the seconds to wait before a restart: twice the *previous* wait while crashes follow each other."""
+    if uptime >= STABLE_SECONDS:
+        return FIRST_DELAY
+    return min(max(2 * previous, FIRST_DELAY), LONGEST_DELAY)
+
+
+def rotate(log: Path, limit: int = LOG_BYTES) -> None:
+    """Move the content of a log larger than *limit* to ``NAME.1``; its writer keeps appending to the same file."""
+    # A full disk must not end the supervisor.
+    with suppress(OSError):
+        if log.stat().st_size > limit:
+            shutil.copyfile(log, log.with_name(f"{log.name}.1"))
+            os.truncate(log, 0)
+
+
+@dataclass(slots=True)
+class _Child:
+    name: str
+    log: Path
+    started: float
+    delay: float = 0.0
+    restart_at: float | None = None
+
+
+class Supervisor:
+    """Starts the processes of a system whose Redis is running, and restarts whichever ends, Redis included."""
+
+    def __init__(self, system: System, report: Callable[[str], None]) -> None:
+        self._system = system
+        self._report = report
+        self._was_ready = False
+
+    def run(self, on_ready: Callable[[], None]) -> NoReturn:
+        """Supervise until interrupted; call *on_ready* when all processes are ready for the first time."""
+        system, now = self._system, time.monotonic()
+        children = [_Child(REDIS, system.valkey.folder / "server.log", now)]
+        for name in ALL:
+            system.launch(name)
+            children.append(_Child(name, system.folder / f"{name}.log", now))
+        slow_at = now + SLOW_SECONDS
+        while True:
+            for child in children:
+                self._check(child, time.monotonic())
+                rotate(child.log)
+            if not self._was_ready:
+                waiting = [name for name in ALL if not system.is_ready(name)]
+                if not waiting:
+                    self._was_ready = True
+                    on_ready()
+                # No deadline: a closed write gate needs an operator, who needs the rest running.
+                elif time.monotonic() > slow_at:
+                    slow_at = time.monotonic() + 10 * SLOW_SECONDS
+                    self._report(
+                        f"Chưa sẵn sàng / not ready yet: {', '.join(waiting)} ({system.folder})"
+                    )
+            time.sleep(POLL_SECONDS)
+
+    def _check(self, child: _Child, now: float) -> None:
+        if child.restart_at is not None:
+            if now >= child.restart_at:
+                child.started, child.restart_at = now, None
+                self._restart(child.name)
+            return
+        system = self._system
+        process = system.valkey.process if child.name == REDIS else system.running[child.name]
+        code = None if process is None else process.poll()
+        if code is None:
+            return
+        if code == BAD_SETTINGS and not self._was_ready:
+            raise SettingsRejectedError(child.name, child.log)
+        child.delay = restart_delay(child.delay, now - child.started)
+        child.restart_at = now + child.delay
+        self._report(
+            f"{child.name} dừng với mã {code}, sẽ khởi động lại sau {child.delay:g} giây / "
+            f"ended with code {code}, restarting in {child.delay:g} s ({child.log})"
+        )
+
+    def _restart(self, name: str) -> None:
+        """Start a process again; after a failure, the next check schedules another attempt."""
+        try:
+            if name == REDIS:
+                self._system.valkey.start()
+            else:
+                self._system.launch(name)
+        except (NotStartedError, OSError) as error:
+            self._report(str(error))

@@ -1,0 +1,159 @@
+"""What ``thidua serve`` decides before its processes start, and how it treats them."""
+
+import os
+import socket
+import subprocess
+import sys
+
+import pytest
+
+from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.init import LogLostError
+from services.tools.serve.children import kill_orphans, spawn
+from services.tools.serve.data_folder import DataFolder, FolderError
+from services.tools.serve.genesis import (
+    AUTHORITY,
+    NAME,
+    ORIGIN,
+    IdentityChangedError,
+    InvalidIdentityError,
+    ensure_log,
+)
+from services.tools.serve.settings import read_settings, service_environment
+from services.tools.serve.supervisor import restart_delay, rotate
+from tests.tools.serve.running import thidua
+from thidua.service.embedded_redis import LOOPBACK
+from thidua.service.settings import Settings
+
+IDENTITY = {ORIGIN: "thidua.test/p0", AUTHORITY: "BNV", NAME: "Sở Nội vụ Đắk Lắk (M'Đrắk) #1 $x"}
+WAITING = [sys.executable, "-c", "import signal; signal.pause()"]
+
+
+@pytest.fixture
+def folder(tmp_path):
+    data = DataFolder(tmp_path / "data")
+    with data.exclusive():
+        yield data
+
+
+def accept_default(_question, default):
+    return default
+
+
+def test_the_identity_is_kept_and_a_second_start_needs_no_options(folder, redis_url):
+    assert ensure_log(folder, redis_url, IDENTITY, accept_default)
+    assert read_settings(folder) == IDENTITY
+    assert not ensure_log(folder, redis_url, {}, accept_default)
+    assert not ensure_log(folder, redis_url, IDENTITY, accept_default)
+
+
+def test_only_what_was_not_given_is_asked_for(folder, redis_url):
+    ensure_log(folder, redis_url, {ORIGIN: "thidua.test/p0", NAME: "Bộ"}, lambda *_: "BNV")
+    record = FoundingRecord.read(folder.home)
+    assert (record.origin, record.authority) == ("thidua.test/p0", "BNV")
+
+
+@pytest.mark.parametrize("change", [{ORIGIN: "other.test/p0"}, {AUTHORITY: "BTC"}, {NAME: "Bộ"}])
+def test_the_identity_of_a_log_cannot_be_changed(folder, redis_url, change):
+    ensure_log(folder, redis_url, IDENTITY, accept_default)
+    with pytest.raises(IdentityChangedError):
+        ensure_log(folder, redis_url, change, accept_default)
+
+
+@pytest.mark.parametrize(
+    "mistake", [{ORIGIN: "Sổ"}, {ORIGIN: "so.example.vn/p0"}, {AUTHORITY: "bnv"}, {NAME: " "}]
+)
+def test_an_invalid_identity_leaves_nothing_and_can_be_corrected(folder, redis_url, mistake):
+    with pytest.raises(InvalidIdentityError):
+        ensure_log(folder, redis_url, IDENTITY | mistake, accept_default)
+    assert not folder.settings.exists()
+    assert ensure_log(folder, redis_url, IDENTITY, accept_default)
+
+
+def test_a_first_start_killed_before_writing_its_record_is_completed(folder, redis_url):
+    ensure_log(folder, redis_url, IDENTITY, accept_default)
+    record = folder.record.read_bytes()
+    folder.record.unlink()
+    ensure_log(folder, redis_url, {}, accept_default)
+    assert folder.record.read_bytes() == record
+
+
+def test_no_log_is_initialised_over_an_archive(folder, redis_url):
+    (folder.archive / "archive").mkdir()
+    with pytest.raises(LogLostError):
+        ensure_log(folder, redis_url, IDENTITY, accept_default)
+
+
+def test_settings_apply_but_cannot_lead_to_another_deployments_stores(folder, monkeypatch):
+    folder.redis_url.write_text("redis://own")
+    folder.settings.write_text("THIDUA_LOG_LEVEL=debug\nTHIDUA_DATABASE_URL=sqlite://\n")
+    monkeypatch.setenv("THIDUA_DATABASE_URL_FILE", "/elsewhere")
+    monkeypatch.setenv("THIDUA_REDIS_URL", "redis://elsewhere")
+    for name, value in service_environment(folder).items():
+        monkeypatch.setenv(name, value)
+    settings = Settings(origin="thidua.test/p0")
+    assert settings.log_level == "debug"
+    assert settings.redis_url.get_secret_value() == "redis://own"
+    assert str(folder.path) in settings.database_url.get_secret_value()
+
+
+def test_a_folder_with_other_files_is_left_untouched(tmp_path):
+    (tmp_path / "báo cáo.docx").touch()
+    with pytest.raises(FolderError, match="other files"), DataFolder(tmp_path).exclusive():
+        pass
+    assert [path.name for path in tmp_path.iterdir()] == ["báo cáo.docx"]
+
+
+def test_another_users_folder_is_refused(tmp_path, monkeypatch):
+    monkeypatch.setattr(os, "geteuid", lambda: tmp_path.stat().st_uid + 1)
+    with pytest.raises(FolderError, match="another user"), DataFolder(tmp_path).exclusive():
+        pass
+
+
+def test_a_folder_that_cannot_be_written_is_named(tmp_path):
+    (tmp_path / "file").touch()
+    result = thidua("serve", "--data", tmp_path / "file" / "data")
+    assert result.returncode == 1
+    assert f"{tmp_path}/file/data: không ghi được" in result.stderr
+
+
+def test_a_port_in_use_is_named_and_no_log_is_initialised(tmp_path):
+    with socket.create_server((LOOPBACK, 0)) as other:
+        port = other.getsockname()[1]
+        result = thidua("serve", "--data", tmp_path, "--port", port)
+    assert (result.returncode, f"port {port} is taken" in result.stderr) == (1, True)
+    assert not DataFolder(tmp_path).record.exists()
+
+
+def test_a_mistyped_folder_is_not_created_by_an_operator_command(tmp_path):
+    result = thidua("admin", "--data", tmp_path / "dta", "status")
+    assert (result.returncode, "has no data yet" in result.stderr) == (1, True)
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_an_orphan_is_killed_but_not_a_process_that_reuses_an_old_id(tmp_path):
+    with (
+        spawn(tmp_path / "own.pid", WAITING) as orphan,
+        subprocess.Popen(WAITING, start_new_session=True) as stranger,
+    ):
+        (tmp_path / "old.pid").write_text(str(stranger.pid))
+        kill_orphans(tmp_path)
+        stranger.terminate()
+        assert (orphan.wait(), stranger.wait()) == (-9, -15)
+
+
+def test_the_restart_delay_doubles_up_to_a_limit_and_is_reset_by_a_stable_run():
+    delays = [0.0]
+    for _ in range(8):
+        delays.append(restart_delay(delays[-1], uptime=1))
+    assert delays[1:] == [0.5, 1, 2, 4, 8, 16, 30, 30]
+    assert restart_delay(30, uptime=60) == 0.5
+
+
+def test_a_long_log_is_rotated_under_its_writer(tmp_path):
+    log = tmp_path / "door.log"
+    with log.open("ab", buffering=0) as writer:
+        for line in (b"one\n", b"two\n", b"3\n"):
+            writer.write(line)
+            rotate(log, limit=4)
+    assert (log.read_bytes(), (tmp_path / "door.log.1").read_bytes()) == (b"3\n", b"one\ntwo\n")

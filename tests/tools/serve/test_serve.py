@@ -1,0 +1,179 @@
+"""``thidua serve`` and ``thidua admin`` with all their processes."""
+
+import json
+import shutil
+import signal
+import stat
+
+import httpx
+import pytest
+import redis
+
+from tests.tools.serve.running import (
+    IDENTITY,
+    ORIGIN,
+    Served,
+    entry,
+    is_alive,
+    kill,
+    succeeded,
+    thidua,
+)
+from thidua.deciding.log_index import recorded_event
+from thidua.log import read_entry
+from thidua.testing.servers import redis_binary
+from thidua.testing.waiting import PATIENCE, wait_until
+
+pytestmark = pytest.mark.system
+
+
+@pytest.fixture
+def served(tmp_path):
+    with Served(tmp_path) as system:
+        yield system
+
+
+@pytest.fixture(scope="module")
+def running(tmp_path_factory):
+    with Served(tmp_path_factory.mktemp("serve"), "sổ 100% ?") as system:
+        system.start(*IDENTITY)
+        yield system
+
+
+def redis_of(served):
+    return redis.Redis.from_url((served.data / "run" / "redis_url").read_text())
+
+
+def test_a_recorded_event_survives_killing_every_process(served):
+    assert "authority-keys" in served.start(*IDENTITY)
+    position = served.register_unit("LCA")
+    served.kill_all()
+
+    assert "authority-keys" not in served.start()
+    assert recorded_event(read_entry(position, entry(served.url, position))).data.unit == "LCA"
+    assert served.register_unit("HGI") > position
+
+
+def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(served):
+    served.start(*IDENTITY)
+    position = served.register_unit("LCA")
+    recorded, orphans = entry(served.url, position), served.children()
+    served.kill_supervisor()
+    assert all(map(is_alive, orphans))
+
+    served.start(*IDENTITY)
+    assert not any(map(is_alive, orphans))
+    assert entry(served.url, position) == recorded
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
+def test_a_stop_signal_ends_every_process_and_exits_with_zero(served, number):
+    served.start()
+    children = served.children()
+    served.process.send_signal(number)
+    assert served.process.wait(PATIENCE) == 0
+    assert not any(map(is_alive, children))
+    assert "restarting" not in served.output()
+
+    status = served.admin("status")
+    assert (status.returncode, "is not running" in status.stderr) == (1, True)
+
+
+def test_the_first_start_initialises_a_real_log_behind_one_address(running):
+    assert ORIGIN in running.output()
+    for path in ("/", "/ban-lam-viec/khoa", "/bo-phieu", "/v1/status"):
+        response = httpx.get(running.url + path, follow_redirects=True, timeout=PATIENCE)
+        assert response.is_success, path
+        assert "THỬ NGHIỆM" not in response.text
+    assert httpx.get(f"{running.url}/metrics").status_code == 404
+    assert (running.data / "reporting.sqlite3").exists()
+
+
+def test_redis_syncs_every_write_and_is_closed_to_other_users(running):
+    with redis_of(running) as client:
+        assert client.config_get("append*").items() >= {
+            ("appendonly", "yes"),
+            ("appendfsync", "always"),
+        }
+        connection = client.get_connection_kwargs()
+    with (
+        redis.Redis(connection["host"], connection["port"]) as stranger,
+        pytest.raises(redis.AuthenticationError),
+    ):
+        stranger.dbsize()
+    assert not any(connection["password"] in str(child.cmdline()) for child in running.children())
+    assert stat.S_IMODE(running.data.stat().st_mode) == 0o700
+
+
+def test_a_second_instance_is_refused_and_the_first_is_left_alone(running):
+    children = running.children()
+    second = thidua("serve", "--data", running.data, "--port", "0")
+    assert (second.returncode, "already in use" in second.stderr) == (7, True)
+    assert all(map(is_alive, children))
+    assert json.loads(running.admin("parked", "list", "--json").stdout)["parked"] == []
+
+
+@pytest.mark.parametrize(
+    ("unit", "names"),
+    [("LCA", ["units"]), ("HGI", ["redis"]), ("CBG", ["redis", "door", "units", "reporting"])],
+)
+def test_killed_processes_are_restarted(running, unit, names):
+    kill([running.child(name) for name in names])
+    wait_until(lambda: running.admin("status").returncode == 0, running.output)
+    assert all(f"{name} dừng với mã -9" in running.output() for name in names)
+    assert entry(running.url, running.register_unit(unit))
+
+
+def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(running, served):
+    position = running.register_unit("LSN")
+    backup, keys = served.folder / "backup", served.folder / "keys"
+    succeeded(running.admin("backup", backup, "--keys", keys))
+    succeeded(running.admin("backup", backup, "--check"))
+    refused = running.admin("restore", backup, "--reason", "Diễn tập")
+    assert (refused.returncode, "is not empty" in refused.stderr) == (3, True)
+
+    shutil.copytree(keys, served.data / "secrets")
+    shutil.copy(backup / "configuration" / "settings.env", served.data)
+    succeeded(served.admin("restore", backup, "--reason", "Chuyển sang máy mới"))
+    served.start()
+    assert entry(served.url, position) == entry(running.url, position)
+    succeeded(served.admin("backup", served.folder / "next", "--keys", served.folder / "next-keys"))
+
+
+def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(served):
+    served.start(*IDENTITY)
+    position = served.register_unit("LCA")
+    recorded = entry(served.url, position)
+    wait_until(
+        lambda: json.loads(served.admin("status", "--json").stdout)["sealed"] >= position, "sealing"
+    )
+    served.kill_all()
+    shutil.rmtree(served.data / "redis")
+
+    refused = thidua("serve", "--data", served.data, "--port", "0")
+    assert (refused.returncode, "restore it" in refused.stderr) == (1, True)
+    succeeded(served.admin("log", "restore", served.data / "archive", "--reason", "Mất ổ đĩa"))
+    served.start()
+    assert entry(served.url, position) == recorded
+
+
+def test_a_setting_that_a_process_rejects_stops_the_start_and_is_named(served):
+    served.data.mkdir()
+    (served.data / "settings.env").write_text("THIDUA_MAX_BATCH=many\n")
+    result = thidua("serve", "--data", served.data, "--port", "0")
+    assert (result.returncode, "THIDUA_MAX_BATCH" in result.stderr) == (1, True)
+    assert list((served.data / "run").glob("*.pid")) == []
+
+
+@pytest.mark.redis
+def test_data_written_by_the_downloaded_valkey_opens_with_the_machines_own_server(served):
+    served.start(*IDENTITY, PATH=str(redis_binary("valkey-9").parent))
+    position = served.register_unit("LCA")
+    with redis_of(served) as client:
+        assert "valkey_version" in client.info()
+        client.bgrewriteaof()
+        wait_until(lambda: not client.info()["aof_rewrite_in_progress"], "the rewrite")
+    served.kill_all()
+
+    served.start()
+    assert served.register_unit("HGI") > position
