@@ -1,7 +1,7 @@
 """
-A sandbox's one site: a small reverse proxy for the loopback address, over the table of paths.
+The reverse proxy of ``thidua demo`` and ``thidua serve``: one loopback address for all processes.
 
-Bodies pass in both directions as they come, and nothing here ends a request that waits for its judgement.
+Bodies are streamed in both directions. There is no timeout, because a request may wait for its judgement.
 """
 
 from __future__ import annotations
@@ -30,16 +30,16 @@ if TYPE_CHECKING:
 
     from services.routing import Process
 
-AWAY: Final = (
+UNAVAILABLE: Final = (
     "Hệ thống đang khởi động lại hoặc tạm dừng; dữ liệu đã gửi không mất. Hãy thử lại sau ít giây.\n"
     "This part of the system is restarting or stopped; nothing that was sent is lost. Try again in a few seconds.\n"
 )
-READING: Final = ("GET", "HEAD")
-OF_ONE_CONNECTION: Final = {b"connection", b"keep-alive", b"transfer-encoding", b"upgrade", b"te"}
+SAFE_METHODS: Final = ("GET", "HEAD")
+HOP_BY_HOP: Final = {b"connection", b"keep-alive", b"transfer-encoding", b"upgrade", b"te"}
 
 
 class PortTakenError(ThiduaError):
-    """Somebody else listens on the port of the one site."""
+    """Another program listens on the site's port."""
 
     remedy = "Chọn cổng khác / choose another one: --port 8090 (make: ARGS='--port 8090')"
 
@@ -57,25 +57,25 @@ class PortForbiddenError(ThiduaError):
 
 
 def forwarding(address: Callable[[Process], str], client: httpx.AsyncClient) -> ASGIApp:
-    """The app that hands each request to the process that answers it; *address* is where that process listens."""
+    """Return an app that forwards each request by the routing table; *address* gives the URL of a process."""
 
     async def answer(request: Request) -> Response:
         process = process_of(request.url.path)
         if process is None:
             return PlainTextResponse("", 404)
         has_body = any(name in request.headers for name in ("content-length", "transfer-encoding"))
-        asked = httpx.Request(
+        outgoing = httpx.Request(
             request.method,
             f"{address(process)}{_target(request)}",
-            headers=_passed_on(request.headers.raw),
+            headers=_end_to_end(request.headers.raw),
             content=request.stream() if has_body else None,
         )
         try:
-            told = await _answered(client, asked)
+            upstream = await _send(client, outgoing)
         except httpx.TransportError:
-            return PlainTextResponse(AWAY, 503, {"retry-after": "2"})
-        streamed = StreamingResponse(_body(told), told.status_code)
-        streamed.raw_headers = _passed_on(told.headers.raw)
+            return PlainTextResponse(UNAVAILABLE, 503, {"retry-after": "2"})
+        streamed = StreamingResponse(_body(upstream), upstream.status_code)
+        streamed.raw_headers = _end_to_end(upstream.headers.raw)
         return streamed
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -85,41 +85,41 @@ def forwarding(address: Callable[[Process], str], client: httpx.AsyncClient) -> 
     return app
 
 
-async def _answered(client: httpx.AsyncClient, asked: httpx.Request) -> httpx.Response:
-    """What the process answers; what only reads is asked again, since a kept connection may just have been closed."""
+async def _send(client: httpx.AsyncClient, outgoing: httpx.Request) -> httpx.Response:
+    """Send a request, retrying a safe one once: a keep-alive connection may just have been closed."""
     try:
-        return await client.send(asked, stream=True)
+        return await client.send(outgoing, stream=True)
     except httpx.TransportError:
-        if asked.method not in READING:
+        if outgoing.method not in SAFE_METHODS:
             raise
-        return await client.send(asked, stream=True)
+        return await client.send(outgoing, stream=True)
 
 
-async def _body(told: httpx.Response) -> AsyncIterator[bytes]:
-    """What is answered, as it comes; a browser that leaves lets the process go, too."""
+async def _body(upstream: httpx.Response) -> AsyncIterator[bytes]:
+    """Stream a response body, and close it if the client disconnects."""
     try:
-        async for chunk in told.aiter_raw():
+        async for chunk in upstream.aiter_raw():
             yield chunk
     finally:
-        await told.aclose()
+        await upstream.aclose()
 
 
 def _target(request: Request) -> str:
-    """Path and query as they were asked for; bytes that are no ASCII in the only way they can be sent on."""
+    """Return the original path and query, with non-ASCII bytes percent-encoded."""
     path, query = request.scope["raw_path"], request.scope["query_string"]
     return quote(path + b"?" + query if query else path, safe=string.punctuation)
 
 
-def _passed_on(headers: list[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
-    return [(name, value) for name, value in headers if name.lower() not in OF_ONE_CONNECTION]
+def _end_to_end(headers: list[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+    return [(name, value) for name, value in headers if name.lower() not in HOP_BY_HOP]
 
 
 @contextmanager
 def one_site(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     """
-    Answer on *port* of the loopback address in a thread of its own; where.
+    Serve on *port* of the loopback address in a background thread, and yield the site's URL.
 
-    Raises ``PortTakenError`` when somebody else listens there.
+    Raises ``PortTakenError`` or ``PortForbiddenError`` if the port cannot be used.
     """
     try:
         listening = socket.create_server((LOOPBACK, port))
@@ -128,7 +128,7 @@ def one_site(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     except OSError:
         raise PortTakenError(port) from None
     limits = httpx.Limits(max_connections=None)
-    client = httpx.AsyncClient(limits=limits, timeout=None)  # noqa: S113 - who answers ends what takes too long
+    client = httpx.AsyncClient(limits=limits, timeout=None)  # noqa: S113 - each process enforces its own timeouts
     config = uvicorn.Config(
         forwarding(address, client),
         lifespan="off",

@@ -1,4 +1,4 @@
-"""A whole system on one machine: an embedded Valkey and every process of ours as an OS process of its own."""
+"""A whole system on one machine: a Redis server, and each service as a child process."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ if TYPE_CHECKING:
 DECIDING: Final = ("units", "ballots", "pledges")
 ALL: Final = ("door", *DECIDING, "reporting")
 APART: Final = ("door", *DECIDING, "projector", "archive", "web")
-"""The same with reporting in its three parts."""
+"""The same processes, with reporting split into its three parts."""
 _KEYS: Final = {"archive": "reporting"}
 SLOW_SECONDS: Final = 10.0
-"""So often it is said who is still waited for."""
+"""The interval between reports of the processes that are not ready yet."""
 
 
 def _spawn(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
@@ -43,9 +43,9 @@ def _spawn(_name: str, command: list[str], **options: Any) -> subprocess.Popen[b
 @dataclass(slots=True)
 class System:
     """
-    Valkey and our five processes over one folder; leaving it stops all of them.
+    A Redis server and the service processes, which log to *folder*. Leaving the context stops them all.
 
-    ``environment`` is what every process gets beside this machine's own; ``ports`` where each listens.
+    ``environment`` is added to each process's environment; ``ports`` maps each name to its port.
     ``units@2`` is a second replica of ``units``.
     """
 
@@ -61,7 +61,7 @@ class System:
     """Starts a process from its name, its command and the options of ``Popen``."""
 
     def url(self, name: str) -> str:
-        """Where a process answers."""
+        """Return the base URL of a process."""
         return f"http://{LOOPBACK}:{self.ports[name]}"
 
     def address(self, process: Process) -> str:
@@ -70,7 +70,7 @@ class System:
 
     @property
     def redis_url(self) -> str:
-        """Where the log is."""
+        """The URL of the Redis server."""
         return self.valkey.url
 
     def start(self, *names: str) -> None:
@@ -83,11 +83,11 @@ class System:
 
     def launch(self, name: str) -> None:
         """Start one process without waiting for it."""
-        kept = {
+        defaults = {
             "THIDUA_ARCHIVE_DIR": str(self.folder / "archive"),
             "THIDUA_VOTING_PAGE": "/",
         }
-        environment = {**os.environ, **kept, **self.environment}
+        environment = {**os.environ, **defaults, **self.environment}
         role, port = name.partition("@")[0], self.ports.setdefault(name, free_port())
         key = (self.keys or self.folder / "keys") / f"{_KEYS.get(role, role)}.pem"
         if key.exists():
@@ -105,7 +105,7 @@ class System:
 
     def wait_ready(self, *names: str) -> None:
         """
-        Return when every named process says that it is ready.
+        Return when every named process is ready.
 
         Raises ``NotStartedError`` when one ends, or is not ready in time.
         """
@@ -126,15 +126,15 @@ class System:
 
     def is_ready(self, name: str) -> bool:
         """Return whether a process passes its readiness check."""
-        # A plain connection: while processes start, the processor is theirs.
-        asking = HTTPConnection(LOOPBACK, self.ports[name], timeout=2)
+        # http.client is cheaper than httpx, which leaves the CPU to the processes that are starting.
+        connection = HTTPConnection(LOOPBACK, self.ports[name], timeout=2)
         try:
-            asking.request("GET", "/health/ready")
-            return asking.getresponse().status == HTTPStatus.OK
+            connection.request("GET", "/health/ready")
+            return connection.getresponse().status == HTTPStatus.OK
         except (OSError, HTTPException):
             return False
         finally:
-            asking.close()
+            connection.close()
 
     def kill(self, name: str) -> None:
         """End one process with SIGKILL."""
@@ -142,7 +142,7 @@ class System:
         self.running[name].wait()
 
     def stop_services(self) -> None:
-        """Stop our processes; the store goes on."""
+        """Stop the services and leave Redis running."""
         for process in self.running.values():
             if process.poll() is None:
                 process.terminate()
@@ -150,12 +150,12 @@ class System:
             _end(process)
 
     def stop(self) -> None:
-        """Stop every process, the store last."""
+        """Stop every process, Redis last."""
         self.stop_services()
         self.valkey.stop()
 
     def __enter__(self) -> Self:
-        """Hand over the system as it is."""
+        """Return the system without starting anything."""
         return self
 
     def __exit__(
