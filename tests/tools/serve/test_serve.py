@@ -10,6 +10,7 @@ import pytest
 import redis
 
 from tests.tools.serve.running import (
+    AUTHORITY,
     IDENTITY,
     ORIGIN,
     Served,
@@ -130,7 +131,7 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     succeeded(running.admin("backup", backup, "--keys", keys))
     succeeded(running.admin("backup", backup, "--check"))
     refused = running.admin("restore", backup, "--reason", "Diễn tập")
-    assert (refused.returncode, "is not empty" in refused.stderr) == (3, True)
+    assert (refused.returncode, "is not empty" in refused.stderr) == (1, True)
 
     shutil.copytree(keys, served.data / "secrets")
     shutil.copy(backup / "configuration" / "settings.env", served.data)
@@ -155,6 +156,21 @@ def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(ser
     succeeded(served.admin("log", "restore", served.data / "archive", "--reason", "Mất ổ đĩa"))
     served.start()
     assert entry(served.url, position) == recorded
+
+
+def test_a_log_initialised_by_mistake_is_discarded_and_initialised_again(served):
+    assert "CQCT" in served.start()
+    served.kill_all()
+    succeeded(served.admin("discard", "--yes"))
+    assert ORIGIN in served.start(*IDENTITY)
+
+    slips = []
+    for person in ("a", "b"):
+        identity = ("--kid", f"{AUTHORITY}/{person}", "--owner", f"/authorities/{AUTHORITY}")
+        key = thidua("keygen", served.folder / f"{person}.pem", "--origin", ORIGIN, *identity)
+        slips.append(json.loads(succeeded(key))["line"])
+    succeeded(served.admin("log", "authority-keys", *slips, "--compared"))
+    wait_until(lambda: f"{AUTHORITY}/b" in httpx.get(f"{served.url}/v1/keys").text, "the keys")
 
 
 def test_a_setting_that_a_process_rejects_stops_the_start_and_is_named(served):
