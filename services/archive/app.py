@@ -151,7 +151,7 @@ class Sealed:
     async def begin(self) -> None:
         """Become the archive's only writer, and open the write gate if the log matches the archive."""
         # Query the witnesses first: an archive that was restored from an old copy must not be continued.
-        await asyncio.gather(*(cosigner.look() for cosigner in self._cosigners))
+        await asyncio.gather(*(cosigner.query_witnesses() for cosigner in self._cosigners))
         if self._position_poller is not None:
             await self._position_poller.refresh()
         await self.sealing.begin()

@@ -31,7 +31,7 @@ class Asking:
 
     ``ahead`` lists the witnesses that have seen more than the archive contains. That means the archive was
     restored from an old copy or forked, and it must not continue until an operator has investigated.
-    ``heard`` is the log size that each responding witness has seen. ``contrary`` lists the witnesses that
+    ``seen_sizes`` is the log size that each responding witness has seen. ``diverged`` lists the witnesses that
     have seen a different history.
     """
 
@@ -39,8 +39,8 @@ class Asking:
         self.archive = archive
         self.policy = policy
         self.ahead: dict[str, int] = {}
-        self.heard: dict[str, int] = {}
-        self.contrary: set[str] = set()
+        self.seen_sizes: dict[str, int] = {}
+        self.diverged: set[str] = set()
         self._client = client
         self._seen: dict[str, int] = {}
 
@@ -49,7 +49,7 @@ class Asking:
         """The largest log size reported by a witness that is ahead of the archive, or 0 if none is."""
         return max(self.ahead.values(), default=0)
 
-    async def look(self) -> dict[str, str]:
+    async def query_witnesses(self) -> dict[str, str]:
         """
         Submit the latest checkpoint to the witnesses to learn how much they have seen, before anything is written.
 
@@ -89,7 +89,7 @@ class Asking:
                 return None
             response_text = response.text.strip()
             if response.status_code == HTTPStatus.OK:
-                self.heard[name] = checkpoint.size
+                self.seen_sizes[name] = checkpoint.size
                 self._seen[name] = checkpoint.size
                 self.ahead.pop(name, None)
                 return response.text
@@ -99,9 +99,9 @@ class Asking:
                 and is_size
                 and response_text.isdecimal()
             ):
-                seen = self.heard[name] = int(response_text)
+                seen = self.seen_sizes[name] = int(response_text)
                 if seen == old:
-                    self.contrary.add(name)
+                    self.diverged.add(name)
                 if seen > checkpoint.size or seen == old:
                     self.ahead[name] = seen
                     log.critical(
@@ -111,10 +111,10 @@ class Asking:
                 self._seen[name] = seen
                 continue
             if response.status_code == HTTPStatus.UNPROCESSABLE_ENTITY:
-                self.contrary.add(name)
+                self.diverged.add(name)
                 if old == checkpoint.size:
                     # Same size, different history: continuing would fork the log that the witness has seen.
-                    self.heard[name] = self.ahead[name] = old
+                    self.seen_sizes[name] = self.ahead[name] = old
             log.critical("witness_refused", witness=name, status=response.status_code)
             return None
         return None
@@ -127,7 +127,7 @@ class Cosigning(Asking):
         super().__init__(archive, policy, client)
         self._writer_archive = archive
 
-    async def ask(self, checkpoint: Checkpoint) -> Checkpoint:
+    async def collect(self, checkpoint: Checkpoint) -> Checkpoint:
         """Request cosignatures from all witnesses, then store and return *checkpoint* with those received."""
         urls = dict(self._witness_urls())
         bare = checkpoint.only([checkpoint.origin])
@@ -164,7 +164,7 @@ class Cosigning(Asking):
             if checkpoint is not None and (
                 checkpoint.size != last_size or not final or idle_seconds >= DAY_SECONDS
             ):
-                cosigned = await self.ask(checkpoint)
+                cosigned = await self.collect(checkpoint)
                 last_size, idle_seconds = checkpoint.size, 0.0
                 final = self.policy.check(cosigned).reached
             await asyncio.sleep(every)

@@ -117,8 +117,8 @@ class SealedLog:
             return GateState()
 
     @contextmanager
-    def unwritten(self) -> Iterator[None]:
-        """Lock the archive against writers. Raise :class:`SealedElsewhereError` if a process is writing it."""
+    def lock_out_writers(self) -> Iterator[None]:
+        """Lock the archive against writers. Raise :class:`ArchiveLockedError` if a process is writing it."""
         descriptor = _acquire_writer_lock(self.folder)
         try:
             yield
@@ -143,7 +143,7 @@ class Archive(SealedLog):
     """
     The only writer of an archive.
 
-    ``start`` raises :class:`SealedElsewhereError` if another process is writing. The lock is released when the
+    ``start`` raises :class:`ArchiveLockedError` if another process is writing. The lock is released when the
     process ends, even if it is killed.
     """
 

@@ -63,7 +63,7 @@ def create_web(settings: ReadingSettings | None = None) -> FastAPI:
     async def page() -> bytes:
         _, faults = await ready()
         metrics.ready.set(not faults)
-        await asyncio.to_thread(metrics.ask, engine)
+        await asyncio.to_thread(metrics.refresh_from_database, engine)
         return metrics.page()
 
     app = new_app(lifespan)

@@ -107,4 +107,4 @@ class Projecting:
 
     async def measure(self) -> None:
         """Update the read-model metrics from the database."""
-        await asyncio.to_thread(self._metrics.ask, self._engine)
+        await asyncio.to_thread(self._metrics.refresh_from_database, self._engine)

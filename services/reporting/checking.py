@@ -35,7 +35,7 @@ MOST: Final = 500
 
 @contextmanager
 def rebuilding() -> Iterator[Rebuild]:
-    """Yield a :class:`Rebuild` backed by a temporary SQLite file, which is deleted on exit."""
+    """Yield a :class:`TemporaryRebuild` backed by a temporary SQLite file, which is deleted on exit."""
     with TemporaryDirectory(prefix="thidua-") as folder:
         engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
         try:

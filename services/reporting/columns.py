@@ -74,7 +74,7 @@ class Meaning(NamedTuple):
 
 
 MEANING: Final = "meaning"
-"""The ``info`` key under which a table or column stores its :class:`Meaning`."""
+"""The ``info`` key under which a table or column stores its :class:`ColumnDescription`."""
 
 
 def text(

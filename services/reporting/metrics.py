@@ -25,7 +25,7 @@ class ReadModelMetrics(Figures):
             "read_model_position", "position of the read models that are served"
         )
 
-    def ask(self, engine: Engine) -> None:
+    def refresh_from_database(self, engine: Engine) -> None:
         """Query the live read models' position and number of parked entries, and update the gauges. This call blocks."""
         try:
             with reading(engine) as read:

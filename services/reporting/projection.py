@@ -40,9 +40,9 @@ class Projection:
         self.en = en
         self.version = version
         self.tables = tables
-        self.steps: dict[type[EventData], Step] = {}
+        self.handlers: dict[type[EventData], Step] = {}
         self.withdrawal_handlers: dict[type[EventData], Step] = {}
-        self.fillers: set[type[EventData]] = set()
+        self.populating_types: set[type[EventData]] = set()
         self.handlers_for_all: list[Step] = []
         self.handlers_for_refused: list[Step] = []
 
@@ -57,12 +57,12 @@ class Projection:
 
         def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
             for kind in kinds:
-                if kind in self.steps:
+                if kind in self.handlers:
                     msg = f"{self.name} projects {kind.__name__} twice"
                     raise TypeError(msg)
-                self.steps[kind] = handler
+                self.handlers[kind] = handler
                 if fills:
-                    self.fillers.add(kind)
+                    self.populating_types.add(kind)
 
         return register
 
@@ -101,10 +101,10 @@ class Plan:
         self._handlers_for_refused = self._handlers_for_all + tuple(
             handler for p in self.projections for handler in p.handlers_for_refused
         )
-        kinds = {kind for p in self.projections for kind in p.steps}
+        kinds = {kind for p in self.projections for kind in p.handlers}
         self._handlers: dict[type, tuple[Step, ...]] = {
             kind: self._handlers_for_all
-            + tuple(p.steps[kind] for p in self.projections if kind in p.steps)
+            + tuple(p.handlers[kind] for p in self.projections if kind in p.handlers)
             for kind in kinds
         }
         for kind in Withdrawal.__subclasses__():

@@ -109,7 +109,7 @@ def build_beside(
     Build a generation for this release alongside the live one, without switching to it.
 
     Return ``None`` if the live generation already matches this release. A partly built generation is resumed.
-    This release's projector later continues the generation and makes it live, as :func:`switch_when_level`
+    This release's projector later continues the generation and makes it live, as :func:`switch_if_caught_up`
     does.
     """
     prepare(engine)

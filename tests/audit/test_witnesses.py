@@ -95,17 +95,17 @@ async def test_a_checkpoint_is_final_with_five_of_seven_and_a_missing_witness_jo
             away.stop()
         first = archive.checkpoint()
         assert first is not None
-        assert not policy.check(await cosigning.ask(first)).reached
+        assert not policy.check(await cosigning.collect(first)).reached
         provinces[0].start()
         cosigning.policy = replace(policy, urls={**policy.urls, "LCA": provinces[0].url})
-        cosigned = await cosigning.ask(first)
+        cosigned = await cosigning.collect(first)
         assert len(policy.check(cosigned).cosigned) == 5
         assert policy.check(cosigned).reached
         assert archive.checkpoint() == cosigned
         archive.seal(YEAR)
         newest = archive.checkpoint()
         assert newest is not None
-        assert policy.check(await cosigning.ask(newest)).reached
+        assert policy.check(await cosigning.collect(newest)).reached
 
 
 async def test_a_fork_made_with_the_logs_own_key_gets_no_quorum(
@@ -118,11 +118,11 @@ async def test_a_fork_made_with_the_logs_own_key_gets_no_quorum(
     async with httpx.AsyncClient() as client:
         seen = honest.checkpoint()
         assert seen is not None
-        assert policy.check(await Cosigning(honest, policy, client).ask(seen)).reached
+        assert policy.check(await Cosigning(honest, policy, client).collect(seen)).reached
         fork = forked.checkpoint()
         assert fork is not None
         cheating = Cosigning(forked, policy, client)
-        assert policy.check(await cheating.ask(fork)).cosigned == {}
+        assert policy.check(await cheating.collect(fork)).cosigned == {}
 
 
 async def test_an_archive_restored_from_an_old_copy_learns_that_more_was_seen(
@@ -136,12 +136,12 @@ async def test_an_archive_restored_from_an_old_copy_learns_that_more_was_seen(
         newest, stale = whole.checkpoint(), old.checkpoint()
         assert newest is not None
         assert stale is not None
-        await Cosigning(whole, policy, client).ask(newest)
+        await Cosigning(whole, policy, client).collect(newest)
         restored = Cosigning(old, policy, client)
-        await restored.ask(stale)
+        await restored.collect(stale)
         assert restored.ahead == dict.fromkeys(policy.witnesses, 50)
         started = Cosigning(old, policy, client)
-        await started.look()
+        await started.query_witnesses()
         assert started.seen == 50, "known before anything is written"
         assert old.checkpoint() == stale
 
@@ -156,10 +156,10 @@ async def test_an_archive_as_long_as_what_was_seen_and_unlike_it_learns_so(
     async with httpx.AsyncClient() as client:
         seen = honest.checkpoint()
         assert seen is not None
-        await Cosigning(honest, policy, client).ask(seen)
+        await Cosigning(honest, policy, client).collect(seen)
         other = Cosigning(forked, policy, client)
-        await other.look()
-    assert other.contrary == policy.witnesses.keys()
+        await other.query_witnesses()
+    assert other.diverged == policy.witnesses.keys()
     assert other.seen == 30
 
 

@@ -41,7 +41,7 @@ def test_a_projector_that_is_broken_on_purpose_is_found(monkeypatch: pytest.Monk
     entries = [read_entry(position, raw) for position, raw in told.raw]
     right = read_models(entries, bound_to_log=True)
     assert not_served(right, right) == []
-    monkeypatch.setitem(UNITS.steps, AuthorityEstablished, lambda *_: None)
+    monkeypatch.setitem(UNITS.handlers, AuthorityEstablished, lambda *_: None)
     broken = read_models(entries, bound_to_log=True)
     assert not_served(right, broken) == ["units as served is not what the log gives"]
 

@@ -41,7 +41,7 @@ if CHANGE == "model-added":
 elif CHANGE == "model-gone":
     projections.ALL = tuple(one for one in projections.ALL if one is not OFFICERS)
 elif CHANGE.startswith("meaning"):
-    OFFICERS.steps.clear()
+    OFFICERS.handlers.clear()
     OFFICERS.version += CHANGE == "meaning-changed"
 
 sys.argv[1:] = WORDS

@@ -65,7 +65,7 @@ if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
 
 YEAR: Final = "/{authority}/{cluster}/{year}"
-CycleQuery: TypeAlias = "Callable[[str, Callable[[Reading], Any]], Answer[Any]]"
+CycleQuery: TypeAlias = "Callable[[str, Callable[[ReadSnapshot], Any]], Answer[Any]]"
 
 
 def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:

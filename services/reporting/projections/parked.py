@@ -23,7 +23,7 @@ parked = read_model(
 )
 
 PARKED = Projection("parked", "Mục để riêng", "Parked entries", 1, parked)
-"""The projection of parked entries. It has no event handlers: the projector writes its rows with :func:`park`."""
+"""The projection of parked entries. It has no event handlers: the projector writes its rows with :func:`park_entries`."""
 
 
 def park(rows: Rows, left_out: Mapping[int, str]) -> None:

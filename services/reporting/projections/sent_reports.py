@@ -2,7 +2,7 @@
 The read model of submitted reports that were not withdrawn, used to restore the previous one on withdrawal.
 
 This is separate from the cycles and scores read models so that their published fingerprints stay valid. It is
-projected before both, because they call :func:`standing_report` to find the report that remains after a
+projected before both, because they call :func:`latest_active_report` to find the report that remains after a
 withdrawal.
 """
 

@@ -173,7 +173,7 @@ def _check_empty_tables(read: Reading, kinds: set[str], exported: ExportResult) 
     """Record why each empty table is empty; raise :class:`EmptyModelError` for a read model that should have rows."""
     for model in ALL:
         empty = [table.name for table in model.tables if not read.count(table)]
-        wanted = sorted(kind.TYPE for kind in model.fillers if kind.TYPE in kinds)
+        wanted = sorted(kind.TYPE for kind in model.populating_types if kind.TYPE in kinds)
         if len(empty) == len(model.tables) and wanted:
             raise EmptyModelError(model.name, wanted)
         why = "không sự kiện nào đến vị trí này để lại dòng ở đây / no event up to this position adds a row"

@@ -72,9 +72,9 @@ async def ask_witnesses(
     archive = SealedLog(backup)
     async with httpx.AsyncClient(transport=transport) as client:
         asking = Asking(archive, policy, client)
-        lines = await asking.look()
-    if asking.contrary:
-        who = ", ".join(sorted(asking.contrary))
+        lines = await asking.query_witnesses()
+    if asking.diverged:
+        who = ", ".join(sorted(asking.diverged))
         raise ArchiveFaultError(f"witness {who}", "this history", "lịch sử khác / another one")
     checkpoint = archive.checkpoint()
     vouching = []

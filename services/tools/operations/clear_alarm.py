@@ -40,7 +40,7 @@ async def lift(
     """
     if len(reason.strip()) < SHORTEST:
         raise NotLiftedError("cần nêu lý do", "a reason is needed")
-    with archive.unwritten():
+    with archive.lock_out_writers():
         alarm = archive.gate().alarm
         if alarm is None:
             raise NotLiftedError("không có cảnh báo nào", "there is no alarm")

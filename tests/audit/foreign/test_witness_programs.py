@@ -164,19 +164,19 @@ async def test_five_of_seven_processes_make_a_checkpoint_final_and_a_fork_gets_n
         cosigning = Cosigning(honest, policy, client)
         first = honest.checkpoint()
         assert first is not None
-        assert set(policy.check(await cosigning.ask(first)).cosigned) == set(seven)
+        assert set(policy.check(await cosigning.collect(first)).cosigned) == set(seven)
         for away in (THEIRS[0], OURS[0]):
             seven[away].process.terminate()
             seven[away].process.wait(PATIENCE)
         honest.seal(YEAR)
         newest = honest.checkpoint()
         assert newest is not None
-        quorum = policy.check(await cosigning.ask(newest))
+        quorum = policy.check(await cosigning.collect(newest))
         assert quorum.reached
         assert set(quorum.cosigned) == {*THEIRS[1:], *OURS[1:]}
         fork = forked.checkpoint()
         assert fork is not None
-        cheating = policy.check(await Cosigning(forked, policy, client).ask(fork))
+        cheating = policy.check(await Cosigning(forked, policy, client).collect(fork))
         assert (cheating.cosigned, cheating.reached) == ({}, False)
 
 
