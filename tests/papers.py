@@ -6,13 +6,13 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from services.portal.documents.boxes import Boxes
-from services.portal.documents.files import files_of
-from services.portal.documents.footing import Footing
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.files import render_files
+from services.portal.documents.provenance import Provenance
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
 from services.reporting.projections.cycles import all_cycles
-from services.reporting.reading import reading
+from services.reporting.projector import Projector
+from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import SEED
 from tests.audit.played import played
 from tests.reporting.secret_ballot import counted, entries
@@ -27,11 +27,11 @@ def write(log: list[tuple[int, bytes]], into: Path) -> int:
         projector = Projector(engine)
         projector.start()
         projector.apply(log)
-        sealed = Boxes(lambda: len(log), lambda after, until: iter(log[after:until]))
-        with reading(engine) as read:
-            under = Footing(read.position, None, sandbox=True)
+        sealed = BallotArchiveCache(lambda: len(log), lambda after, until: iter(log[after:until]))
+        with read_snapshot(engine) as read:
+            under = Provenance(read.position, None, sandbox=True)
             for cycle in all_cycles(read):
-                for file in files_of(read, sealed, cycle.cycle, under):
+                for file in render_files(read, sealed, cycle.cycle, under):
                     (into / file.name).write_bytes(file.content)
                     number += 1
         engine.dispose()

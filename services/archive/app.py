@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Final
 from fastapi import FastAPI
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.archive.history import other_history
+from services.archive.auto_trim import AutoTrimmer
+from services.archive.compaction import ArchiveCompactor
+from services.archive.fingerprint_publishing import publish_when_idle
+from services.archive.history_check import check_read_model_history
 from services.archive.metrics import ArchiveMetrics
-from services.archive.publishing import publish_at_rest
-from services.archive.sealing import Sealing
-from services.archive.self_check import check_at_rest
-from services.archive.self_trim import SelfTrim
+from services.archive.sealing import Sealer
+from services.archive.self_check import verify_when_idle
 from services.archive.settings import ReportingSettings
-from services.archive.shrinking import Shrinking
 from services.archive.store import Archive
-from services.reporting.database import all_generations, is_prepared, looking
-from services.reporting.log_process import FollowingProcess, LogSide, engine_of
+from services.reporting.database import all_generations, is_prepared, read_transaction
+from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.archive.cosigning import Cosigning
+    from services.archive.cosigning import CosignatureCollector
     from thidua.tlog.policy import Policy
 
 POLL_SECONDS: Final = 0.5
@@ -38,13 +38,13 @@ def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
     """Create the app of the standalone archive process, which runs the write gate and only reads the read models."""
     settings = settings or ReportingSettings.from_environment()
     side, engine, metrics = (
-        LogSide.from_settings(settings, "archive"),
-        engine_of(settings),
+        LogConnections.from_settings(settings, "archive"),
+        engine_from_settings(settings),
         ArchiveMetrics(),
     )
     metrics.watch_disk(settings.disks)
-    sealed = Sealed(side, engine, settings, metrics)
-    return FollowingProcess("archive", side, engine, (sealed,), metrics).app()
+    sealed = ArchiveComponent(side, engine, settings, metrics)
+    return LogConsumerProcess("archive", side, engine, (sealed,), metrics).app()
 
 
 class ReadModelPositionPoller:
@@ -74,21 +74,21 @@ class ReadModelPositionPoller:
     def _query_position(self) -> int:
         if not is_prepared(self._engine):
             return 0
-        with looking(self._engine) as connection:
+        with read_transaction(self._engine) as connection:
             return max(
                 (generation.position for generation in all_generations(connection)), default=0
             )
 
 
-def _create_cosigner(archive: Archive, policy: Policy) -> Cosigning:
+def _create_cosigner(archive: Archive, policy: Policy) -> CosignatureCollector:
     import httpx  # noqa: PLC0415 - slow import that only a log with witnesses needs
 
-    from services.archive.cosigning import Cosigning  # noqa: PLC0415 - it imports httpx
+    from services.archive.cosigning import CosignatureCollector  # noqa: PLC0415 - it imports httpx
 
-    return Cosigning(archive, policy, httpx.AsyncClient())
+    return CosignatureCollector(archive, policy, httpx.AsyncClient())
 
 
-class Sealed:
+class ArchiveComponent:
     """
     The process component that runs the archive.
 
@@ -100,7 +100,7 @@ class Sealed:
 
     def __init__(
         self,
-        side: LogSide,
+        side: LogConnections,
         engine: Engine,
         settings: ReportingSettings,
         metrics: ArchiveMetrics,
@@ -115,7 +115,7 @@ class Sealed:
         self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
         recent = settings.redis_entries
         self._cosigners = [] if policy is None else [_create_cosigner(self.archive, policy)]
-        self.sealing = Sealing(
+        self.sealing = Sealer(
             side.broker,
             side.names.log,
             self.archive,
@@ -126,10 +126,12 @@ class Sealed:
                     (cosigner.seen for cosigner in self._cosigners), default=0
                 ),
             },
-            lambda: other_history(engine, side.log, self.archive),
+            lambda: check_read_model_history(engine, side.log, self.archive),
             metrics,
             spans=side.spans("seal"),
-            trimming=SelfTrim(self.archive, side.log, self._own_policy, recent) if recent else None,
+            trimming=AutoTrimmer(self.archive, side.log, self._own_policy, recent)
+            if recent
+            else None,
         )
         self.follower = self.sealing.follower
 
@@ -161,9 +163,9 @@ class Sealed:
         polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
         return (
             self.sealing.run(),
-            publish_at_rest(self._engine, self.archive),
-            check_at_rest(self.archive, self._own_policy, WallClock().now),
-            Shrinking(self.archive, time.monotonic).run(),
+            publish_when_idle(self._engine, self.archive),
+            verify_when_idle(self.archive, self._own_policy, WallClock().now),
+            ArchiveCompactor(self.archive, time.monotonic).run(),
             *(cosigner.run() for cosigner in self._cosigners),
             *polling,
         )

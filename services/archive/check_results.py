@@ -13,10 +13,10 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 FILE: Final = "checks.json"
-MOST: Final = 20
+MAX_STORED_CHECKS: Final = 20
 """The number of past verifications that are kept. Only the latest keeps its detailed results."""
 
-LAMPS: Final[dict[str, tuple[str, ...]]] = {
+INDICATOR_CHECKS: Final[dict[str, tuple[str, ...]]] = {
     "chain": ("V01", "V02", "V05", "V08", "V09", "V10", "V11"),
     "signatures": ("V03", "V04", "V06", "V07", "V12"),
     "figures": ("V13", "V14", "V15", "V16"),
@@ -37,7 +37,7 @@ class Check:
 
 
 @dataclass(frozen=True, slots=True)
-class Lamp:
+class StatusIndicator:
     """
     A status indicator that summarises a group of verification checks.
 
@@ -69,14 +69,14 @@ def read_checks(folder: Path) -> list[Check]:
     ]
 
 
-def keep_check(folder: Path, check: Check) -> None:
+def store_check(folder: Path, check: Check) -> None:
     """Store *check* as the latest verification, and drop the detailed results of earlier ones."""
     earlier = [{**asdict(previous), "results": ()} for previous in read_checks(folder)]
-    kept = [asdict(check), *earlier][:MOST]
+    kept = [asdict(check), *earlier][:MAX_STORED_CHECKS]
     write_whole(folder / FILE, json.dumps(kept, ensure_ascii=False).encode())
 
 
-def check_of(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> Check:
+def check_from_report(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> Check:
     """Build a :class:`Check` from the JSON report of ``thidua verify``."""
     if document["fails"]:
         verdict = Verdict.FAILS
@@ -92,26 +92,26 @@ def check_of(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> C
     )
 
 
-def lamps(check: Check | None) -> list[Lamp]:
+def status_indicators(check: Check | None) -> list[StatusIndicator]:
     """Return the three status indicators for *check*. Without a verification, they are ``stored``, not verified."""
     if check is None:
-        return [Lamp(name, "stored") for name in LAMPS]
+        return [StatusIndicator(name, "stored") for name in INDICATOR_CHECKS]
     by_code = {result["check"]: result for result in check.results}
     return [
         _build_indicator(name, [by_code[code] for code in checks if code in by_code])
-        for name, checks in LAMPS.items()
+        for name, checks in INDICATOR_CHECKS.items()
     ]
 
 
-def _build_indicator(name: str, results: list[dict[str, Any]]) -> Lamp:
+def _build_indicator(name: str, results: list[dict[str, Any]]) -> StatusIndicator:
     labelled = tuple({**result, **_check_labels(result["check"])} for result in results)
     failing = [result for result in results if result["verdict"] == Verdict.FAILS]
     if failing:
         positions = [result["position"] for result in failing if result["position"] is not None]
-        return Lamp(name, "fails", labelled, min(positions, default=None))
+        return StatusIndicator(name, "fails", labelled, min(positions, default=None))
     passing_verdicts = {str(Verdict.HOLDS), str(Verdict.NOTHING)}
     all_passed = results and all(result["verdict"] in passing_verdicts for result in results)
-    return Lamp(name, "holds" if all_passed else "not-checked", labelled)
+    return StatusIndicator(name, "holds" if all_passed else "not-checked", labelled)
 
 
 def _check_labels(check: str) -> dict[str, str]:

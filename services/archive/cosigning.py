@@ -25,7 +25,7 @@ MAX_ATTEMPTS: Final = 3
 DAY_SECONDS: Final = 86_400.0
 
 
-class Asking:
+class WitnessPoller:
     """
     A client that asks the witnesses in a policy how much of the log they have seen.
 
@@ -120,7 +120,7 @@ class Asking:
         return None
 
 
-class Cosigning(Asking):
+class CosignatureCollector(WitnessPoller):
     """A witness client that collects cosignatures for the archive's writer and stores them with the checkpoints."""
 
     def __init__(self, archive: Archive, policy: Policy, client: httpx.AsyncClient) -> None:

@@ -20,20 +20,20 @@ from thidua.log import EntryError
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-    from services.archive.self_trim import SelfTrim
+    from services.archive.auto_trim import AutoTrimmer
     from services.archive.store import Archive, SealedLog
     from thidua.log import Entry, EventLog
 
 log = structlog.get_logger(__name__)
 
 PAGE: Final = 1000
-PATROL: Final = 256
+PATROL_BATCH_SIZE: Final = 256
 """The number of sealed entries compared in each background check while the server runs."""
 CLOSED: Final = "closed by the archive"
 """The value stored in place of a Redis run id to keep the write gate closed."""
 
 
-async def compare(archive: SealedLog, event_log: EventLog) -> str | None:
+async def compare_log_with_archive(archive: SealedLog, event_log: EventLog) -> str | None:
     """
     Return why the write gate must stay closed, or ``None`` if the log contains every untrimmed sealed entry.
 
@@ -85,7 +85,7 @@ class Gatekeeper:
         event_log: EventLog,
         followers: Mapping[str, Callable[[], int]] | None = None,
         history: Callable[[], Awaitable[str | None]] | None = None,
-        trimming: SelfTrim | None = None,
+        trimming: AutoTrimmer | None = None,
     ) -> None:
         self.archive = archive
         self.log = event_log
@@ -112,7 +112,7 @@ class Gatekeeper:
             # Check this before the slow comparison, because it is retried for as long as the database is
             # down.
             or (None if self._history is None else await self._history())
-            or await compare(self.archive, self.log)
+            or await compare_log_with_archive(self.archive, self.log)
             or (await self.log.outline()).fault()
         )
         if reason is None:
@@ -148,7 +148,7 @@ class Gatekeeper:
         outline = await self.log.outline()
         after = max(after if after < sealed else 0, outline.first - 1)
         # Entries that are not sealed yet are checked by the archive itself.
-        until = min(after + PATROL, sealed)
+        until = min(after + PATROL_BATCH_SIZE, sealed)
         self._patrol_position = until
         mismatch = outline.fault() or outline.first > sealed + 1
         if not mismatch and after < until:

@@ -11,7 +11,7 @@ from redis.exceptions import RedisError
 
 from services.archive.gatekeeper import CLOSED, PAGE, Gatekeeper
 from services.archive.metrics import ArchiveMetrics
-from services.archive.store import SealedElsewhereError
+from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
 from thidua.service.stream_reader import Follower
 from thidua.service.tracing import Followed, traced
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from faststream.redis import RedisBroker
 
-    from services.archive.self_trim import SelfTrim
+    from services.archive.auto_trim import AutoTrimmer
     from services.archive.store import Archive
     from thidua.log import EventLog
     from thidua.service.stream_reader import RawEntry
@@ -33,7 +33,7 @@ SEAL_SECONDS: Final = 0.2
 """The minimum interval between signed checkpoints while entries arrive slowly."""
 
 
-class Sealing:
+class Sealer:
     """
     The task that seals log entries into the archive, either as the writer or as a standby replica.
 
@@ -52,7 +52,7 @@ class Sealing:
         metrics: ArchiveMetrics | None = None,
         *,
         spans: Followed | None = None,
-        trimming: SelfTrim | None = None,
+        trimming: AutoTrimmer | None = None,
     ) -> None:
         self.archive = archive
         self._metrics = metrics or ArchiveMetrics()
@@ -84,7 +84,7 @@ class Sealing:
         """Become the writer unless another process is, and open the write gate if that is safe."""
         try:
             await asyncio.to_thread(self.archive.start)
-        except SealedElsewhereError:
+        except ArchiveLockedError:
             return
         except ThiduaError as error:
             # Keep serving pages, but stop writes: a log that cannot be checked against its archive must not

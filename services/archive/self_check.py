@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
-from services.archive.check_results import check_of, keep_check, read_checks
-from services.archive.publishing import is_published
-from services.reporting.fingerprint import SPARING
+from services.archive.check_results import check_from_report, read_checks, store_check
+from services.archive.fingerprint_publishing import is_published
+from services.reporting.fingerprint import IDLE_TIME_RATIO
 from thidua.clock import format_instant, parse_instant
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-REST_SECONDS: Final = 10.0
+IDLE_SECONDS: Final = 10.0
 """The time for which the log must be idle before the archive is verified."""
 RECHECK_INTERVAL: Final = timedelta(hours=6)
 """The interval at which an unchanged archive is verified again, to detect disk corruption."""
@@ -43,7 +43,7 @@ class SelfCheckError(Exception):
     """An error raised when ``thidua verify`` produces no report."""
 
 
-async def check_at_rest(archive: Archive, policy: Policy, now: Callable[[], datetime]) -> None:
+async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], datetime]) -> None:
     """
     Verify the archive whenever the log is idle and its fingerprints are published, and periodically after that.
 
@@ -51,22 +51,22 @@ async def check_at_rest(archive: Archive, policy: Policy, now: Callable[[], date
     """
     last = -1
     while True:
-        await asyncio.sleep(REST_SECONDS)
+        await asyncio.sleep(IDLE_SECONDS)
         position = archive.position
         is_idle = position == last and is_published(archive, position)
         if archive.is_writer and is_idle and _is_due(archive, position, now()):
             began = time.monotonic()
             try:
-                check = await verify_own(archive, policy, now)
+                check = await verify_archive(archive, policy, now)
             except (SelfCheckError, OSError) as error:
                 log.warning("self_check_failed", reason=str(error))
             else:
                 log.info("self_checked", position=check.position, verdict=check.verdict)
-            await asyncio.sleep(SPARING * (time.monotonic() - began))
+            await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
         last = position
 
 
-async def verify_own(archive: SealedLog, policy: Policy, now: Callable[[], datetime]) -> Check:
+async def verify_archive(archive: SealedLog, policy: Policy, now: Callable[[], datetime]) -> Check:
     """
     Run ``thidua verify`` on the archive under *policy*, then store and return the result.
 
@@ -93,8 +93,10 @@ async def verify_own(archive: SealedLog, policy: Policy, now: Callable[[], datet
         document: dict[str, Any] = json.loads(stdout)
     except ValueError:
         raise SelfCheckError(stderr.decode(errors="replace")[-400:]) from None
-    check = check_of(document, format_instant(now()), _cosigning_witnesses(archive, policy))
-    keep_check(archive.folder, check)
+    check = check_from_report(
+        document, format_instant(now()), _cosigning_witnesses(archive, policy)
+    )
+    store_check(archive.folder, check)
     return check
 
 

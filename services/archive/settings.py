@@ -8,7 +8,7 @@ from typing import Annotated
 
 from pydantic import Field, SecretStr
 
-from services.reporting.settings import ReadingSettings
+from services.reporting.settings import ArchiveReaderSettings
 from thidua.errors import SettingsError
 from thidua.signing import SigningKey
 from thidua.tlog.faults import ArchiveFaultError
@@ -16,7 +16,7 @@ from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, read_policy
 
 
-class ReportingSettings(ReadingSettings):
+class ReportingSettings(ArchiveReaderSettings):
     """The settings of a process that seals the log: the read-only settings plus the signing key and the witnesses."""
 
     signing_key: SecretStr

@@ -55,14 +55,14 @@ _STARTUP_SAVE_INTERVAL: Final = 50_000
 _LOCK_FILE: Final = "writer.lock"
 
 
-class SealedElsewhereError(RetryError):
+class ArchiveLockedError(RetryError):
     """An error raised when another process is writing the archive."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"another process writes the archive in {folder}")
 
 
-class ArchiveForeignError(StopError):
+class ForeignArchiveError(StopError):
     """An error raised when the directory contains the archive of another log, or one signed by another key."""
 
     remedy = "See that THIDUA_ARCHIVE_DIR and the checkpoint key belong to this log."
@@ -155,7 +155,7 @@ class Archive(SealedLog):
         self._authenticity = authenticity
         self._authentic = authenticity()
         self._state = SealedState(folder)
-        self._status = Status(0, EMPTY_ROOT)
+        self._status = SealedHead(0, EMPTY_ROOT)
         self._gate = GateState()
         self._writer: TileWriter | None = None
         self._lock_descriptor: int | None = None
@@ -208,7 +208,7 @@ class Archive(SealedLog):
         with self._thread_lock:
             writer = self._writer
             if writer is None:
-                raise SealedElsewhereError(self.folder)
+                raise ArchiveLockedError(self.folder)
             new_entries = [(position, raw) for position, raw in entries if position > self.position]
             if not new_entries:
                 return
@@ -252,7 +252,7 @@ class Archive(SealedLog):
         """Pack stored checkpoints into one file, holding the lock so that they are not cosigned in the meantime."""
         with self._thread_lock:
             if self._writer is None:
-                raise SealedElsewhereError(self.folder)
+                raise ArchiveLockedError(self.folder)
             notes.pack(positions)
 
     def _verify_entries(
@@ -281,7 +281,7 @@ class Archive(SealedLog):
         raw = checkpoint.signed(self.signer.line(checkpoint.text)).note.encode()
         write_whole(self.public / kept_path(writer.size), raw)
         write_whole(self.public / CHECKPOINT, raw)
-        self._status = Status(writer.size, root)
+        self._status = SealedHead(writer.size, root)
 
     def _load_from_disk(self) -> None:
         checkpoint = self.checkpoint()
@@ -289,7 +289,7 @@ class Archive(SealedLog):
         if checkpoint is not None:
             log_key = self.signer.public
             if checkpoint.origin != log_key.name or not checkpoint.signed_by(log_key)[0]:
-                raise ArchiveForeignError(log_key.vkey, checkpoint.origin)
+                raise ForeignArchiveError(log_key.vkey, checkpoint.origin)
             size = checkpoint.size
         writer = TileWriter(self.public, size)
         if checkpoint is not None and writer.root() != checkpoint.root:
@@ -302,7 +302,7 @@ class Archive(SealedLog):
                 self._state.save(authentic, files.root(position))
         self._authentic = authentic
         self._writer = writer
-        self._status = Status(size, writer.root())
+        self._status = SealedHead(size, writer.root())
         self._state.save(authentic, self._status.root)
 
     def _set_gate_state(self, gate: GateState) -> None:
@@ -320,12 +320,12 @@ def _acquire_writer_lock(folder: Path) -> int:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
         os.close(descriptor)
-        raise SealedElsewhereError(folder) from None
+        raise ArchiveLockedError(folder) from None
     return descriptor
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
+class SealedHead:
     """The last sealed position and the Merkle root hash at that position."""
 
     position: int

@@ -40,7 +40,7 @@ class NotTrimmedError(ThiduaError):
 
 
 @dataclass(frozen=True, slots=True)
-class Bound:
+class TrimLimit:
     """A limit on how far the log may be trimmed, with its reason in Vietnamese and English."""
 
     position: int
@@ -48,7 +48,7 @@ class Bound:
     en: str
 
 
-def newest_final(folder: Path, policy: Policy) -> Checkpoint:
+def latest_final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
     """Return the latest checkpoint that has a witness quorum, searching the stored ones from newest to oldest."""
     newest = read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)
     stored = (note.raw for note in KeptNotes(folder, KEPT).every(newest_first=True))
@@ -59,16 +59,16 @@ def newest_final(folder: Path, policy: Policy) -> Checkpoint:
     raise NotTrimmedError("chưa có mã xác nhận nào đủ nhân chứng", "no checkpoint has a quorum")
 
 
-async def bounds(log: RedisLog, final: Checkpoint, backup: Bound) -> list[Bound]:
+async def trim_limits(log: RedisLog, final: Checkpoint, backup: TrimLimit) -> list[TrimLimit]:
     """Return all limits on how far the log may be trimmed, given that it is sealed and cosigned up to *final*."""
     followed = await log.followed()
     slowest = min(FOLLOWERS, key=lambda name: followed.get(name, 0))
     return [
-        Bound(final.size, "đã niêm phong và đủ nhân chứng", "sealed and cosigned"),
+        TrimLimit(final.size, "đã niêm phong và đủ nhân chứng", "sealed and cosigned"),
         backup,
-        Bound(followed.get(slowest, 0), f"{slowest} đã theo đến", f"followed by {slowest}"),
+        TrimLimit(followed.get(slowest, 0), f"{slowest} đã theo đến", f"followed by {slowest}"),
         # Keep the last entry, so that the log's end position can always be read.
-        Bound(await log.tail() - 1, "trước mục cuối", "before the last entry"),
+        TrimLimit(await log.tail() - 1, "trước mục cuối", "before the last entry"),
     ]
 
 

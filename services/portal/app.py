@@ -13,9 +13,9 @@ from sqlalchemy.exc import SQLAlchemyError
 from services.archive.store import SealedLog
 from services.portal.metrics import WebMetrics
 from services.portal.site import add_site
-from services.reporting.log_process import engine_of, new_app
-from services.reporting.reading import NothingYetError, reading
-from services.reporting.settings import ReadingSettings
+from services.reporting.log_process import engine_from_settings, new_app
+from services.reporting.settings import ArchiveReaderSettings
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.service.health_routes import tell_health
 from thidua.service.store_faults import StoreFault, fault_of
 
@@ -29,10 +29,10 @@ log = structlog.get_logger(__name__)
 DATABASE_AWAY = "the database does not answer"
 
 
-def create_web(settings: ReadingSettings | None = None) -> FastAPI:
+def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     """Create the standalone app for the pages and the API, which only reads the database and the archive."""
-    settings = settings or ReadingSettings.from_environment()
-    engine, metrics = engine_of(settings), WebMetrics()
+    settings = settings or ArchiveReaderSettings.from_environment()
+    engine, metrics = engine_from_settings(settings), WebMetrics()
     metrics.watch_disk({"archive": settings.archive_dir})
 
     @asynccontextmanager
@@ -47,13 +47,13 @@ def create_web(settings: ReadingSettings | None = None) -> FastAPI:
             log.info("service_stopped")
 
     def position() -> int:
-        with reading(engine) as read:
+        with read_snapshot(engine) as read:
             return read.position
 
     async def ready() -> tuple[str, list[str]]:
         try:
             return f"web position={await asyncio.to_thread(position)}", []
-        except NothingYetError as error:
+        except NoReadModelsError as error:
             return "web position=0", [str(error)]
         except SQLAlchemyError as error:
             fault = fault_of(error)

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import Query
 
-from services.reporting.as_of import as_of as built_as_of
-from services.reporting.fingerprint import ShownFigures
+from services.reporting.as_of import read_models_as_of as built_as_of
+from services.reporting.fingerprint import FingerprintCache
 from services.reporting.projections.timeline import position_at
-from services.reporting.reading import NothingYetError, Reading, reading
+from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
 
@@ -82,7 +82,7 @@ class ReadModelProvider:
         self, live: Engine, archive: SealedLog, *, most_entries: int = MAX_REBUILT_ENTRIES
     ) -> None:
         self.live = live
-        self.figures = ShownFigures()
+        self.figures = FingerprintCache()
         self._archive = archive
         self._most_entries = most_entries
         self._cache: OrderedDict[int, _CachedDatabase] = OrderedDict()
@@ -90,9 +90,9 @@ class ReadModelProvider:
         self._build_lock = threading.Lock()
 
     @contextmanager
-    def reading(self) -> Iterator[Reading]:
+    def reading(self) -> Iterator[ReadSnapshot]:
         """Open the read models at the position that the current request asks for."""
-        with self.engine() as engine, reading(engine) as read:
+        with self.engine() as engine, read_snapshot(engine) as read:
             read.is_earlier = engine is not self.live
             yield read
 
@@ -128,11 +128,11 @@ class ReadModelProvider:
             raise InvalidAsOfError(error.given) from None
         newest = self._archive.checkpoint()
         if newest is None:
-            raise NothingYetError
+            raise NoReadModelsError
         if isinstance(moment, int):
             position = moment
         else:
-            with reading(self.live) as read:
+            with read_snapshot(self.live) as read:
                 position = min(position_at(read, moment), newest.size)
         if not 1 <= position <= newest.size:
             raise InvalidAsOfError(as_of)

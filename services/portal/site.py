@@ -14,7 +14,7 @@ from starlette.exceptions import HTTPException
 from services.portal.api.routes import add_api
 from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.pages import add_desk
-from services.portal.documents.boxes import Boxes
+from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.history_cache import ReadModelProvider
 from services.portal.pages.routes import add_pages
 from services.portal.rendering.errors import add_error_handlers
@@ -92,7 +92,7 @@ def add_site(
     renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page)
     moments = ReadModelProvider(engine, archive)
     app.state.moments = moments
-    boxes = Boxes(
+    boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.files().entries(after, until)
     )
     add_api(app, moments, archive, boxes, sandbox=sandbox)

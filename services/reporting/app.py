@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Final
 from fastapi import FastAPI
 from sqlalchemy.exc import OperationalError
 
-from services.reporting import following
-from services.reporting.following import Backlog, DatabaseAwayError, Projector
-from services.reporting.history import take_trimmed
-from services.reporting.log_process import FollowingProcess, LogSide, engine_of
+from services.reporting import projector
+from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.settings import ReadingSettings
+from services.reporting.projector import Backlog, DatabaseUnavailableError, Projector
+from services.reporting.settings import ArchiveReaderSettings
+from services.reporting.trimmed_entries import project_trimmed_entries
 
 if TYPE_CHECKING:
     from collections.abc import Coroutine, Sequence
@@ -30,25 +30,25 @@ DATABASE_WAIT_SECONDS: Final = 60.0
 DATABASE_RETRY_SECONDS: Final = 0.5
 
 
-def create_projector(settings: ReadingSettings | None = None) -> FastAPI:
+def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     """Create the app of the standalone projector process, which reads the archive and holds no key."""
-    settings = settings or ReadingSettings.from_environment()
+    settings = settings or ArchiveReaderSettings.from_environment()
     side, engine, metrics = (
-        LogSide.from_settings(settings, "projector"),
-        engine_of(settings),
+        LogConnections.from_settings(settings, "projector"),
+        engine_from_settings(settings),
         ProjectorMetrics(),
     )
-    projecting = Projecting(side, engine, settings.archive_dir, metrics)
-    return FollowingProcess("projector", side, engine, (projecting,), metrics).app()
+    projecting = ProjectorComponent(side, engine, settings.archive_dir, metrics)
+    return LogConsumerProcess("projector", side, engine, (projecting,), metrics).app()
 
 
-class Projecting:
+class ProjectorComponent:
     """The process component that runs the projector, which applies the log to the read models."""
 
     name = "projector"
 
     def __init__(
-        self, side: LogSide, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
+        self, side: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
     ) -> None:
         self.projector = Projector(engine)
         self.backlog = Backlog(self.projector)
@@ -58,7 +58,7 @@ class Projecting:
             archive_dir,
             metrics,
         )
-        self.follower = following.follow(
+        self.follower = projector.subscribe_projector(
             side.broker,
             side.names.log,
             self.projector,
@@ -90,11 +90,11 @@ class Projecting:
                 await asyncio.to_thread(self.projector.start)
             except OperationalError as error:
                 if time.monotonic() > deadline:
-                    raise DatabaseAwayError(str(error.orig)) from None
+                    raise DatabaseUnavailableError(str(error.orig)) from None
                 await asyncio.sleep(DATABASE_RETRY_SECONDS)
             else:
                 break
-        await take_trimmed(self._side.log, self._archive_dir, self.projector)
+        await project_trimmed_entries(self._side.log, self._archive_dir, self.projector)
         # The process is ready once the read models include every entry that was in the log at startup.
         self.backlog.until = await self._side.log.tail()
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
 from services.reporting.projections import ALL
-from services.reporting.rebuild import MOST
+from services.reporting.projector import Projector
+from services.reporting.rebuild import BATCH_SIZE
 from thidua.errors import LogCorruptError
 
 if TYPE_CHECKING:
@@ -16,10 +16,12 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.reporting.projection import Projection
-    from services.reporting.rebuild import Pages
+    from services.reporting.rebuild import PageReader
 
 
-def as_of(pages: Pages, position: int, projections: Iterable[Projection] = ALL) -> Engine:
+def read_models_as_of(
+    pages: PageReader, position: int, projections: Iterable[Projection] = ALL
+) -> Engine:
     """
     Return an in-memory database engine with the read models of the first *position* entries.
 
@@ -35,12 +37,12 @@ def as_of(pages: Pages, position: int, projections: Iterable[Projection] = ALL) 
 
 
 def _project_until(
-    engine: Engine, pages: Pages, position: int, projections: Iterable[Projection]
+    engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection]
 ) -> None:
     projector = Projector(engine, projections)
     projector.start()
     while projector.position < position:
-        page = pages(projector.position, min(MOST, position - projector.position))
+        page = pages(projector.position, min(BATCH_SIZE, position - projector.position))
         if not page:
             raise LogCorruptError(projector.position + 1, "an entry")
         projector.apply(page)

@@ -18,18 +18,18 @@ from sqlalchemy.types import TypeDecorator
 METADATA: Final = MetaData()
 """The SQLAlchemy metadata of all read-model tables, under their base names. Each generation has its own copies."""
 
-BOUND_TO_LOG: Final = "bound_to_log"
+LOG_DEPENDENT: Final = "bound_to_log"
 """
 The ``Column.info`` key that marks columns whose values depend on the order of entries in a particular log.
 
 Examples are log positions, event hashes, and a service's ``seq`` and event ids, which derive from hashes.
 """
 
-APPENDED: Final = "appended"
+APPEND_ONLY: Final = "appended"
 """The ``Table.info`` key that marks append-only tables, whose rows are never read during projection."""
 
 
-def as_json(value: Any) -> str:
+def canonical_json(value: Any) -> str:
     """
     Serialise *value* as canonical JSON: sorted keys, no whitespace, and non-ASCII characters unescaped.
 
@@ -43,7 +43,7 @@ def as_json(value: Any) -> str:
         return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
-class Document(TypeDecorator[Any]):
+class JsonText(TypeDecorator[Any]):
     """A SQLAlchemy column type that stores a list or mapping as JSON text."""
 
     impl = Text
@@ -51,7 +51,7 @@ class Document(TypeDecorator[Any]):
 
     def process_bind_param(self, value: Any, dialect: Any) -> str | None:  # noqa: ARG002 - signature required by SQLAlchemy
         """Serialise *value* as canonical JSON."""
-        return None if value is None else as_json(value)
+        return None if value is None else canonical_json(value)
 
     def process_result_value(self, value: Any, dialect: Any) -> Any:  # noqa: ARG002 - signature required by SQLAlchemy
         """Parse the stored JSON text."""
@@ -61,7 +61,7 @@ class Document(TypeDecorator[Any]):
 _INTEGER = BigInteger().with_variant(Integer(), "sqlite")
 
 
-class Meaning(NamedTuple):
+class ColumnDescription(NamedTuple):
     """
     The description of a table or column, shown in the data dictionary for users of exported data.
 
@@ -73,7 +73,7 @@ class Meaning(NamedTuple):
     en: str
 
 
-MEANING: Final = "meaning"
+DESCRIPTION_KEY: Final = "meaning"
 """The ``info`` key under which a table or column stores its :class:`ColumnDescription`."""
 
 
@@ -125,14 +125,14 @@ def flag(name: str, vi: str = "", en: str = "") -> Column[Any]:
 
 def document(name: str, vi: str = "", en: str = "") -> Column[Any]:
     """Return a JSON column for a list or mapping, which must not contain log positions or event hashes."""
-    return _column(name, Document, "json", vi, en)
+    return _column(name, JsonText, "json", vi, en)
 
 
 def position(
     name: str = "position", vi: str = "", en: str = "", *, key: bool = False
 ) -> Column[Any]:
     """Return a column for a log position."""
-    return bound(_column(name, _INTEGER, "position", vi, en, key=key))
+    return log_dependent(_column(name, _INTEGER, "position", vi, en, key=key))
 
 
 def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
@@ -142,12 +142,12 @@ def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
     The column is log-dependent, because a derived event's hash depends on the order of the service's earlier
     events.
     """
-    return bound(_column(name, Text, "hash", vi, en))
+    return log_dependent(_column(name, Text, "hash", vi, en))
 
 
-def bound(column: Column[Any]) -> Column[Any]:
+def log_dependent(column: Column[Any]) -> Column[Any]:
     """Mark *column* as dependent on the order of entries in a particular log, and return it."""
-    column.info[BOUND_TO_LOG] = True
+    column.info[LOG_DEPENDENT] = True
     return column
 
 
@@ -158,10 +158,10 @@ def read_model(name: str, vi: str, en: str, *columns: Column[Any], appended: boo
     Raise :class:`TypeError` if a column has no description and its name is not in ``_DEFAULT_DESCRIPTIONS``.
     """
     for column in columns:
-        if not column.info[MEANING].vi:
+        if not column.info[DESCRIPTION_KEY].vi:
             msg = f"{name}.{column.name}: add a Vietnamese and an English description after the column name"
             raise TypeError(msg)
-    info = {APPENDED: appended, MEANING: Meaning("table", vi, en)}
+    info = {APPEND_ONLY: appended, DESCRIPTION_KEY: ColumnDescription("table", vi, en)}
     return Table(name, METADATA, *columns, info=info)
 
 
@@ -182,7 +182,7 @@ def _column(
         primary_key=key,
         index=index or None,
         autoincrement=False,
-        info={MEANING: Meaning(kind, *descriptions)},
+        info={DESCRIPTION_KEY: ColumnDescription(kind, *descriptions)},
     )
 
 

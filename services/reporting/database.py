@@ -31,8 +31,8 @@ from sqlalchemy import (
 from sqlalchemy.pool import StaticPool
 from sqlalchemy.schema import CreateIndex, conv
 
-from services.reporting.columns import METADATA, Document, number
-from services.reporting.database_faults import sort_by_state
+from services.reporting.columns import METADATA, JsonText, number
+from services.reporting.database_errors import install_error_classifier
 from thidua.errors import RetryError
 
 State = Literal["live", "building", "kept"]
@@ -47,7 +47,7 @@ generations: Final = Table(
     Column("state", Text, nullable=False),
     Column("version", Text, nullable=False),
     number("position"),
-    Column("columns", Document, nullable=False),
+    Column("columns", JsonText, nullable=False),
 )
 
 _BEGIN_IMMEDIATE_OPTION: Final = "thidua_immediate"
@@ -96,7 +96,7 @@ def open_engine(url: str) -> Engine:
             pool_size=8,
             connect_args=_PG_TIMEOUT_OPTIONS,
         )
-        sort_by_state(engine)
+        install_error_classifier(engine)
     else:
         options: dict[str, Any] = {"connect_args": {"timeout": 30}}
         if not parsed.database:
@@ -126,7 +126,7 @@ def _begin_sqlite(connection: Connection) -> None:
 
 
 @contextmanager
-def writing(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
+def write_transaction(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
     """
     Open a write transaction that commits on exit.
 
@@ -143,7 +143,7 @@ def writing(engine: Engine, *, lasting: bool = True) -> Iterator[Connection]:
 
 
 @contextmanager
-def looking(engine: Engine) -> Iterator[Connection]:
+def read_transaction(engine: Engine) -> Iterator[Connection]:
     """Open a read transaction in which all queries see the same snapshot."""
     with engine.connect() as plain:
         connection = plain
@@ -153,10 +153,10 @@ def looking(engine: Engine) -> Iterator[Connection]:
             yield connection
 
 
-def prepare(engine: Engine) -> None:
+def create_bookkeeping_tables(engine: Engine) -> None:
     """Create the bookkeeping tables if they do not exist."""
-    with writing(engine) as connection:
-        lock_changes(connection)
+    with write_transaction(engine) as connection:
+        lock_generations(connection)
         BOOKKEEPING_METADATA.create_all(connection)
 
 
@@ -165,7 +165,7 @@ def is_prepared(engine: Engine) -> bool:
     return inspect(engine).has_table(generations.name)
 
 
-def lock_changes(connection: Connection) -> None:
+def lock_generations(connection: Connection) -> None:
     """Take the transaction-level lock that lets only one process at a time create, drop or switch generations."""
     if connection.dialect.name == "postgresql":
         connection.execute(text(f"SELECT pg_advisory_xact_lock({_PG_ADVISORY_LOCK_ID})"))
@@ -185,7 +185,7 @@ def live_generation(connection: Connection) -> Generation | None:
     return next((g for g in all_generations(connection) if g.state == "live"), None)
 
 
-def table_of(number: int, table: Table) -> Table:
+def table_in_generation(number: int, table: Table) -> Table:
     """Return the copy of *table* that belongs to generation *number*."""
     metadata = _METADATA_BY_GENERATION.setdefault(number, MetaData())
     name = f"g{number}_{table.name}"
@@ -206,7 +206,7 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
     number = max((g.number for g in all_generations(connection)), default=0) + 1
     columns = {name: [c.name for c in table.columns] for name, table in METADATA.tables.items()}
     for table in METADATA.sorted_tables:
-        table_of(number, table).create(connection)
+        table_in_generation(number, table).create(connection)
     connection.execute(
         generations.insert().values(
             generation=number, state=state, version=version, position=0, columns=columns
@@ -215,10 +215,10 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
     return Generation(number, state, version, 0, columns)
 
 
-def make_indexes(connection: Connection, generation: Generation) -> None:
+def create_missing_indexes(connection: Connection, generation: Generation) -> None:
     """Create the indexes that were added after *generation* was built. Indexes affect neither rows nor versions."""
     for table in METADATA.sorted_tables:
-        for index in table_of(generation.number, table).indexes:
+        for index in table_in_generation(generation.number, table).indexes:
             if connection.dialect.name == "sqlite":
                 # SQLAlchemy cannot reflect SQLite's expression indexes.
                 connection.execute(CreateIndex(index, if_not_exists=True))
@@ -238,7 +238,9 @@ def drop_generation(connection: Connection, generation: Generation) -> None:
     _METADATA_BY_GENERATION.pop(generation.number, None)
 
 
-def move_position(connection: Connection, generation: Generation, before: int, after: int) -> None:
+def advance_position(
+    connection: Connection, generation: Generation, before: int, after: int
+) -> None:
     """Advance a generation's position in this transaction. Raise ``FencedError`` if another process changed it."""
     columns = generations.c
     moved = connection.execute(

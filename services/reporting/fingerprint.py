@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import select
 
-from services.reporting.columns import BOUND_TO_LOG, as_json
-from services.reporting.projection import Plan
+from services.reporting.columns import LOG_DEPENDENT, canonical_json
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.reading import Reading, reading
+from services.reporting.snapshot import ReadSnapshot, read_snapshot
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -27,30 +27,30 @@ if TYPE_CHECKING:
 
     from services.reporting.projection import Projection
 
-SPARING: Final = 10
+IDLE_TIME_RATIO: Final = 10
 """The ratio of idle time to working time for jobs that scan the whole log, which take longer as the log grows."""
-QUICK_SECONDS: Final = 1.0
+UNCACHED_MAX_SECONDS: Final = 1.0
 
 
-def are_of_this_release(read: Reading) -> bool:
+def is_built_by_this_release(read: ReadSnapshot) -> bool:
     """
     Return whether the read models were built by this release.
 
     Read models from another release are being replaced, and their fingerprints are not comparable.
     """
-    return read.version == Plan(ALL).version
+    return read.version == ProjectionPlan(ALL).version
 
 
 def fingerprints(
     engine: Engine, *, bound_to_log: bool = True, projections: Iterable[Projection] = ALL
 ) -> dict[str, str]:
     """Return the SHA-256 of the sorted rows of each live read model, by read-model name."""
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         return fingerprints_of(read, bound_to_log=bound_to_log, projections=projections)
 
 
 def fingerprints_of(
-    read: Reading,
+    read: ReadSnapshot,
     *,
     bound_to_log: bool = True,
     projections: Iterable[Projection] = ALL,
@@ -70,19 +70,19 @@ def fingerprints_of(
 def versions(projections: Iterable[Projection] = ALL) -> dict[str, str]:
     """Return each projection's current version: its version number and a hash that also covers its columns."""
     return {
-        projection.name: f"{projection.version}-{Plan((projection,)).version}"
+        projection.name: f"{projection.version}-{ProjectionPlan((projection,)).version}"
         for projection in projections
     }
 
 
-class Figures(NamedTuple):
+class FingerprintSnapshot(NamedTuple):
     """The fingerprints of the read models at one log position."""
 
     position: int
     fingerprints: dict[str, str]
 
 
-class ShownFigures:
+class FingerprintCache:
     """
     A cache that limits the time spent computing fingerprints for API clients.
 
@@ -93,20 +93,24 @@ class ShownFigures:
 
     def __init__(self, seconds: Callable[[], float] = time.monotonic) -> None:
         self._seconds = seconds
-        self._cache: dict[bool, tuple[float, Figures]] = {}
+        self._cache: dict[bool, tuple[float, FingerprintSnapshot]] = {}
         self._lock = threading.Lock()
 
-    def of(self, read: Reading, *, bound_to_log: bool = True) -> Figures:
+    def of(self, read: ReadSnapshot, *, bound_to_log: bool = True) -> FingerprintSnapshot:
         """Return the fingerprints of the snapshot *read*, or a recent cached result."""
         if read.is_earlier:
-            return Figures(read.position, fingerprints_of(read, bound_to_log=bound_to_log))
+            return FingerprintSnapshot(
+                read.position, fingerprints_of(read, bound_to_log=bound_to_log)
+            )
         with self._lock:
             began = self._seconds()
             until, cached = self._cache.get(bound_to_log, (began, None))
             if cached is None or until <= began:
-                cached = Figures(read.position, fingerprints_of(read, bound_to_log=bound_to_log))
+                cached = FingerprintSnapshot(
+                    read.position, fingerprints_of(read, bound_to_log=bound_to_log)
+                )
                 ended = self._seconds()
-                until = ended + SPARING * max(0, ended - began - QUICK_SECONDS)
+                until = ended + IDLE_TIME_RATIO * max(0, ended - began - UNCACHED_MAX_SECONDS)
                 self._cache[bound_to_log] = until, cached
             return cached
 
@@ -119,7 +123,7 @@ class RowDigests:
     """
 
     def __init__(self, table: Table, *, bound_to_log: bool = True) -> None:
-        columns = [c for c in table.columns if bound_to_log or BOUND_TO_LOG not in c.info]
+        columns = [c for c in table.columns if bound_to_log or LOG_DEPENDENT not in c.info]
         self.names = [column.name for column in columns]
         # Bucketed by first byte, so that only a small part of the digests is sorted at a time.
         self._buckets = tuple(bytearray() for _ in range(256))
@@ -133,7 +137,7 @@ class RowDigests:
         """Add the digests of *rows*, each a sequence of values in the order of ``names``."""
         buckets = self._buckets
         for values in rows:
-            digest = hashlib.sha256(as_json(values).encode()).digest()
+            digest = hashlib.sha256(canonical_json(values).encode()).digest()
             buckets[digest[0]].extend(digest)
 
     def ordered(self) -> Iterator[bytes]:
@@ -149,7 +153,7 @@ _DIGEST_SIZE: Final = hashlib.sha256().digest_size
 
 
 def _fingerprint(
-    read: Reading,
+    read: ReadSnapshot,
     tables: Iterable[Table],
     elsewhere: Mapping[str, RowDigests],
     *,
@@ -166,7 +170,7 @@ def _fingerprint(
     return hasher.hexdigest()
 
 
-def _read_row_digests(read: Reading, table: Table, *, bound_to_log: bool) -> RowDigests:
+def _read_row_digests(read: ReadSnapshot, table: Table, *, bound_to_log: bool) -> RowDigests:
     generation_table = read.table(table)
     digests = RowDigests(table, bound_to_log=bound_to_log)
     query = select(*(generation_table.c[name] for name in digests.names))

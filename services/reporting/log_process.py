@@ -13,7 +13,7 @@ from fastapi import FastAPI
 from faststream.redis import RedisBroker
 
 from services.reporting.database import open_engine
-from services.reporting.settings import ReadingSettings
+from services.reporting.settings import ArchiveReaderSettings
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.garbage_collection import collect_seldom
@@ -43,7 +43,7 @@ log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
-class LogSide:
+class LogConnections:
     """A process's two connections to the log: the broker delivers entries, the client runs scripts and queries."""
 
     broker: RedisBroker
@@ -63,7 +63,7 @@ class LogSide:
         return None if self.tracing is None else Followed(self.tracing, self.log, step)
 
 
-class LogProcess(Protocol):
+class LogConsumer(Protocol):
     """The interface of a process component that consumes the log, such as the projector or the archiver."""
 
     name: str
@@ -95,13 +95,13 @@ class LogProcess(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class FollowingProcess:
+class LogConsumerProcess:
     """A process that consumes the log and starts, monitors and stops its components."""
 
     name: str
-    side: LogSide
+    side: LogConnections
     engine: Engine
-    parts: Sequence[LogProcess]
+    parts: Sequence[LogConsumer]
     metrics: Metrics
 
     def app(self) -> FastAPI:
@@ -176,11 +176,11 @@ class FollowingProcess:
         return {part.name: part.position for part in self.parts}
 
 
-def engine_of(settings: ReadingSettings) -> Engine:
+def engine_from_settings(settings: ArchiveReaderSettings) -> Engine:
     return open_engine(settings.database_url.get_secret_value())
 
 
-def _position_getter(part: LogProcess) -> Callable[[], int]:
+def _position_getter(part: LogConsumer) -> Callable[[], int]:
     return lambda: part.position
 
 

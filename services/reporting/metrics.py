@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.projections.parked import parked
-from services.reporting.reading import NothingYetError, reading
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.service.metrics import Figures, Metrics
 
 if TYPE_CHECKING:
@@ -28,10 +28,10 @@ class ReadModelMetrics(Figures):
     def refresh_from_database(self, engine: Engine) -> None:
         """Query the live read models' position and number of parked entries, and update the gauges. This call blocks."""
         try:
-            with reading(engine) as read:
+            with read_snapshot(engine) as read:
                 self._read_model_position.set(read.position)
                 self._parked.set(read.count(parked))
-        except (SQLAlchemyError, NothingYetError):
+        except (SQLAlchemyError, NoReadModelsError):
             self._database_up.set(0)
         else:
             self._database_up.set(1)

@@ -7,7 +7,7 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import MEANING, as_json
+from services.reporting.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections import ALL
 from services.reporting.spreadsheets import Sheet, csv_file, workbook
 from thidua.clock import LOCAL, parse_instant
@@ -44,7 +44,7 @@ def tables_workbook(
     return workbook("Thi đua", (_to_sheet(table, rows) for table, rows in tables), created)
 
 
-def dictionary(empty: Mapping[str, str]) -> bytes:
+def data_dictionary(empty: Mapping[str, str]) -> bytes:
     """
     Return the data dictionary, which describes every table and column, as CSV.
 
@@ -52,21 +52,24 @@ def dictionary(empty: Mapping[str, str]) -> bytes:
     """
     lines: list[tuple[str, ...]] = []
     for model, table in all_tables():
-        lines.append((model, table.name, "", *table.info[MEANING], empty.get(table.name, "")))
+        lines.append(
+            (model, table.name, "", *table.info[DESCRIPTION_KEY], empty.get(table.name, ""))
+        )
         lines += [
-            (model, table.name, column.name, *column.info[MEANING], "") for column in table.columns
+            (model, table.name, column.name, *column.info[DESCRIPTION_KEY], "")
+            for column in table.columns
         ]
     return csv_file(("model", "table", "column", "kind", "vi", "en", "empty"), lines)
 
 
 def _to_sheet(table: Table, rows: Iterable[Row]) -> Sheet:
-    kinds = {column.name: column.info[MEANING].kind for column in table.columns}
+    kinds = {column.name: column.info[DESCRIPTION_KEY].kind for column in table.columns}
     typed = ([_to_cell(kind, row[name]) for name, kind in kinds.items()] for row in rows)
     return Sheet(table.name, list(kinds), typed)
 
 
 def _to_scalar(value: Any) -> str | int | None:
-    return value if value is None or isinstance(value, str | int) else as_json(value)
+    return value if value is None or isinstance(value, str | int) else canonical_json(value)
 
 
 def _to_cell(kind: str, value: Any) -> Cell:

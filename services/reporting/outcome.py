@@ -11,7 +11,7 @@ from services.reporting.projections.officers import officers_of
 from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.timeline import entries_by_outcome
-from services.reporting.reading import reading
+from services.reporting.snapshot import read_snapshot
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -26,7 +26,7 @@ def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     """
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         officers = officers_of(read, next_cycle)
         next_pledge = pledge(read, next_cycle)
         ranked = ranking(read, cycle)

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.reporting.projected import UnprojectableError
+from services.reporting.projected_entry import UnprojectableError
 from thidua.contracts.remedies import withdrawn
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
     from sqlalchemy import Table
 
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from thidua.contracts import EventData
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 else:
     D = TypeVar("D")
 
-Step = Callable[["ProjectedEntry", Any, "Rows"], None]
+EventHandler = Callable[["ProjectedEntry", Any, "Rows"], None]
 
 
 class Projection:
@@ -40,11 +40,11 @@ class Projection:
         self.en = en
         self.version = version
         self.tables = tables
-        self.handlers: dict[type[EventData], Step] = {}
-        self.withdrawal_handlers: dict[type[EventData], Step] = {}
+        self.handlers: dict[type[EventData], EventHandler] = {}
+        self.withdrawal_handlers: dict[type[EventData], EventHandler] = {}
         self.populating_types: set[type[EventData]] = set()
-        self.handlers_for_all: list[Step] = []
-        self.handlers_for_refused: list[Step] = []
+        self.handlers_for_all: list[EventHandler] = []
+        self.handlers_for_refused: list[EventHandler] = []
 
     def on(
         self, *kinds: type[D], fills: bool = True
@@ -89,7 +89,7 @@ class Projection:
         self.handlers_for_refused.append(handler)
 
 
-class Plan:
+class ProjectionPlan:
     """A dispatch table that maps each event type to the handlers of several projections, in order."""
 
     def __init__(self, projections: Iterable[Projection]) -> None:
@@ -102,7 +102,7 @@ class Plan:
             handler for p in self.projections for handler in p.handlers_for_refused
         )
         kinds = {kind for p in self.projections for kind in p.handlers}
-        self._handlers: dict[type, tuple[Step, ...]] = {
+        self._handlers: dict[type, tuple[EventHandler, ...]] = {
             kind: self._handlers_for_all
             + tuple(p.handlers[kind] for p in self.projections if kind in p.handlers)
             for kind in kinds

@@ -16,22 +16,22 @@ from sqlalchemy import select, update
 
 from services.reporting.database import (
     Generation,
+    advance_position,
     all_generations,
+    create_bookkeeping_tables,
     create_generation,
     drop_generation,
     generations,
     live_generation,
-    lock_changes,
-    looking,
-    move_position,
-    prepare,
-    table_of,
-    writing,
+    lock_generations,
+    read_transaction,
+    table_in_generation,
+    write_transaction,
 )
-from services.reporting.projected import UnprojectableError, read_batch
-from services.reporting.projection import Plan
+from services.reporting.projected_entry import UnprojectableError, read_batch
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import park, parked
+from services.reporting.projections.parked import park_entries, parked
 from services.reporting.rows import Rows
 from thidua.errors import LogCorruptError, StopError
 
@@ -40,14 +40,14 @@ if TYPE_CHECKING:
 
     from services.reporting.projection import Projection
 
-Pages = Callable[[int, int], Sequence[tuple[int, bytes]]]
+PageReader = Callable[[int, int], Sequence[tuple[int, bytes]]]
 """A function ``pages(after, most)`` that returns up to *most* (position, entry) pairs after position *after*."""
 
-MOST = 1000
+BATCH_SIZE = 1000
 """The maximum number of entries per transaction."""
 
 
-class NothingKeptError(StopError):
+class NoPreviousGenerationError(StopError):
     """An error raised when there is no previous generation to roll back to."""
 
     def __init__(self) -> None:
@@ -55,7 +55,7 @@ class NothingKeptError(StopError):
 
 
 @dataclass(frozen=True, slots=True)
-class Rebuilt:
+class RebuildResult:
     """The result of a rebuild: the generation number, the log position reached, and the duration."""
 
     generation: int
@@ -68,9 +68,9 @@ class Rebuilt:
         return round(self.position / self.seconds) if self.seconds else 0
 
 
-def switch(connection: Connection, new: Generation) -> None:
+def switch_generation(connection: Connection, new: Generation) -> None:
     """Make generation *new* live in this transaction, keep the previous one for rollback, and drop older ones."""
-    lock_changes(connection)
+    lock_generations(connection)
     for old in all_generations(connection):
         if old.state == "kept":
             drop_generation(connection, old)
@@ -79,32 +79,34 @@ def switch(connection: Connection, new: Generation) -> None:
     _set_state(connection, new.number, "live")
 
 
-def rebuild(engine: Engine, pages: Pages, projections: Iterable[Projection] = ALL) -> Rebuilt:
+def rebuild(
+    engine: Engine, pages: PageReader, projections: Iterable[Projection] = ALL
+) -> RebuildResult:
     """
     Build a new generation from position 1, and make it live once it has caught up with the live one.
 
     An entry that cannot be projected aborts the rebuild and leaves the live generation in place, unless the
     live generation has parked that entry too.
     """
-    prepare(engine)
-    plan = Plan(projections)
+    create_bookkeeping_tables(engine)
+    plan = ProjectionPlan(projections)
     began = time.perf_counter()
-    with writing(engine) as connection:
-        lock_changes(connection)
+    with write_transaction(engine) as connection:
+        lock_generations(connection)
         new = create_generation(connection, "building", plan.version)
     try:
         position = _catch_up(engine, pages, plan, new)
     except BaseException:
-        with writing(engine) as connection:
-            lock_changes(connection)
+        with write_transaction(engine) as connection:
+            lock_generations(connection)
             drop_generation(connection, new)
         raise
-    return Rebuilt(new.number, position, time.perf_counter() - began)
+    return RebuildResult(new.number, position, time.perf_counter() - began)
 
 
-def build_beside(
-    engine: Engine, pages: Pages, projections: Iterable[Projection] = ALL
-) -> Rebuilt | None:
+def build_next_generation(
+    engine: Engine, pages: PageReader, projections: Iterable[Projection] = ALL
+) -> RebuildResult | None:
     """
     Build a generation for this release alongside the live one, without switching to it.
 
@@ -112,32 +114,32 @@ def build_beside(
     This release's projector later continues the generation and makes it live, as :func:`switch_if_caught_up`
     does.
     """
-    prepare(engine)
-    plan = Plan(projections)
+    create_bookkeeping_tables(engine)
+    plan = ProjectionPlan(projections)
     began = time.perf_counter()
-    with writing(engine) as connection:
-        lock_changes(connection)
+    with write_transaction(engine) as connection:
+        lock_generations(connection)
         new = _resume_or_create_generation(connection, plan)
     if new is None:
         return None
     try:
         position = _project_pages(engine, pages, plan, new, new.position)
     except Exception:
-        with writing(engine) as connection:
-            lock_changes(connection)
+        with write_transaction(engine) as connection:
+            lock_generations(connection)
             drop_generation(connection, new)
         raise
-    return Rebuilt(new.number, position, time.perf_counter() - began)
+    return RebuildResult(new.number, position, time.perf_counter() - began)
 
 
-def switch_when_level(engine: Engine, built: Rebuilt) -> bool:
+def switch_if_caught_up(engine: Engine, built: RebuildResult) -> bool:
     """Make the generation *built* live unless it lags behind the live one, and return whether it went live."""
-    with writing(engine) as connection:
+    with write_transaction(engine) as connection:
         generation = next(g for g in all_generations(connection) if g.number == built.generation)
     return _go_live_if_caught_up(engine, generation, built.position)
 
 
-def _resume_or_create_generation(connection: Connection, plan: Plan) -> Generation | None:
+def _resume_or_create_generation(connection: Connection, plan: ProjectionPlan) -> Generation | None:
     """Return the generation to build, resuming or creating it, and drop unfinished generations of other versions."""
     live = live_generation(connection)
     if live is None or live.version == plan.version:
@@ -151,20 +153,20 @@ def _resume_or_create_generation(connection: Connection, plan: Plan) -> Generati
     return resumable or create_generation(connection, "building", plan.version)
 
 
-def go_back(engine: Engine) -> int:
+def roll_back_generation(engine: Engine) -> int:
     """Swap the live generation with the previous one, and return the number of the generation that is now live."""
-    with writing(engine) as connection:
-        lock_changes(connection)
+    with write_transaction(engine) as connection:
+        lock_generations(connection)
         states = {g.state: g for g in all_generations(connection)}
         kept, live = states.get("kept"), states.get("live")
         if kept is None or live is None:
-            raise NothingKeptError
+            raise NoPreviousGenerationError
         _set_state(connection, live.number, "kept")
         _set_state(connection, kept.number, "live")
         return kept.number
 
 
-def _catch_up(engine: Engine, pages: Pages, plan: Plan, new: Generation) -> int:
+def _catch_up(engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation) -> int:
     """Fill generation *new* and make it live, repeating while the live generation advances in the meantime."""
     position = 0
     while True:
@@ -176,12 +178,14 @@ def _catch_up(engine: Engine, pages: Pages, plan: Plan, new: Generation) -> int:
         position = reached
 
 
-def _project_pages(engine: Engine, pages: Pages, plan: Plan, new: Generation, position: int) -> int:
+def _project_pages(
+    engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation, position: int
+) -> int:
     rows = Rows(new.number, plan.tables)
-    with looking(engine) as connection:
+    with read_transaction(engine) as connection:
         live = live_generation(connection)
         known_bad = _read_parked_entries(connection, live) if live else {}
-    while page := pages(position, MOST):
+    while page := pages(position, BATCH_SIZE):
         if page[0][0] != position + 1:
             raise LogCorruptError(position + 1, "the next entry", f"position {page[0][0]}")
         left_out: dict[int, str] = {}
@@ -200,33 +204,33 @@ def _project_pages(engine: Engine, pages: Pages, plan: Plan, new: Generation, po
 
 def _write_page(
     engine: Engine,
-    plan: Plan,
+    plan: ProjectionPlan,
     rows: Rows,
     new: Generation,
     position: int,
     page: Sequence[tuple[int, bytes]],
     left_out: dict[int, str],
 ) -> None:
-    with writing(engine, lasting=False) as connection:
+    with write_transaction(engine, lasting=False) as connection:
         rows.begin(connection)
-        move_position(connection, new, position, page[-1][0])
+        advance_position(connection, new, position, page[-1][0])
         plan.project_batch(read_batch(page, left_out), rows)
-        park(rows, left_out)
+        park_entries(rows, left_out)
         rows.flush()
 
 
 def _go_live_if_caught_up(engine: Engine, new: Generation, position: int) -> bool:
-    with writing(engine) as connection:
-        lock_changes(connection)
+    with write_transaction(engine) as connection:
+        lock_generations(connection)
         live = live_generation(connection)
         if live is not None and live.position > position:
             return False
-        switch(connection, new)
+        switch_generation(connection, new)
         return True
 
 
 def _read_parked_entries(connection: Connection, live: Generation) -> dict[int, str]:
-    rows = connection.execute(select(table_of(live.number, parked)))
+    rows = connection.execute(select(table_in_generation(live.number, parked)))
     return {row.position: row.reason for row in rows}
 
 

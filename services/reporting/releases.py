@@ -10,7 +10,7 @@ from typing import Final
 from services.reporting.fingerprint import versions
 from thidua.tlog import prints
 
-KEPT: Final = Path(prints.__file__).with_name(prints.RELEASES)
+RELEASES_FILE: Final = Path(prints.__file__).with_name(prints.RELEASES)
 
 
 def releases_text(release: str) -> str:
@@ -27,4 +27,4 @@ def releases_text(release: str) -> str:
 
 
 if __name__ == "__main__":
-    KEPT.write_text(releases_text(version("thidua-services")), encoding="utf-8")
+    RELEASES_FILE.write_text(releases_text(version("thidua-services")), encoding="utf-8")

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import func, select
 
-from services.reporting.columns import APPENDED
-from services.reporting.database import table_of
-from services.reporting.writer import Writer
+from services.reporting.columns import APPEND_ONLY
+from services.reporting.database import table_in_generation
+from services.reporting.writer import TableWriter
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection, Table
@@ -45,7 +45,9 @@ class Rows:
     ) -> None:
         """Pass the rows of each append-only table named in *elsewhere* to its callback instead of the database."""
         self._stores = {
-            table.name: _TableCache(table, table_of(generation, table), elsewhere.get(table.name))
+            table.name: _TableCache(
+                table, table_in_generation(generation, table), elsewhere.get(table.name)
+            )
             for table in tables
         }
         self._connection: Connection | None = None
@@ -136,11 +138,11 @@ class _TableCache:
         self.width = len(self.names)
         self.blank: dict[str, Any] = dict.fromkeys(self.names)
         self.key_of = _key_getter(self.key)
-        self.appended = bool(base_table.info.get(APPENDED))
+        self.appended = bool(base_table.info.get(APPEND_ONLY))
         self.cache: dict[Key, Row | None] = {}
         self.pending: dict[Key, Row | None] = {}
         self.is_fully_loaded = False
-        self.writer: Writer | None = None
+        self.writer: TableWriter | None = None
         self._may_load = not self.appended
 
     def set(self, key: Key, row: Row | None) -> None:
@@ -184,7 +186,7 @@ class _TableCache:
             self.pending.clear()
             return
         if self.writer is None:
-            self.writer = Writer(self.table, connection.dialect)
+            self.writer = TableWriter(self.table, connection.dialect)
         deleted = [key for key, row in self.pending.items() if row is None]
         if deleted:
             self.writer.delete(connection, deleted)

@@ -10,7 +10,7 @@ from pydantic import Field
 from thidua.service.settings import Settings
 
 
-class ReadingSettings(Settings):
+class ArchiveReaderSettings(Settings):
     """The settings of processes that only read the archive (projector and portal): common settings plus its location."""
 
     archive_dir: Path = Path("thidua-archive")

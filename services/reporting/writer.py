@@ -5,8 +5,8 @@ from __future__ import annotations
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import APPENDED, Document, as_json
-from services.reporting.database_faults import raised_by_driver
+from services.reporting.columns import APPEND_ONLY, JsonText, canonical_json
+from services.reporting.database_errors import wrap_driver_error
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection, Dialect, Table
 
 
-class Writer:
+class TableWriter:
     """
     The bulk write and delete statements of one table, built once.
 
@@ -26,9 +26,9 @@ class Writer:
         columns = list(table.columns)
         self._get_values = itemgetter(*(column.name for column in columns))
         self._json_column_indexes = [
-            n for n, column in enumerate(columns) if isinstance(column.type, Document)
+            n for n, column in enumerate(columns) if isinstance(column.type, JsonText)
         ]
-        self._appended = bool(table.info.get(APPENDED))
+        self._appended = bool(table.info.get(APPEND_ONLY))
         self._on_postgres = dialect.name == "postgresql"
         quote = dialect.identifier_preparer.quote
         names = [quote(column.name) for column in columns]
@@ -64,7 +64,7 @@ class Writer:
         else:
             # Sending one JSON string takes a third of the time that the driver needs for one array per
             # column.
-            connection.exec_driver_sql(self._insert_sql, (as_json(rows),))
+            connection.exec_driver_sql(self._insert_sql, (canonical_json(rows),))
 
     def delete(self, connection: Connection, keys: list[tuple[Any, ...]]) -> None:
         """Delete the rows with these primary keys."""
@@ -80,7 +80,7 @@ class Writer:
                     copy.write_row(values)
         except psycopg.Error as error:
             # COPY bypasses SQLAlchemy, so the driver's error must be wrapped here.
-            raise raised_by_driver(connection, self._copy_sql, error) from error
+            raise wrap_driver_error(connection, self._copy_sql, error) from error
 
     def _to_parameters(self, rows: Sequence[Mapping[str, Any]]) -> Iterator[tuple[Any, ...]]:
         """Yield each row as a tuple of database parameters, with documents serialised as JSON."""
@@ -91,5 +91,5 @@ class Writer:
             values = list(self._get_values(row))
             for index in self._json_column_indexes:
                 if (value := values[index]) is not None:
-                    values[index] = as_json(value)
+                    values[index] = canonical_json(value)
             yield tuple(values)

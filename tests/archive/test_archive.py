@@ -14,8 +14,8 @@ from services.archive.gatekeeper import Gatekeeper
 from services.archive.store import (
     PUBLIC,
     Archive,
-    ArchiveForeignError,
-    SealedElsewhereError,
+    ArchiveLockedError,
+    ForeignArchiveError,
     SealedLog,
 )
 from tests.reporting.archives import ORIGIN, Believing, archive_in, signer
@@ -218,9 +218,9 @@ def test_one_process_writes_and_the_next_takes_up_where_it_ended(
 ) -> None:
     first = sealed(tmp_path, year.raw[:30])
     second = Archive(tmp_path, signer(), lambda: Believing(ORIGIN))
-    with pytest.raises(SealedElsewhereError):
+    with pytest.raises(ArchiveLockedError):
         second.start()
-    with pytest.raises(SealedElsewhereError):
+    with pytest.raises(ArchiveLockedError):
         second.seal(year.raw[:40])
     first.stop()
     assert second.start() == 30
@@ -263,7 +263,7 @@ def test_an_archive_of_another_key_or_log_is_not_gone_on_with(
         NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA)),
         NoteSigner("sandbox/other/p0", signer().key),
     ):
-        with pytest.raises(ArchiveForeignError):
+        with pytest.raises(ForeignArchiveError):
             Archive(tmp_path, other, lambda: Believing(ORIGIN)).start()
 
 

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.archive.gatekeeper import Gatekeeper
-from services.archive.sealing import Sealing
+from services.archive.sealing import Sealer
 from services.archive.store import Archive
-from services.reporting import following
+from services.reporting import projector as following
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.reporting.archives import ORIGIN, Believing, archive_in, signer
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
@@ -53,7 +53,7 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     for position, raw in year.raw[:60]:
         await client.xadd(names.log, {"e": raw}, id=f"{position}-0")
     broker = new_broker(redis_url, "reporting")
-    projecting = following.follow(broker, names.log, projector)
+    projecting = following.subscribe_projector(broker, names.log, projector)
     sealing = sealing_in(tmp_path, broker, log, {"the projector": lambda: projector.position})
     await sealing.begin()
     for follower in (projecting, sealing.follower):
@@ -114,7 +114,7 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
 
 def sealing_in(
     folder: Path, broker: Any, log: RedisLog, others: dict[str, Callable[[], int]]
-) -> Sealing:
+) -> Sealer:
     """The archive's place in a process, over one folder."""
     archive = Archive(folder, signer(), lambda: Believing(ORIGIN))
-    return Sealing(broker, log.names.log, archive, log, others)
+    return Sealer(broker, log.names.log, archive, log, others)

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.archive.check_results import lamps, read_checks
-from services.archive.publishing import publish
-from services.archive.self_check import SelfCheckError, verify_own
+from services.archive.check_results import read_checks, status_indicators
+from services.archive.fingerprint_publishing import publish
+from services.archive.self_check import SelfCheckError, verify_archive
 from services.archive.store import Archive, SealedLog
-from services.reporting.checking import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
 from thidua.audit.authentic import Authenticity
 from thidua.clock import parse_instant, to_ms
@@ -55,18 +55,20 @@ async def test_an_archive_that_holds_lights_all_lamps_with_the_time_of_the_check
     founded: tuple[SealedLog, Policy],
 ) -> None:
     archive, policy = founded
-    check = await verify_own(archive, policy, lambda: NOW)
+    check = await verify_archive(archive, policy, lambda: NOW)
     assert (check.verdict, check.at) == ("holds", "2026-01-02T03:04:05.000Z"), check.results
     assert read_checks(archive.folder) == [check]
-    assert [lamp.state for lamp in lamps(check)] == ["holds", "holds", "holds"]
+    assert [lamp.state for lamp in status_indicators(check)] == ["holds", "holds", "holds"]
 
 
 async def test_without_the_root_key_signatures_are_not_called_valid(
     founded: tuple[SealedLog, Policy],
 ) -> None:
     archive, policy = founded
-    check = await verify_own(archive, Policy(policy.log), lambda: NOW)
-    assert {lamp.name: lamp.state for lamp in lamps(check)}["signatures"] == "not-checked"
+    check = await verify_archive(archive, Policy(policy.log), lambda: NOW)
+    assert {lamp.name: lamp.state for lamp in status_indicators(check)}[
+        "signatures"
+    ] == "not-checked"
 
 
 async def test_a_changed_byte_puts_the_lamp_out_at_its_position(
@@ -76,7 +78,7 @@ async def test_a_changed_byte_puts_the_lamp_out_at_its_position(
     size = archive.files().size
     path = archive.public / bundle_path(0, size)
     path.write_bytes(path.read_bytes().replace(b'"rx":"2020', b'"rx":"2021', 1))
-    shown = lamps(await verify_own(archive, policy, lambda: NOW))
+    shown = status_indicators(await verify_archive(archive, policy, lambda: NOW))
     assert (shown[0].name, shown[0].state, shown[0].position) == ("chain", "fails", 1)
 
 
@@ -86,5 +88,5 @@ async def test_a_check_that_gives_no_report_changes_nothing_that_is_shown(
     archive, policy = founded
     (archive.folder / "own-policy.txt").mkdir()
     with pytest.raises((SelfCheckError, OSError)):
-        await verify_own(archive, policy, lambda: NOW)
+        await verify_archive(archive, policy, lambda: NOW)
     assert read_checks(archive.folder) == []

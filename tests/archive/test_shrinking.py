@@ -11,7 +11,7 @@ import httpx
 import pytest
 from starlette.exceptions import HTTPException
 
-from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.portal.site import ArchiveFiles
 from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.create import ARCHIVE, copy_members, members_of
@@ -60,7 +60,7 @@ def grown(folder: Path, sizes: tuple[int, ...] = SIZES) -> Archive:
 def shrunk(archive: Archive) -> int:
     """Shrink *archive* as if an hour had passed since it was sealed."""
     passed = iter((0.0, AGE_SECONDS))
-    shrinking = Shrinking(archive, lambda: next(passed))
+    shrinking = ArchiveCompactor(archive, lambda: next(passed))
     assert shrinking.shrink() == 0, "not within the hour"
     return shrinking.shrink()
 
@@ -114,7 +114,7 @@ def test_time_that_stands_or_goes_back_gives_nothing_up(tmp_path: Path) -> None:
     archive = grown(tmp_path)
     for passed in ([0.0, 0.0, AGE_SECONDS - 1], [AGE_SECONDS * 9, 0.0, AGE_SECONDS - 1]):
         seconds = iter(passed)
-        shrinking = Shrinking(archive, lambda seconds=seconds: next(seconds))
+        shrinking = ArchiveCompactor(archive, lambda seconds=seconds: next(seconds))
         assert [shrinking.shrink() for _ in passed] == [0, 0, 0]
 
 

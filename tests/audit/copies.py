@@ -6,8 +6,8 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.checking import rebuilding
 from services.reporting.fingerprint import versions
+from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from thidua.audit.verifying import Task, verify
 from thidua.tlog.kept_notes import KeptNotes
@@ -53,7 +53,7 @@ class Copy:
             self.folder,
             policy or self.policy,
             judges=JUDGES,
-            rebuilding=rebuilding,
+            rebuilding=temporary_rebuild,
             signatures=signatures,
         )
         return verify(task)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
-from services.archive.publishing import publish
+from services.archive.fingerprint_publishing import publish
 from services.archive.store import Archive
-from services.reporting.checking import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player

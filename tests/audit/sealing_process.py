@@ -11,8 +11,8 @@ import sys
 from itertools import count
 from pathlib import Path
 
-from services.archive.sealing import Sealing
-from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
+from services.archive.sealing import Sealer
 from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
@@ -29,12 +29,12 @@ async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
     log = RedisLog(client, Names())
     await wait_for_redis(client)
     archive = Archive(folder, signer, lambda: Authenticity(origin))
-    sealing = Sealing(broker, log.names.log, archive, log, {})
+    sealing = Sealer(broker, log.names.log, archive, log, {})
     await sealing.begin()
     sealing.follower.rewind()
     await broker.start()
     # This clock advances by an hour on every call.
-    shrinking = Shrinking(archive, (hour * AGE_SECONDS for hour in count()).__next__)
+    shrinking = ArchiveCompactor(archive, (hour * AGE_SECONDS for hour in count()).__next__)
     await asyncio.gather(sealing.run(), shrinking.run(every=0.02))
 
 

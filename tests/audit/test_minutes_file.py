@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.auditing.minutes import PaperNotWrittenError, write_paper
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run

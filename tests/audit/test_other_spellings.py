@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.door.recent_events import RecentEvents
-from services.reporting.checking import rebuilding
+from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played, sealed
 from tests.door.stack import THREE
@@ -48,7 +48,7 @@ def year(tmp_path_factory: pytest.TempPathFactory) -> Any:
 
 def test_a_year_in_another_spelling_verifies(year: Any, tmp_path: Path) -> None:
     archive, policy, _ = sealed(*year, tmp_path)
-    found = verify(Task(archive, policy, JUDGES, rebuilding))
+    found = verify(Task(archive, policy, JUDGES, temporary_rebuild))
     assert found.holds, found.results
 
 

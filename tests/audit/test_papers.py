@@ -12,9 +12,9 @@ import httpx
 import openpyxl
 import pytest
 
-from services.portal.documents.papers import KINDS
+from services.portal.documents.papers import DOCUMENT_KINDS
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.audit.test_replay import run
 from tests.portal.documents.word_files import read_word
 from tests.portal.pages.conftest import site_on
@@ -30,7 +30,7 @@ PAPERS = f"/nam/{CYCLE}/van-ban"
 CODES = re.compile(
     r"\b(phieu-\d|truong-ban|uy-vien|co-bo|bang-khen-bo|doan-\d|khach-du-lich|ca-nam|LCA|HGI|cross-check|None)\b"
 )
-OF_2020: Final = {kind for kind in KINDS if not kind.endswith("dot-xuat")}
+OF_2020: Final = {kind for kind in DOCUMENT_KINDS if not kind.endswith("dot-xuat")}
 """Nobody was commended beside the yearly awards."""
 
 
@@ -56,9 +56,9 @@ def site(sealed_year: Copy, tmp_path_factory: pytest.TempPathFactory) -> httpx.A
 
 def test_the_seed_year_has_every_kind_of_paper(papers: dict[str, bytes]) -> None:
     # In 2020 nobody was commended beside the yearly awards.
-    expected = {kind for kind in KINDS if not kind.endswith("dot-xuat")}
+    expected = {kind for kind in DOCUMENT_KINDS if not kind.endswith("dot-xuat")}
     assert {
-        kind for kind in KINDS if any(n.startswith(f"{kind}-BGPB-") for n in papers)
+        kind for kind in DOCUMENT_KINDS if any(n.startswith(f"{kind}-BGPB-") for n in papers)
     } == expected
 
 
@@ -86,7 +86,7 @@ def plain(shown: object) -> str:
 
 def test_lists_are_workbooks_too_and_say_what_the_word_file_says(papers: dict[str, bytes]) -> None:
     books = {name.removesuffix(".xlsx"): raw for name, raw in papers.items() if "xlsx" in name}
-    lists = {code for code in OF_2020 if KINDS[code].is_list}
+    lists = {code for code in OF_2020 if DOCUMENT_KINDS[code].is_list}
     assert {name.partition("-BGPB-")[0] for name in books} == lists
     said = words(papers)
     for name, raw in books.items():

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.archive.gatekeeper import PATROL, Gatekeeper
+from services.archive.gatekeeper import PATROL_BATCH_SIZE, Gatekeeper
 from services.archive.store import PUBLIC, Archive
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
@@ -60,7 +60,7 @@ class Guarded:
         numbered = [(entry.position, entry.raw) for entry in page]
         with suppress(NotAuthenticError, LogCorruptError):
             await asyncio.to_thread(self.archive.seal, numbered)
-        for _ in range(len(self.entries) // PATROL + 2):
+        for _ in range(len(self.entries) // PATROL_BATCH_SIZE + 2):
             if await self.keeper.check():
                 await self.keeper.patrol()
 

@@ -18,12 +18,12 @@ from typer.testing import CliRunner
 from services.reporting.columns import METADATA
 from services.reporting.fingerprint import versions
 from services.reporting.projections import ALL
-from services.reporting.reading import Reading
+from services.reporting.snapshot import ReadSnapshot
 from services.reporting.spreadsheets import csv_cell
 from services.tools.auditing import commands
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
-from services.tools.auditing.facts import facts_of
-from services.tools.auditing.minutes import minutes_of, say_minutes
+from services.tools.auditing.facts import collect_cycle_events
+from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.operations.init import found, plan
 from tests.audit.copies import Copy
 from thidua.audit.verified_archive import hold
@@ -108,7 +108,7 @@ def test_figures_that_an_earlier_release_published_are_said_to_be_its_own_and_en
 
 def ranked_at(copy: Copy) -> int:
     """Where the year's first ranking stands."""
-    facts = facts_of(enumerate(copy.entries(), 1), "BVHTTDL/BGPB/2020")
+    facts = collect_cycle_events(enumerate(copy.entries(), 1), "BVHTTDL/BGPB/2020")
     return facts.all(u.RankingConsolidated)[0].position
 
 
@@ -329,7 +329,7 @@ def test_nothing_is_written_for_a_moment_before_the_first_entry(
 def test_a_read_model_that_should_not_be_empty_ends_the_export(
     sealed_year: Copy, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Reading, "count", lambda *_: 0)
+    monkeypatch.setattr(ReadSnapshot, "count", lambda *_: 0)
     result = run(sealed_year, tmp_path, "export", "--to", str(tmp_path / "out"))
     assert result.exit_code == 9
     assert "units: trống dù nhật ký có" in result.stderr
@@ -407,8 +407,8 @@ def test_the_minutes_made_from_a_copy_say_what_the_ballot_came_to(
 
 def test_where_no_vote_is_valid_the_minutes_say_a_dash_for_the_share(sealed_year: Copy) -> None:
     held = hold(sealed_year.folder, sealed_year.policy)
-    made = minutes_of(held, "BVHTTDL/BGPB/2020", "phieu-1", sealed_year.size).minutes
+    made = generate_minutes(held, "BVHTTDL/BGPB/2020", "phieu-1", sealed_year.size).minutes
     unfilled = [replace(line, percent=None, outcome=None) for line in made.lines]
-    words = say_minutes(replace(made, lines=unfilled))
+    words = format_minutes(replace(made, lines=unfilled))
     assert words.count("\t–\t–") == len(made.lines)
     assert "None" not in words

@@ -16,14 +16,14 @@ from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
 
-from services.archive.history import other_history
-from services.archive.self_trim import REST_SECONDS, SelfTrim
+from services.archive.auto_trim import RETRY_SECONDS, AutoTrimmer
+from services.archive.history_check import check_read_model_history
 from services.archive.store import Archive, SealedLog
 from services.archive.trimming import FOLLOWERS, NotTrimmedError
 from services.door.door import Door
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
-from services.reporting.history import take_trimmed
+from services.reporting.projector import Projector
+from services.reporting.trimmed_entries import project_trimmed_entries
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from services.tools.operations.redis_connection import log_from_start
@@ -229,7 +229,7 @@ def by_itself(
         if told.exists():
             await log.note_backup(told.read_text(encoding="utf-8"))
         sealed = SealedLog(place.archive)
-        return await SelfTrim(sealed, log, policy or own_policy(place), recent).trim()
+        return await AutoTrimmer(sealed, log, policy or own_policy(place), recent).trim()
 
     return int(place.run(act))
 
@@ -290,14 +290,14 @@ def test_nothing_is_trimmed_by_itself_that_log_trim_would_refuse(
 def test_what_could_not_be_trimmed_goes_after_an_hour(place: Place) -> None:
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
-        trimming = SelfTrim(SealedLog(place.archive), log, own_policy(place), 100)
+        trimming = AutoTrimmer(SealedLog(place.archive), log, own_policy(place), 100)
         await log.note_backup((place.copy / "archive" / CHECKPOINT).read_text(encoding="utf-8"))
         await log.follow("ballots", 0)
         await trimming.step(0.0)
         await log.follow("ballots", ALL)
-        await trimming.step(REST_SECONDS - 1)
+        await trimming.step(RETRY_SECONDS - 1)
         assert (await log.outline()).length == ALL
-        await trimming.step(REST_SECONDS)
+        await trimming.step(RETRY_SECONDS)
         assert (await log.outline()).length == 100
 
     place.run(act)
@@ -306,11 +306,11 @@ def test_what_could_not_be_trimmed_goes_after_an_hour(place: Place) -> None:
 def test_a_new_backup_lets_the_log_be_trimmed_at_once_in_as_many_steps_as_it_takes(
     place: Place, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("services.archive.self_trim.AT_ONCE", (ALL - 100) // 2)
+    monkeypatch.setattr("services.archive.auto_trim.MAX_ENTRIES_PER_TRIM", (ALL - 100) // 2)
 
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
-        trimming = SelfTrim(SealedLog(place.archive), log, own_policy(place), 100)
+        trimming = AutoTrimmer(SealedLog(place.archive), log, own_policy(place), 100)
         await trimming.step(0.0)
         assert (await log.outline()).length == ALL
         await log.note_backup((place.copy / "archive" / CHECKPOINT).read_text(encoding="utf-8"))
@@ -452,12 +452,12 @@ def test_read_models_are_built_from_the_archive_where_the_log_is_trimmed(place: 
 
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
-        await take_trimmed(log, place.archive, projector)
+        await project_trimmed_entries(log, place.archive, projector)
         assert projector.position == SEALED
-        assert await other_history(engine, log, SealedLog(place.archive)) is None
+        assert await check_read_model_history(engine, log, SealedLog(place.archive)) is None
         page = await log.read(SEALED, 500)
         projector.apply([(entry.position, entry.raw) for entry in page])
-        assert await other_history(engine, log, SealedLog(place.archive)) is None
+        assert await check_read_model_history(engine, log, SealedLog(place.archive)) is None
 
     place.run(act)
     engine.dispose()
@@ -473,7 +473,7 @@ def test_read_models_that_followed_what_was_lost_keep_the_gate_shut(place: Place
 
     async def act(client: Any) -> str | None:
         sealed = SealedLog(place.archive)
-        return await other_history(engine, RedisLog(client, Names()), sealed)
+        return await check_read_model_history(engine, RedisLog(client, Names()), sealed)
 
     assert "build them anew" in str(place.run(act))
     trimmed(place)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.archive.cosigning import Cosigning
+from services.archive.cosigning import CosignatureCollector
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
 from thidua.cli.witness import witness_server
@@ -90,7 +90,7 @@ async def test_a_checkpoint_is_final_with_five_of_seven_and_a_missing_witness_jo
     archive, policy = archive_in(tmp_path / "log"), policy_of(provinces)
     archive.seal(YEAR[:90])
     async with httpx.AsyncClient() as client:
-        cosigning = Cosigning(archive, policy, client)
+        cosigning = CosignatureCollector(archive, policy, client)
         for away in provinces[:3]:
             away.stop()
         first = archive.checkpoint()
@@ -118,10 +118,12 @@ async def test_a_fork_made_with_the_logs_own_key_gets_no_quorum(
     async with httpx.AsyncClient() as client:
         seen = honest.checkpoint()
         assert seen is not None
-        assert policy.check(await Cosigning(honest, policy, client).collect(seen)).reached
+        assert policy.check(
+            await CosignatureCollector(honest, policy, client).collect(seen)
+        ).reached
         fork = forked.checkpoint()
         assert fork is not None
-        cheating = Cosigning(forked, policy, client)
+        cheating = CosignatureCollector(forked, policy, client)
         assert policy.check(await cheating.collect(fork)).cosigned == {}
 
 
@@ -136,11 +138,11 @@ async def test_an_archive_restored_from_an_old_copy_learns_that_more_was_seen(
         newest, stale = whole.checkpoint(), old.checkpoint()
         assert newest is not None
         assert stale is not None
-        await Cosigning(whole, policy, client).collect(newest)
-        restored = Cosigning(old, policy, client)
+        await CosignatureCollector(whole, policy, client).collect(newest)
+        restored = CosignatureCollector(old, policy, client)
         await restored.collect(stale)
         assert restored.ahead == dict.fromkeys(policy.witnesses, 50)
-        started = Cosigning(old, policy, client)
+        started = CosignatureCollector(old, policy, client)
         await started.query_witnesses()
         assert started.seen == 50, "known before anything is written"
         assert old.checkpoint() == stale
@@ -156,8 +158,8 @@ async def test_an_archive_as_long_as_what_was_seen_and_unlike_it_learns_so(
     async with httpx.AsyncClient() as client:
         seen = honest.checkpoint()
         assert seen is not None
-        await Cosigning(honest, policy, client).collect(seen)
-        other = Cosigning(forked, policy, client)
+        await CosignatureCollector(honest, policy, client).collect(seen)
+        other = CosignatureCollector(forked, policy, client)
         await other.query_witnesses()
     assert other.diverged == policy.witnesses.keys()
     assert other.seen == 30

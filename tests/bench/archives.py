@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 import psutil
 import pytest
 
-from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.store import Archive
 from tests.bench.growing import Growth, Taken
 from tests.bench.load import ORIGIN
@@ -58,7 +58,7 @@ def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: 
     growth, process = Growth("the archive's writer alone"), psutil.Process()
     signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     archive, seconds = Archive(folder, signer, lambda: Unchecked(ORIGIN)), 0.0
-    shrinking, said = Shrinking(archive, lambda: seconds), cycle(entries)
+    shrinking, said = ArchiveCompactor(archive, lambda: seconds), cycle(entries)
     for part in range(1, PARTS + 1):
         began = time.perf_counter()
         archive.start()
@@ -103,7 +103,7 @@ def each_alone(report: Report, folder: Path, entries: Sequence[bytes]) -> None:
         patched.setattr(os, "fsync", lambda _: None)
         _sealed_before(archive, entries[:-alone])
         archive.start()
-        shrinking = Shrinking(archive, lambda: seconds)
+        shrinking = ArchiveCompactor(archive, lambda: seconds)
         shrinking.shrink()
         before = blocks(archive.public)
         for position, raw in enumerate(entries[-alone:], len(entries) - alone + 1):

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import pymerkle
 
-from services.reporting.checking import fingerprints_at
 from services.reporting.fingerprint import versions
+from services.reporting.temporary_rebuilds import fingerprints_at
 from tests.bench.figures import Report
 from tests.bench.load import ORIGIN, Cluster
 from thidua.signing import Algorithm, SigningKey
@@ -141,7 +141,7 @@ def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
 
 
 _COMPILED: Final = (
-    "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.checking"
+    "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.temporary_rebuilds"
 )
 """Leaves the verifier's modules compiled, as they are from the second time on that an auditor runs it."""
 _MEASURED: Final = """

@@ -17,8 +17,8 @@ import psutil
 import redis
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
-from services.reporting.rebuild import MOST
+from services.reporting.projector import Projector
+from services.reporting.rebuild import BATCH_SIZE
 from services.tools.scenarios.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
@@ -124,8 +124,8 @@ def projected(url: str, entries: Sequence[tuple[int, bytes]]) -> float:
         projector = Projector(engine)
         projector.start()
         began = time.perf_counter()
-        for first in range(0, len(entries), MOST):
-            projector.apply(entries[first : first + MOST])
+        for first in range(0, len(entries), BATCH_SIZE):
+            projector.apply(entries[first : first + BATCH_SIZE])
         return time.perf_counter() - began
     finally:
         engine.dispose()

@@ -21,8 +21,8 @@ from urllib.parse import urlsplit
 import psutil
 import redis
 
-from services.archive.publishing import is_published
-from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
+from services.archive.fingerprint_publishing import is_published
 from services.archive.store import Archive, SealedLog
 from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.processes import ALL
@@ -170,7 +170,7 @@ def on_disk(on: Bench) -> Iterator[Taken]:
     archive = Archive(on.folder / "archive", _signer(on), lambda: Authenticity(ORIGIN))
     archive.start()
     seconds = 0.0
-    shrinking = Shrinking(archive, lambda: seconds)
+    shrinking = ArchiveCompactor(archive, lambda: seconds)
     shrinking.shrink()
     seconds += AGE_SECONDS
     shrinking.shrink()

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
-from services.reporting.checking import fingerprints_of_log
+from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.scenarios.player import UNIT_REGISTERED, Player
 from services.tools.scenarios.sandbox import JUDGES
 from tests.deploy.expected import differences

@@ -8,7 +8,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Self
 
-from services.reporting.as_of import as_of
+from services.reporting.as_of import read_models_as_of
 from services.reporting.fingerprint import fingerprints
 from thidua.signing import parse_jws
 
@@ -101,7 +101,7 @@ def read_models(entries: Sequence[Entry], *, bound_to_log: bool) -> dict[str, st
     def pages(after: int, most: int) -> list[tuple[int, bytes]]:
         return [(entry.position, entry.raw) for entry in entries[after : after + most]]
 
-    engine = as_of(pages, len(entries))
+    engine = read_models_as_of(pages, len(entries))
     try:
         return fingerprints(engine, bound_to_log=bound_to_log)
     finally:

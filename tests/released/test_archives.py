@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from services.archive.shrinking import AGE_SECONDS, Shrinking
+from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY
 from tests.released.opened import releases_with, unpacked
@@ -54,7 +54,7 @@ def test_an_archive_of_a_release_shrinks_without_loss(release: str, tmp_path: Pa
         if path.is_file()
     }
     seconds = iter((0.0, AGE_SECONDS))
-    shrinking = Shrinking(archive, lambda: next(seconds))
+    shrinking = ArchiveCompactor(archive, lambda: next(seconds))
 
     shrinking.shrink()
     assert shrinking.shrink() > 0

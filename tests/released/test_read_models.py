@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from services.reporting.fingerprint import versions
-from services.reporting.releases import KEPT, releases_text
+from services.reporting.releases import RELEASES_FILE, releases_text
 from tests.released.opened import unpacked
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
@@ -84,7 +84,7 @@ def test_a_meaning_that_changed_under_the_same_version_is_found(folder: Path) ->
 def test_the_list_of_releases_has_todays_read_models() -> None:
     newest = [*releases()][-1]
     assert versions() in releases().values(), "raise the version after a release; make golden"
-    assert KEPT.read_text(encoding="utf-8") == releases_text(newest)
+    assert RELEASES_FILE.read_text(encoding="utf-8") == releases_text(newest)
 
 
 def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not(

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.reporting.year import year_2020
 
 if TYPE_CHECKING:

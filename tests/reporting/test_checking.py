@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import update
 
-from services.archive.publishing import prints_at
-from services.reporting.checking import fingerprints_at, rebuilding
-from services.reporting.database import generations, writing
+from services.archive.fingerprint_publishing import live_fingerprints_at
+from services.reporting.database import generations, write_transaction
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
-from services.reporting.projection import Plan
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections.parked import parked
-from services.reporting.reading import reading
+from services.reporting.projector import Projector
+from services.reporting.snapshot import read_snapshot
+from services.reporting.temporary_rebuilds import fingerprints_at, temporary_rebuild
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     import pytest
     from sqlalchemy import Engine
 
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
 
 
@@ -40,7 +40,7 @@ def opened(entry: Entry) -> Opened | None:
 
 
 def rebuilt(log: Entries, *, by_us: bool) -> dict[str, str]:
-    with rebuilding() as rebuild:
+    with temporary_rebuild() as rebuild:
         for position, raw in log.raw:
             entry = read_entry(position, raw)
             rebuild.take(entry, opened(entry) if by_us else None)
@@ -60,11 +60,11 @@ def test_figures_that_another_release_projected_are_not_published_as_of_this_one
     told: Engine, year: Entries
 ) -> None:
     position = len(year.raw)
-    assert prints_at(told, position) == fingerprints(told)
-    assert prints_at(told, position - 1) is None
-    with writing(told) as connection:
+    assert live_fingerprints_at(told, position) == fingerprints(told)
+    assert live_fingerprints_at(told, position - 1) is None
+    with write_transaction(told) as connection:
         connection.execute(update(generations).values(version="older"))
-    assert prints_at(told, position) is None
+    assert live_fingerprints_at(told, position) is None
 
 
 def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_served(
@@ -75,18 +75,18 @@ def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_serv
     log.broken()
     log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"),)))
     log.says("/authorities/BVHTTDL", u.CycleOpened())
-    project = Plan.project
+    project = ProjectionPlan.project
 
-    def fail(plan: Plan, entry: ProjectedEntry, rows: Rows) -> None:
+    def fail(plan: ProjectionPlan, entry: ProjectedEntry, rows: Rows) -> None:
         project(plan, entry, rows)
         if entry.type == u.ParticipationRegistered.TYPE:
             raise KeyError("LCA")
 
-    monkeypatch.setattr(Plan, "project", fail)
+    monkeypatch.setattr(ProjectionPlan, "project", fail)
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert read.count(parked) == 2
     served = fingerprints(engine)
     assert rebuilt(log, by_us=True) == served

@@ -8,9 +8,9 @@ import pytest
 from sqlalchemy import Connection, Engine, text
 from sqlalchemy.exc import DBAPIError
 
-from services.reporting.database import open_engine, writing
-from services.reporting.following import DatabaseAwayError, Projector
+from services.reporting.database import open_engine, write_transaction
 from services.reporting.projections.timeline import TIMELINE
+from services.reporting.projector import DatabaseUnavailableError, Projector
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -69,7 +69,7 @@ def test_a_fault_that_passes_is_none_that_halts(
         connection.execute(text(f"DO $$ BEGIN RAISE EXCEPTION USING ERRCODE = '{state}'; END $$"))
 
     meeting(projector, monkeypatch, told)
-    with pytest.raises(DatabaseAwayError):
+    with pytest.raises(DatabaseUnavailableError):
         projector.apply(year.raw[:2])
     projector.apply(year.raw[:2])
     assert projector.position == 2
@@ -103,7 +103,7 @@ def test_after_the_machine_stood_still_the_batch_is_taken_again(
         wait_until(is_gone, "the server ends the idle transaction")
 
     meeting(projector, monkeypatch, stood_still)
-    with pytest.raises(DatabaseAwayError):
+    with pytest.raises(DatabaseUnavailableError):
         projector.apply(year.raw[:2])
     projector.apply(year.raw[:2])
     assert projector.position == 2
@@ -113,7 +113,7 @@ def test_a_server_that_became_read_only_is_left_and_found_again_without_a_restar
     projector: Projector, other: Engine, year: Entries
 ) -> None:
     def say(what: str) -> None:
-        with writing(other) as connection:
+        with write_transaction(other) as connection:
             name = connection.scalar(text("SELECT current_database()"))
             connection.execute(text("SET TRANSACTION READ WRITE"))
             connection.execute(
@@ -123,7 +123,7 @@ def test_a_server_that_became_read_only_is_left_and_found_again_without_a_restar
     projector.apply(year.raw[:1])
     say("on")
     projector.engine.dispose()
-    with pytest.raises(DatabaseAwayError, match="read-only"):
+    with pytest.raises(DatabaseUnavailableError, match="read-only"):
         projector.apply(year.raw[1:2])
     say("off")
     projector.apply(year.raw[1:2])

@@ -7,7 +7,7 @@ import json
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from services.reporting.columns import as_json
+from services.reporting.columns import canonical_json
 
 TEXT = st.text(st.characters(exclude_categories=["Cs"]), max_size=8)
 PLAIN = st.none() | st.booleans() | st.integers() | TEXT
@@ -23,4 +23,4 @@ ANY = st.recursive(
 @example([{"\U00010000": "".join(map(chr, range(256))), "\uffff": "\u2028"}])
 def test_a_row_is_digested_as_the_text_that_the_first_release_wrote(row: list[object]) -> None:
     first = json.dumps(row, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
-    assert as_json(row) == first
+    assert canonical_json(row) == first

@@ -13,18 +13,23 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import event, text
 
-from services.reporting.database import FencedError, open_engine, writing
-from services.reporting.fingerprint import Figures, ShownFigures, fingerprints
-from services.reporting.following import Backlog, DatabaseAwayError, Projector, TooManyParkedError
+from services.reporting.database import FencedError, open_engine, write_transaction
+from services.reporting.fingerprint import FingerprintCache, FingerprintSnapshot, fingerprints
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.timeline import (
     TIMELINE,
     entries_by_outcome,
-    happening,
-    happenings,
-    types_told,
+    find_timeline_entry,
+    recorded_event_types,
+    timeline_entries,
 )
-from services.reporting.reading import reading
+from services.reporting.projector import (
+    Backlog,
+    DatabaseUnavailableError,
+    Projector,
+    TooManyParkedError,
+)
+from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import founding, year_2020
 from thidua.clock import LOCAL
@@ -62,18 +67,18 @@ def test_an_index_that_came_later_is_made_without_a_rebuild_and_used(told: Engin
     live.start()
     number = live.generation.number
     name = f"ix_g{number}_timeline_hash_begins"
-    with writing(told) as connection:
+    with write_transaction(told) as connection:
         connection.exec_driver_sql(f"DROP INDEX {name}")
     again = Projector(told)
     again.start()
     assert again.generation.number == number
     asked = []
-    with reading(told) as read:
-        connection, wanted = read.connection, happening(read, position=9)
+    with read_snapshot(told) as read:
+        connection, wanted = read.connection, find_timeline_entry(read, position=9)
         assert wanted is not None
         event.listen(connection, "before_cursor_execute", lambda *call: asked.append(call[2:4]))
-        assert happening(read, event=wanted.hash) == wanted
-        assert happening(read, event=wanted.hash[:-1]) is None
+        assert find_timeline_entry(read, event=wanted.hash) == wanted
+        assert find_timeline_entry(read, event=wanted.hash[:-1]) is None
         explain, (statement, values) = "EXPLAIN QUERY PLAN", asked[0]
         if told.dialect.name == "postgresql":
             explain = "EXPLAIN"
@@ -104,41 +109,41 @@ def test_a_gap_in_the_entries_stops_following_and_writes_nothing(engine: Engine)
     projector = followed(engine, YEAR[:10])
     with pytest.raises(LogCorruptError):
         projector.apply(YEAR[11:20])
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert read.position == 10
-        assert len(happenings(read)) == 10
+        assert len(timeline_entries(read)) == 10
 
 
 def test_rows_and_position_are_of_one_moment(engine: Engine) -> None:
     projector = followed(engine, YEAR[:40])
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert sum(entries_by_outcome(read).values()) == read.position == 40
         projector.apply(YEAR[40:80])
         assert sum(entries_by_outcome(read).values()) == read.position == 40
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert sum(entries_by_outcome(read).values()) == read.position == 80
 
 
 def test_the_log_is_counted_and_its_types_are_told_without_reading_it(engine: Engine) -> None:
     followed(engine, YEAR)
-    with reading(engine) as read:
-        entries = happenings(read, most=len(YEAR))
+    with read_snapshot(engine) as read:
+        entries = timeline_entries(read, most=len(YEAR))
         assert entries_by_outcome(read) == {"said": 0, **Counter(one.outcome for one in entries)}
-        assert sorted(types_told(read)) == sorted(
+        assert sorted(recorded_event_types(read)) == sorted(
             {one.type for one in entries if one.outcome == "recorded"}
         )
 
 
 def test_fingerprints_that_take_long_are_told_again_for_ten_times_as_long(engine: Engine) -> None:
     moments = iter((0.0, 3.0, 22.9, 23.0, 23.5, 23.5, 24.0))
-    figures = ShownFigures(lambda: next(moments))
+    figures = FingerprintCache(lambda: next(moments))
     projector = followed(engine, YEAR[:40])
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         first = figures.of(read)
-        assert first == Figures(40, fingerprints(engine))
+        assert first == FingerprintSnapshot(40, fingerprints(engine))
     for position, told in ((50, 40), (60, 60), (70, 70)):
         projector.apply(YEAR[:position])
-        with reading(engine) as read:
+        with read_snapshot(engine) as read:
             assert figures.of(read).position == told
 
 
@@ -183,11 +188,11 @@ def test_an_entry_that_cannot_be_projected_is_parked_and_the_others_go_on(engine
     log.says("/authorities/BVHTTDL", u.CycleOpened())
     projector = followed(engine, log.raw)
     assert projector.position == len(log.raw)
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         parked = parked_entries(read)
         assert [one.position for one in parked] == [len(log.raw) - 1]
         assert "MalformedError" in parked[0].reason
-        assert happenings(read, most=1)[0].type == u.CycleOpened.TYPE
+        assert timeline_entries(read, most=1)[0].type == u.CycleOpened.TYPE
         assert entries_by_outcome(read)["recorded"] == len(log.raw) - 1
 
 
@@ -209,10 +214,10 @@ def test_a_parked_entry_leaves_no_half_written_rows(
 
     monkeypatch.setattr(projector.plan, "project", fail)
     projector.apply(log.raw)
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert [one.position for one in parked_entries(read)] == [len(log.raw)]
-        assert happenings(read, most=1)[0].type == u.CycleOpened.TYPE
-        assert happenings(read, unit="LCA", type=u.ParticipationRegistered.TYPE) == []
+        assert timeline_entries(read, most=1)[0].type == u.CycleOpened.TYPE
+        assert timeline_entries(read, unit="LCA", type=u.ParticipationRegistered.TYPE) == []
 
 
 def test_too_many_parked_entries_stop_the_projector_and_nothing_of_the_batch_is_written(
@@ -227,7 +232,7 @@ def test_too_many_parked_entries_stop_the_projector_and_nothing_of_the_batch_is_
     with pytest.raises(TooManyParkedError):
         projector.apply(log.raw[2:])
     assert projector.position == 2
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         assert len(parked_entries(read)) == 2
 
 
@@ -281,8 +286,8 @@ def test_a_time_with_another_offset_is_shown_as_the_log_writes_times(engine: Eng
     founding(log)
     log.says(MINISTRY, u.CycleOpened(), at="2020-03-12 08:00")
     followed(engine, log.raw)
-    with reading(engine) as read:
-        assert happenings(read, most=1)[0].time == "2020-03-12T01:00:00.000Z"
+    with read_snapshot(engine) as read:
+        assert timeline_entries(read, most=1)[0].time == "2020-03-12T01:00:00.000Z"
         assert parked_entries(read) == []
 
 
@@ -307,13 +312,13 @@ def test_a_database_that_goes_away_while_it_takes_new_rows_takes_the_batch_once_
 
     projected = projector.plan.project
     monkeypatch.setattr(projector.plan, "project", project)
-    with pytest.raises(DatabaseAwayError):
+    with pytest.raises(DatabaseUnavailableError):
         projector.apply(year.raw[:1])
     monkeypatch.undo()
     assert projector.position == 0
     projector.apply(year.raw[:2])
-    with reading(engine) as read:
-        assert [one.position for one in happenings(read)] == [2, 1]
+    with read_snapshot(engine) as read:
+        assert [one.position for one in timeline_entries(read)] == [2, 1]
     engine.dispose()
     other.dispose()
 

@@ -8,27 +8,27 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.database import prepare
-from services.reporting.following import Projector
+from services.reporting.database import create_bookkeeping_tables
 from services.reporting.outcome import outcome
 from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballot_in_full, ballots_of
+from services.reporting.projections.ballot_queries import ballot_details, ballots_of
 from services.reporting.projections.board import board
 from services.reporting.projections.conferences import cluster_report, conferences_of
 from services.reporting.projections.cycles import all_cycles, milestones_of
 from services.reporting.projections.dossiers import dossiers_of
 from services.reporting.projections.eligibility import eligibility
 from services.reporting.projections.keys import all_keys
-from services.reporting.projections.officers import officers_of, officers_through_years
+from services.reporting.projections.officers import officers_by_year, officers_of
 from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.refused import refused_at, refused_events
 from services.reporting.projections.rules import holidays, regulation, rulebook
 from services.reporting.projections.score_queries import evidence_of, reports_of, scores
-from services.reporting.projections.timeline import happening, happenings
+from services.reporting.projections.timeline import find_timeline_entry, timeline_entries
 from services.reporting.projections.unit_queries import members, names
 from services.reporting.projections.unit_queries import unit as unit_of
-from services.reporting.reading import NothingYetError, Reading, reading
+from services.reporting.projector import Projector
+from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from tests.reporting import secret_ballot
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, spring, year_2020
@@ -46,8 +46,8 @@ if TYPE_CHECKING:
 
 
 @pytest.fixture
-def read(told: Engine) -> Iterator[Reading]:
-    with reading(told) as looked:
+def read(told: Engine) -> Iterator[ReadSnapshot]:
+    with read_snapshot(told) as looked:
         yield looked
 
 
@@ -91,12 +91,12 @@ def test_the_outcome_of_the_year_2020(told: Engine, year: Entries) -> None:
 
 
 def test_nothing_can_be_read_before_the_first_start(engine: Engine) -> None:
-    prepare(engine)
-    with pytest.raises(NothingYetError), reading(engine):
+    create_bookkeeping_tables(engine)
+    with pytest.raises(NoReadModelsError), read_snapshot(engine):
         pass
 
 
-def test_a_unit_shows_names_validity_and_memberships(read: Reading) -> None:
+def test_a_unit_shows_names_validity_and_memberships(read: ReadSnapshot) -> None:
     found = unit_of(read, "LCA")
     assert found is not None
     assert found.names[0].short_vi == "Sở VHTTDL Lào Cai"
@@ -126,7 +126,7 @@ def test_a_merged_unit_ends_and_its_heir_keeps_its_history(engine: Engine) -> No
     log.says(MINISTRY, u.UnitMerged(units=("HGI",), into="TQU", on=on, basis="NQ 202/2025/QH15"))
     ended = {"last_day": date(2025, 6, 30), "basis": "NQ 202/2025/QH15"}
     log.says(MINISTRY, u.MembershipEnded(cluster="BGPB", unit="HGI", **ended))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         old, heir = unit_of(read, "HGI"), unit_of(read, "TQU")
         assert old is not None
         assert heir is not None
@@ -143,14 +143,14 @@ def test_a_unit_is_called_what_it_was_called_on_the_day(engine: Engine) -> None:
     named = {"name_vi": "Sở Văn hóa Lào Cai", "short_vi": "Sở VH Lào Cai"}
     renamed = u.UnitRenamed(unit="LCA", valid_from=date(2021, 1, 1), basis="QĐ 2", **named)
     log.says(MINISTRY, renamed)
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         called = names(read)
         assert called.short("LCA", date(2020, 12, 31)) == "Sở VHTTDL Lào Cai"
         assert called.short("LCA", date(2021, 1, 1)) == called.short("LCA") == "Sở VH Lào Cai"
         assert called.short("XXX") == "XXX"
 
 
-def test_the_rules_come_back_as_they_were_said(read: Reading) -> None:
+def test_the_rules_come_back_as_they_were_said(read: ReadSnapshot) -> None:
     rules = regulation(read, "BVHTTDL", 2020)
     assert rules is not None
     assert [title.code for title in rules.titles] == [FLAG, PRAISE]
@@ -160,7 +160,7 @@ def test_the_rules_come_back_as_they_were_said(read: Reading) -> None:
     assert holidays(read, "BVHTTDL") == {date(2021, 1, 1)}
 
 
-def test_the_board_tells_done_late_open_and_missed(read: Reading) -> None:
+def test_the_board_tells_done_late_open_and_missed(read: ReadSnapshot) -> None:
     found = board(read, CYCLE)
     cells = {row.unit: {cell.step: cell for cell in row.cells} for row in found.rows}
     assert list(cells) == list(UNITS)
@@ -179,7 +179,7 @@ def test_the_board_says_what_comes_next_until_when(engine: Engine) -> None:
     log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     aims = (u.Aim(title=FLAG),)
     log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=aims), at="2020-03-01 08:00")
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         first = board(read, CYCLE).next[0]
         assert (first.step, first.until, first.overdue) == ("registration", "2020-03-24", False)
         until = {one.step: one.until for one in board(read, CYCLE).next}
@@ -197,18 +197,18 @@ def test_a_dossier_is_overdue_only_for_a_unit_that_was_proposed(engine: Engine) 
     founding(log)
     after = local("2021-01-20 08:00")
 
-    def dossiers(read: Reading) -> dict[str, str]:
+    def dossiers(read: ReadSnapshot) -> dict[str, str]:
         rows = board(read, CYCLE, after).rows
         return {row.unit: next(c.state for c in row.cells if c.step == "dossier") for row in rows}
 
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         assert set(dossiers(read).values()) == {"open"}
         assert [one.overdue for one in board(read, CYCLE, after).next if one.step == "dossier"] == [
             False
         ]
     proposal = {"order": 1, "ballot": "p", "votes": 7, "against_ranking": False}
     log.says("/services/ballots", b.ProposalRecorded(title=FLAG, unit="LCA", **proposal))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         found = dossiers(read)
         assert found.pop("LCA") == "missed"
         assert set(found.values()) == {"not-needed"}
@@ -222,7 +222,7 @@ def test_a_withdrawn_report_is_open_again(engine: Engine) -> None:
     log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-10-01 08:00")
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Nhầm tệp")
     log.says(unit("LCA"), withdrawn)
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         row = next(row for row in board(read, CYCLE).rows if row.unit == "LCA")
         assert next(cell for cell in row.cells if cell.step == "report").state == "open"
         assert reports_of(read, CYCLE, "LCA")[0]["state"] == "withdrawn"
@@ -236,7 +236,7 @@ def test_a_withdrawal_shows_the_report_again_that_had_been_replaced(engine: Engi
     log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-11-02 08:00")
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Gửi nhầm lần hai")
     log.says(unit("LCA"), withdrawn, at="2020-11-02 09:00")
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         (report,) = reports_of(read, CYCLE, "LCA")
         assert (report["state"], report["figures"]) == ("submitted", {"khach": "12.0"})
         row = next(row for row in board(read, CYCLE).rows if row.unit == "LCA")
@@ -244,14 +244,14 @@ def test_a_withdrawal_shows_the_report_again_that_had_been_replaced(engine: Engi
         assert (cell.state, cell.rx) == ("done", report["rx"])
 
 
-def test_cycles_and_milestones(read: Reading) -> None:
+def test_cycles_and_milestones(read: ReadSnapshot) -> None:
     assert [one.year for one in all_cycles(read)] == [2021, 2020]
     passed = [one.milestone for one in milestones_of(read, CYCLE)]
     assert passed[0] == "rulebook"
     assert {"pledge-sent", "ranking", "conference-closed", "notified"} <= set(passed)
 
 
-def test_scores_show_own_and_verified_points_with_reasons(read: Reading) -> None:
+def test_scores_show_own_and_verified_points_with_reasons(read: ReadSnapshot) -> None:
     found = scores(read, CYCLE, "CBG")
     assert found.self_total == "97.5"
     line = found.criteria[0]
@@ -284,7 +284,7 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
     log.says(store, u.EvidenceStored(unit="HGI", evidence=of_store[first]))
     log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]), NEXT)
 
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         files = {one.sha256: one for one in evidence_of(read, CYCLE, "LCA")}
     stored, missing, unnamed = files[first], files[second], files[third]
     assert (stored.name, stored.criteria) == ("Báo cáo.pdf", ["I.1", "I.2"])
@@ -294,7 +294,7 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
     assert (unnamed.name, unnamed.criteria, unnamed.also) == (f"{third[:16]}.pdf", [], [])
 
 
-def test_the_ranking_shows_its_reasons_and_that_it_was_approved(read: Reading) -> None:
+def test_the_ranking_shows_its_reasons_and_that_it_was_approved(read: ReadSnapshot) -> None:
     found = ranking(read, CYCLE)
     assert found is not None
     assert found.approved is not None
@@ -325,7 +325,7 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
     )
     log.says(CHAIR, corrected)
     log.says("/services/units", ranked(2))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         old, new = ranking(read, CYCLE, 1), ranking(read, CYCLE)
         assert old is not None
         assert new is not None
@@ -334,7 +334,7 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
         assert scores(read, CYCLE, "LCA").criteria[0].ground == "correction"
 
 
-def test_the_pledge_shows_signatures_targets_revisions_and_results(read: Reading) -> None:
+def test_the_pledge_shows_signatures_targets_revisions_and_results(read: ReadSnapshot) -> None:
     found = pledge(read, CYCLE)
     assert found is not None
     assert (found.state, found.signed) == ("sent", list(UNITS))
@@ -352,7 +352,7 @@ def test_who_has_not_signed_is_open_and_who_declined_says_why(engine: Engine) ->
     opened = p.PledgeOpened(version=1, draft=drafted, chair="LCH", members=UNITS)
     log.says("/services/pledges", opened)
     log.says(unit("SLA"), p.PledgeDeclined(unit="SLA", version=1, reason="Chưa thống nhất"))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         found = pledge(read, CYCLE)
         assert found is not None
         answers = {one.unit: (one.answer, one.reason) for one in found.signatures}
@@ -360,14 +360,14 @@ def test_who_has_not_signed_is_open_and_who_declined_says_why(engine: Engine) ->
         assert answers["LCA"] == ("open", None)
 
 
-def test_a_ballot_shows_what_came_back_and_the_threshold(read: Reading) -> None:
-    found = ballot_in_full(read, CYCLE, "phieu-1")
+def test_a_ballot_shows_what_came_back_and_the_threshold(read: ReadSnapshot) -> None:
+    found = ballot_details(read, CYCLE, "phieu-1")
     assert found is not None
     ballot = found.ballot
     assert (ballot.state, ballot.issued, ballot.valid, ballot.needed) == ("decided", 7, 7, 5)
     assert (ballot.base_of, ballot.base, ballot.share) == ("members", 7, "≥ 2/3")
     assert found.counts[0]["signed_by"] == ["truong-ban"]
-    called = ballot_in_full(read, CYCLE, "phieu-3")
+    called = ballot_details(read, CYCLE, "phieu-3")
     assert called is not None
     assert called.answered == list(UNITS)
     assert len(called.votes) == 7
@@ -390,15 +390,15 @@ def test_nobody_sees_how_others_voted_while_a_ballot_is_open(engine: Engine) -> 
         at="2020-11-21 08:00",
     )
     log.says(unit("LCA"), b.VoteCast(ballot="phieu", marks={"LCA": "yes"}))
-    with reading(follow(engine, log)) as read:
-        found = ballot_in_full(read, CYCLE, "phieu")
+    with read_snapshot(follow(engine, log)) as read:
+        found = ballot_details(read, CYCLE, "phieu")
         assert found is not None
         assert found.answered == ["LCA"]
         assert found.votes == []
-        assert all("yes" not in str(one.facts) for one in happenings(read))
+        assert all("yes" not in str(one.facts) for one in timeline_entries(read))
 
 
-def test_conferences_show_attendance_board_and_minutes(read: Reading) -> None:
+def test_conferences_show_attendance_board_and_minutes(read: ReadSnapshot) -> None:
     (found,) = conferences_of(read, CYCLE)
     assert (found.state, found.presiding, found.present) == ("closed", "LCH", list(UNITS))
     assert found.board == [{"member": "truong-ban", "unit": "CBG", "head": True}]
@@ -408,7 +408,7 @@ def test_conferences_show_attendance_board_and_minutes(read: Reading) -> None:
     assert report["by"] == "LCH"
 
 
-def test_eligibility_names_rule_fact_and_event(read: Reading) -> None:
+def test_eligibility_names_rule_fact_and_event(read: ReadSnapshot) -> None:
     verdict = eligibility(read, CYCLE)[0]
     assert (verdict.unit, verdict.title, verdict.eligible) == ("CBG", FLAG, True)
     assert verdict.findings == [
@@ -416,7 +416,7 @@ def test_eligibility_names_rule_fact_and_event(read: Reading) -> None:
     ]
 
 
-def test_officers_go_through_the_years_with_dates(read: Reading) -> None:
+def test_officers_go_through_the_years_with_dates(read: ReadSnapshot) -> None:
     this, following = officers_of(read, CYCLE), officers_of(read, NEXT)
     assert this.chair is not None
     assert this.chair.status == "carried-over"
@@ -427,7 +427,7 @@ def test_officers_go_through_the_years_with_dates(read: Reading) -> None:
     ]
     assert following.history[0].on == "2020-11-21"
     assert following.chair.on == "2021-03-26"
-    assert [one.year for one in officers_through_years(read, "BVHTTDL", "BGPB")] == [2021, 2020]
+    assert [one.year for one in officers_by_year(read, "BVHTTDL", "BGPB")] == [2021, 2020]
 
 
 def test_a_refused_and_elected_anew_deputy_keeps_the_whole_history(engine: Engine) -> None:
@@ -439,7 +439,7 @@ def test_a_refused_and_elected_anew_deputy_keeps_the_whole_history(engine: Engin
     refusal = b.RecognitionRefused(office="deputy", unit="HGI", **refused)
     log.says(MINISTRY, refusal, NEXT, at="2021-03-26 08:00")
     log.says("/services/ballots", b.DeputyElected(unit="SLA", **elected), NEXT)
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         found = officers_of(read, NEXT)
         assert [(s.unit, s.status) for s in found.history] == [
             ("HGI", "elected"),
@@ -465,13 +465,13 @@ def test_targets_and_results_count_millions(engine: Engine) -> None:
         unit="LCA", target="luot-khach", value=Decimal(5_234_567), as_of=date(2020, 10, 31)
     )
     log.says(unit("LCA"), reported, at="2020-11-02 08:00")
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         found = pledge(read, CYCLE)
         assert found is not None
         (shown,) = found.targets
         assert (shown.value, shown.results[0].value) == ("5000000.0", "5234567.0")
         assert shown.results[0].met
-        assert "5.234.567" in happenings(read, most=1)[0].vi
+        assert "5.234.567" in timeline_entries(read, most=1)[0].vi
 
 
 def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
@@ -489,7 +489,7 @@ def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
     log.says(MINISTRY, b.AwardRevoked(unit="LCA", award=FLAG, **later))
     downgraded = b.AwardDowngraded(unit="LCH", award=FLAG, to=PRAISE, reward=2_980_000, **later)
     log.says(MINISTRY, downgraded)
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         found = awards_of(read, CYCLE)
         assert {(one.unit, one.award): one.state for one in found.rows} == {
             ("LCA", FLAG): "revoked",
@@ -506,7 +506,7 @@ def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
         assert (revoked.decision_position or 0) < (revoked.ended_position or 0)
 
 
-def test_a_dossier_shows_its_limits_in_working_days_on_both_sides(read: Reading) -> None:
+def test_a_dossier_shows_its_limits_in_working_days_on_both_sides(read: ReadSnapshot) -> None:
     found = next(one for one in dossiers_of(read, CYCLE) if one.unit == "LSN")
     assert (found.state, found.on_time, found.until) == ("appraised", True, "2020-12-04")
     assert [(one.step, one.until, one.late) for one in found.limits] == [
@@ -524,18 +524,18 @@ def test_a_weekend_day_that_is_worked_instead_counts_for_a_dossiers_limits(engin
     holidays, saturday = (date(2021, 1, 1),), date(2021, 1, 9)
     log.says(MINISTRY, u.CalendarPublishedV2(year=2021, holidays=holidays, worked=(saturday,)))
 
-    def appraised_until(read: Reading) -> str:
+    def appraised_until(read: ReadSnapshot) -> str:
         dossier = next(one for one in dossiers_of(read, CYCLE) if one.unit == "LSN")
         return next(one.until for one in dossier.limits if one.step == "appraise")
 
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         assert appraised_until(read) == "2021-01-20"
-        told = happenings(read, most=1)[0]
+        told = timeline_entries(read, most=1)[0]
         assert "ngày làm bù: 09/01/2021" in told.vi
         assert "worked instead: 2021-01-09" in told.en
 
     log.says(MINISTRY, u.CalendarPublished(year=2021, holidays=holidays))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         assert appraised_until(read) == "2021-01-21"
 
 
@@ -548,16 +548,16 @@ def test_nobody_is_late_by_a_limit_in_a_year_without_published_holidays(engine: 
     )
     log.says(MINISTRY, sent, at="2021-12-29 09:00")
 
-    def returned_until(read: Reading) -> tuple[str, bool, int | None]:
+    def returned_until(read: ReadSnapshot) -> tuple[str, bool, int | None]:
         (dossier,) = dossiers_of(read, CYCLE, local("2022-03-01 08:00"))
         limit = next(one for one in dossier.limits if one.step == "appraise")
         return limit.until, limit.late, limit.calendar
 
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         until, late, calendar = returned_until(read)
         assert (late, calendar) == (False, 2022)
     log.says(MINISTRY, u.CalendarPublished(year=2022, holidays=(date(2022, 1, 3),)))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         later, late, calendar = returned_until(read)
         assert later > until
         assert (late, calendar) == (True, None)
@@ -570,26 +570,28 @@ def test_a_dossier_in_the_post_in_time_is_on_time_however_late_it_arrives(engine
     for code, sent in (("HGI", date(2020, 12, 4)), ("CBG", date(2020, 12, 5))):
         received = b.DossierReceived(unit=code, postmark=sent, received_on=date(2020, 12, 11))
         log.says(MINISTRY, received, at="2020-12-11 09:00")
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         assert {one.unit: one.on_time for one in dossiers_of(read, CYCLE)} == {
             "HGI": True,
             "CBG": False,
         }
 
 
-def test_the_timeline_says_each_entry_in_vietnamese_and_english(read: Reading) -> None:
-    found = happenings(read, unit="LCA", type=p.PledgeSigned.TYPE, subject=CYCLE)
+def test_the_timeline_says_each_entry_in_vietnamese_and_english(read: ReadSnapshot) -> None:
+    found = timeline_entries(read, unit="LCA", type=p.PledgeSigned.TYPE, subject=CYCLE)
     assert found[0].vi == "Sở VHTTDL Lào Cai ký giao ước thi đua"
     assert found[0].en == "Department of Culture of Lào Cai signed the pledge"
-    assert happening(read, event=found[0].hash) == happening(read, position=found[0].position)
-    everything = happenings(read, most=1000)
+    assert find_timeline_entry(read, event=found[0].hash) == find_timeline_entry(
+        read, position=found[0].position
+    )
+    everything = timeline_entries(read, most=1000)
     assert [one.position for one in everything] == list(range(read.position, 0, -1))
     assert all("{" not in one.vi + one.en for one in everything)
-    page = happenings(read, most=5, before=everything[4].position)
+    page = timeline_entries(read, most=5, before=everything[4].position)
     assert page == everything[5:10]
 
 
-def test_refused_events_say_why_and_what_to_do_but_never_what_they_held(read: Reading) -> None:
+def test_refused_events_say_why_and_what_to_do_but_never_what_they_held(read: ReadSnapshot) -> None:
     said, refused = refused_events(read)
     assert (refused.code, refused.outcome, refused.source) == (
         "DEADLINE_PASSED",
@@ -601,10 +603,10 @@ def test_refused_events_say_why_and_what_to_do_but_never_what_they_held(read: Re
     assert (said.outcome, said.source, said.code) == ("said", "/units/SLA", "SCHEMA_INVALID")
     assert "nothing" not in str(said)
     assert refused_at(read, refused.position) == refused
-    assert happenings(read, most=1, before=refused.position + 1)[0].vi.startswith("Sự kiện")
+    assert timeline_entries(read, most=1, before=refused.position + 1)[0].vi.startswith("Sự kiện")
 
 
-def test_keys_show_owner_status_and_how_far_their_chains_are(read: Reading) -> None:
+def test_keys_show_owner_status_and_how_far_their_chains_are(read: ReadSnapshot) -> None:
     keys = {one.kid: one for one in all_keys(read)}
     key = keys["LCA/2020-1"]
     assert (key.owner, key.status) == ("/units/LCA", "active")
@@ -617,7 +619,7 @@ def test_a_rotated_and_a_revoked_key_keep_their_end(engine: Engine) -> None:
     new = {"new_kid": "LCA/2021-1", "alg": "EdDSA", "spki": "B" * 44, "proof": "B" * 86}
     log.says(unit("LCA"), u.KeyRotated(kid="LCA/2020-1", **new))
     log.says(MINISTRY, u.KeyRevoked(kid="LCA/2021-1", reason="Lộ khóa bí mật"))
-    with reading(follow(engine, log)) as read:
+    with read_snapshot(follow(engine, log)) as read:
         keys = {one.kid: one for one in all_keys(read)}
         assert (keys["LCA/2020-1"].status, keys["LCA/2020-1"].replaced_by) == (
             "rotated",
@@ -629,6 +631,6 @@ def test_a_rotated_and_a_revoked_key_keep_their_end(engine: Engine) -> None:
 
 def test_a_secret_ballot_that_was_never_opened_is_named_after_its_question(engine: Engine) -> None:
     follow(engine, secret_ballot.entries(secret_ballot.counted()))
-    with reading(engine) as read:
-        told = [one.vi for one in happenings(read, type="thidua.ballots.ballot-voided.v1")]
+    with read_snapshot(engine) as read:
+        told = [one.vi for one in timeline_entries(read, type="thidua.ballots.ballot-voided.v1")]
     assert "Việc bỏ phiếu “Cụm phó” bị hủy: Chia lại người giữ khóa" in told

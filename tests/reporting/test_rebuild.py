@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.as_of import as_of
-from services.reporting.database import FencedError, all_generations, looking
+from services.reporting.as_of import read_models_as_of
+from services.reporting.database import FencedError, all_generations, read_transaction
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
 from services.reporting.projections import ALL
 from services.reporting.projections.officers import officers_of
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.timeline import position_at, timeline
-from services.reporting.reading import reading
-from services.reporting.rebuild import NothingKeptError, go_back, rebuild
+from services.reporting.projector import Projector
+from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
+from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, NEXT
 from thidua.errors import LogCorruptError
 from thidua.testing.story import local
@@ -34,7 +34,7 @@ def pages_of(entries: list[tuple[int, bytes]]) -> Callable[[int, int], Sequence[
 
 
 def states(engine: Engine) -> list[tuple[int, str]]:
-    with looking(engine) as connection:
+    with read_transaction(engine) as connection:
         return [(one.number, one.state) for one in all_generations(connection)]
 
 
@@ -56,11 +56,11 @@ def test_a_second_rebuild_drops_the_oldest_generation(told: Engine, year: Entrie
 
 def test_a_reader_during_the_switch_sees_one_whole_generation(told: Engine, year: Entries) -> None:
     whole = len(year.raw)
-    with reading(told) as read:
+    with read_snapshot(told) as read:
         assert read.generation == 1
         rebuild(told, pages_of(year.raw))
         assert read.count(timeline) == whole
-    with reading(told) as read:
+    with read_snapshot(told) as read:
         assert read.generation == 2
         assert read.count(timeline) == whole
 
@@ -75,7 +75,7 @@ def test_readers_never_see_an_empty_or_shorter_table_while_it_is_rebuilt(
     def look() -> None:
         try:
             while not done.is_set():
-                with reading(told) as read:
+                with read_snapshot(told) as read:
                     seen.add((read.position, read.count(timeline)))
         except BaseException as error:  # noqa: BLE001 - it is asserted on below
             failures.append(error)
@@ -120,31 +120,31 @@ def test_changed_projections_are_built_beside_while_the_old_ones_serve(
     projector = Projector(told)
     assert projector.start() == 0
     projector.apply(year.raw[:150])
-    with reading(told) as read:
+    with read_snapshot(told) as read:
         assert (read.generation, read.position) == (1, len(year.raw))
     restarted = Projector(told)
     assert restarted.start() == 150
     restarted.apply(year.raw[150:])
-    with reading(told) as read:
+    with read_snapshot(told) as read:
         assert (read.generation, read.position) == (2, len(year.raw))
     assert states(told) == [(1, "kept"), (2, "live")]
     assert restarted.start() == len(year.raw)
 
 
 def test_going_back_makes_the_kept_generation_live_again(told: Engine, year: Entries) -> None:
-    with pytest.raises(NothingKeptError):
-        go_back(told)
+    with pytest.raises(NoPreviousGenerationError):
+        roll_back_generation(told)
     rebuild(told, pages_of(year.raw))
-    assert go_back(told) == 1
+    assert roll_back_generation(told) == 1
     assert states(told) == [(1, "live"), (2, "kept")]
 
 
 def test_the_past_is_what_stood_up_to_a_position_or_a_time(told: Engine, year: Entries) -> None:
-    with reading(told) as read:
+    with read_snapshot(told) as read:
         position = position_at(read, local("2020-11-20 23:59"))
         assert position_at(read, local("2030-01-01 00:00")) == read.position
-    past = as_of(pages_of(year.raw), position)
-    with reading(past) as read:
+    past = read_models_as_of(pages_of(year.raw), position)
+    with read_snapshot(past) as read:
         assert read.position == position
         assert ranking(read, CYCLE) is not None
         assert officers_of(read, NEXT).chair is None

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import MetaData, Table
 
-from services.reporting.columns import as_json, document, flag, number, text
-from services.reporting.database import writing
-from services.reporting.writer import Writer
+from services.reporting.columns import canonical_json, document, flag, number, text
+from services.reporting.database import write_transaction
+from services.reporting.writer import TableWriter
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -25,11 +25,11 @@ def test_texts_and_documents_come_back_as_they_were_written(engine: Engine) -> N
         {"at": 2**53 + n, "on": on, "is": bool(n), "said": said}
         for n, (on, said) in enumerate(zip((ODD, "null", "", None), DOCUMENTS, strict=True))
     ]
-    with writing(engine) as connection:
+    with write_transaction(engine) as connection:
         table.create(connection)
-        writer = Writer(table, connection.dialect)
+        writer = TableWriter(table, connection.dialect)
         writer.write(connection, [rows[0] | {"said": ["replaced"]}])
         writer.write(connection, rows)
         assert connection.execute(table.select().order_by("at")).mappings().all() == rows
         stored = connection.exec_driver_sql("SELECT said FROM odd ORDER BY at").scalars().all()
-    assert stored == [None, *map(as_json, DOCUMENTS[1:])]
+    assert stored == [None, *map(canonical_json, DOCUMENTS[1:])]

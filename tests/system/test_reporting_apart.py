@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.checking import fingerprints_of_log
+from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import found
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import APART, System

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
 from services.reporting.outcome import outcome as outcome_of
+from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import say_outcome
 from services.tools.scenarios.sandbox import JUDGES

@@ -12,8 +12,8 @@ from services.portal.rendering.errors import require_found
 from services.reporting.projections.awards import Awards, awards_of
 from services.reporting.projections.ballot_queries import (
     Ballot,
-    BallotInFull,
-    ballot_in_full,
+    BallotDetails,
+    ballot_details,
     ballots_of,
     nominations_of,
 )
@@ -29,8 +29,8 @@ from services.reporting.projections.cycles import (
     milestones_of,
 )
 from services.reporting.projections.dossiers import Dossier, dossiers_of
-from services.reporting.projections.eligibility import Verdict, eligibility
-from services.reporting.projections.examples import GoodExample, chosen, examples_of
+from services.reporting.projections.eligibility import EligibilityResult, eligibility
+from services.reporting.projections.examples import GoodExample, examples_of, filter_examples
 from services.reporting.projections.inspections import Inspection, inspections_of
 from services.reporting.projections.officers import Officers, officers_of
 from services.reporting.projections.pledge_queries import Pledge, pledge
@@ -51,13 +51,13 @@ from services.reporting.projections.secret_queries import (
     trackers_of,
 )
 from services.reporting.projections.tracker_search import (
-    SHORTEST,
+    MIN_PREFIX_LENGTH,
     TrackerSearch,
     find_tracker,
-    read_beginning,
+    parse_tracker_prefix,
 )
 from services.reporting.projections.unit_queries import unit as unit_of
-from services.reporting.reading import Reading
+from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,7 +72,7 @@ def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     """Return the routes under ``/v1/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
-    def ask(cycle: str, question: Callable[[Reading], Any]) -> Answer[Any]:
+    def ask(cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             return Answer(position=read.position, sandbox=sandbox, data=question(read))
@@ -135,7 +135,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
     def scores_of(cycle: given.Cycle, code: given.Code) -> Answer[Scores]:
         """Return a unit's self-assessed and current points per criterion, with the reasons for changes."""
 
-        def ask_scores(read: Reading) -> Scores:
+        def ask_scores(read: ReadSnapshot) -> Scores:
             require_found(unit_of(read, code), code)
             return scores(read, cycle, code)
 
@@ -145,7 +145,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
     def evidence_files(cycle: given.Cycle, code: given.Code) -> Answer[list[EvidenceFile]]:
         """List a unit's evidence files, with whether each is stored and where else it is used."""
 
-        def ask_files(read: Reading) -> list[EvidenceFile]:
+        def ask_files(read: ReadSnapshot) -> list[EvidenceFile]:
             require_found(unit_of(read, code), code)
             return evidence_of(read, cycle, code)
 
@@ -161,7 +161,9 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
         cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> Answer[list[GoodExample]]:
         """List the good examples, with their place, results, follow-up and the units that adopted them."""
-        return query_cycle(cycle, lambda read: chosen(examples_of(read, cycle), field, place))
+        return query_cycle(
+            cycle, lambda read: filter_examples(examples_of(read, cycle), field, place)
+        )
 
     @routes.get(f"{YEAR}/inspections", summary="Kiểm tra phong trào / inspections of the movement")
     def inspections(cycle: given.Cycle) -> Answer[list[Inspection]]:
@@ -181,7 +183,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         return query_cycle(cycle, lambda read: nominations_of(read, cycle))
 
     @routes.get(f"{YEAR}/eligibility", summary="Điều kiện xét / eligibility")
-    def eligibility_of(cycle: given.Cycle) -> Answer[list[Verdict]]:
+    def eligibility_of(cycle: given.Cycle) -> Answer[list[EligibilityResult]]:
         """List each unit's eligibility per title, with the rule, fact and event behind every finding."""
         return query_cycle(cycle, lambda read: eligibility(read, cycle))
 
@@ -191,10 +193,10 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         return query_cycle(cycle, lambda read: ballots_of(read, cycle))
 
     @routes.get(f"{YEAR}/ballots/{{ballot}}", summary="Một cuộc bỏ phiếu / one ballot")
-    def ballot_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[BallotInFull]:
+    def ballot_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[BallotDetails]:
         """Return a ballot with every count by the counting board and, once it is closed, its roll-call votes."""
         return query_cycle(
-            cycle, lambda read: require_found(ballot_in_full(read, cycle, ballot), ballot)
+            cycle, lambda read: require_found(ballot_details(read, cycle, ballot), ballot)
         )
 
     @routes.get(
@@ -221,10 +223,10 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     def tracker_of(
         cycle: given.Cycle,
         ballot: given.Slug,
-        starts: Annotated[str, Query(min_length=SHORTEST, max_length=60)],
+        starts: Annotated[str, Query(min_length=MIN_PREFIX_LENGTH, max_length=60)],
     ) -> Answer[TrackerSearch]:
         """Look up a tracker, or a prefix of at least 8 characters, and report it as present, replaced or absent."""
-        prefix = require_found(read_beginning(starts), starts)
+        prefix = require_found(parse_tracker_prefix(starts), starts)
         return query_cycle(
             cycle, lambda read: require_found(find_tracker(read, cycle, ballot, prefix), ballot)
         )

@@ -13,13 +13,15 @@ from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
 
 if TYPE_CHECKING:
-    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 
 
-def document_api(moments: ReadModelProvider, boxes: Boxes, *, sandbox: bool) -> APIRouter:
+def document_api(
+    moments: ReadModelProvider, boxes: BallotArchiveCache, *, sandbox: bool
+) -> APIRouter:
     """Return the route of the draft counting minutes, under ``/cycles``."""
     routes = APIRouter(prefix="/cycles")
 

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.portal.api.sealed import SealedEntry, sealed_entry
-from services.reporting.projections.timeline import Happening, happening
+from services.reporting.projections.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 MAX_RECEIPT_LENGTH: Final = 16_384
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)
@@ -42,7 +42,7 @@ class CheckedReceipt:
 
     state: str
     claim: ReceiptClaim | None = None
-    entry: Happening | None = None
+    entry: TimelineEntry | None = None
     sealed: SealedEntry | None = None
 
 
@@ -63,12 +63,12 @@ def parse_claim(text: str) -> ReceiptClaim | None:
         return _claim_from_signed_receipt(stripped)
 
 
-def check_receipt(read: Reading, archive: SealedLog, text: str) -> CheckedReceipt:
+def check_receipt(read: ReadSnapshot, archive: SealedLog, text: str) -> CheckedReceipt:
     """Check the receipt in *text* against the log."""
     claim = parse_claim(text)
     if claim is None:
         return CheckedReceipt("unreadable")
-    entry = happening(read, event=claim.hash)
+    entry = find_timeline_entry(read, event=claim.hash)
     if entry is None:
         return CheckedReceipt("unknown", claim)
     sealed = sealed_entry(archive, entry.position)

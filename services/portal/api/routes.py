@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Depends, FastAPI, Query
 from fastapi.responses import PlainTextResponse, Response
 
-from services.archive.check_results import lamps, read_checks
+from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.cycle_api import cycle_api
 from services.portal.api.documents import document_api
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
@@ -17,32 +17,37 @@ from services.portal.api.sealed import sealed_bytes
 from services.portal.history_cache import capture_as_of
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
-from services.reporting.fingerprint import are_of_this_release
+from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import outcome
 from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.keys import KeyOnRecord, all_keys
-from services.reporting.projections.officers import Officers, officers_through_years
-from services.reporting.projections.parked import Parked, parked_entries
+from services.reporting.projections.keys import RegisteredKey, all_keys
+from services.reporting.projections.officers import Officers, officers_by_year
+from services.reporting.projections.parked import ParkedEntry, parked_entries
 from services.reporting.projections.refused import RefusedEvent, refused_at, refused_events
 from services.reporting.projections.timeline import (
-    Happening,
+    TimelineEntry,
     entries_by_outcome,
-    happening,
-    happenings,
+    find_timeline_entry,
+    timeline_entries,
 )
 from services.reporting.projections.unit_queries import Unit, all_clusters, all_units
 from services.reporting.projections.unit_queries import unit as unit_of
-from services.reporting.reading import NothingYetError, Reading, reading
+from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from thidua.tlog.proofs import prove
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
 
 
 def add_api(
-    app: FastAPI, moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, *, sandbox: bool
+    app: FastAPI,
+    moments: ReadModelProvider,
+    archive: SealedLog,
+    boxes: BallotArchiveCache,
+    *,
+    sandbox: bool,
 ) -> None:
     """Add the routes under ``/v1``; those that query the read models accept an ``as_of`` parameter."""
     routes = APIRouter()
@@ -60,7 +65,7 @@ def add_api(
     app.include_router(sealed, prefix="/v1", responses=ERROR_RESPONSES)
 
 
-def _envelope(read: Reading, data: Any, *, sandbox: bool) -> Answer[Any]:
+def _envelope(read: ReadSnapshot, data: Any, *, sandbox: bool) -> Answer[Any]:
     return Answer(position=read.position, sandbox=sandbox, data=data)
 
 
@@ -93,19 +98,19 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
                 raise NotFoundError(f"{authority}/{cluster}")
-            return _envelope(
-                read, officers_through_years(read, authority, cluster), sandbox=sandbox
-            )
+            return _envelope(read, officers_by_year(read, authority, cluster), sandbox=sandbox)
 
     @routes.get("/keys", summary="Các khóa ký / keys")
-    def keys() -> Answer[list[KeyOnRecord]]:
+    def keys() -> Answer[list[RegisteredKey]]:
         """List every key ever registered, with its status and the progress of its event chains."""
         with moments.reading() as read:
             return _envelope(read, all_keys(read), sandbox=sandbox)
 
 
 def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
-    def listed(read: Reading, path: str, part: given.ListQuery, data: list[Any]) -> Listed[Any]:
+    def listed(
+        read: ReadSnapshot, path: str, part: given.ListQuery, data: list[Any]
+    ) -> Listed[Any]:
         has_more = len(data) == part.most and data[-1].position > 1
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
         query: dict[str, Any] = {
@@ -119,10 +124,10 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
         return Listed(position=read.position, sandbox=sandbox, data=data, next=next_url)
 
     @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
-    def timeline(part: given.ListParameters) -> Listed[Happening]:
+    def timeline(part: given.ListParameters) -> Listed[TimelineEntry]:
         """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
         with moments.reading() as read:
-            data = happenings(
+            data = timeline_entries(
                 read,
                 subject=part.subject,
                 unit=part.unit,
@@ -133,10 +138,10 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
             return listed(read, "/v1/timeline", part, data)
 
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
-    def entry(position: given.Position) -> Answer[Happening]:
+    def entry(position: given.Position) -> Answer[TimelineEntry]:
         """Return the description of the log entry at a position."""
         with moments.reading() as read:
-            data = require_found(happening(read, position=position), position)
+            data = require_found(find_timeline_entry(read, position=position), position)
             return _envelope(read, data, sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
@@ -161,7 +166,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
             )
 
     @routes.get("/parked", summary="Mục để riêng / parked entries")
-    def parked() -> Answer[list[Parked]]:
+    def parked() -> Answer[list[ParkedEntry]]:
         """List the entries that could not be applied to the read models, with the reasons."""
         with moments.reading() as read:
             return _envelope(read, parked_entries(read), sandbox=sandbox)
@@ -174,7 +179,7 @@ def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
     ) -> dict[str, Any]:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
         with moments.engine() as engine:
-            with reading(engine) as read:
+            with read_snapshot(engine) as read:
                 require_found(cycle_of(read, cycle), cycle)
             return outcome(engine, cycle)
 
@@ -182,8 +187,8 @@ def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
     def fingerprints_now(*, bound_to_log: bool = True) -> dict[str, Any]:
         """Return a SHA-256 hash per read model; ``bound_to_log=false`` excludes positions and event hashes."""
         with moments.reading() as read:
-            if not are_of_this_release(read):
-                raise NothingYetError
+            if not is_built_by_this_release(read):
+                raise NoReadModelsError
             return moments.figures.of(read, bound_to_log=bound_to_log)._asdict()
 
 
@@ -225,7 +230,7 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
     def checks() -> dict[str, Any]:
         """Return the results of the service's own verifications; auditors should run their own."""
         history = read_checks(archive.folder)
-        return {"lamps": lamps(history[0] if history else None), "checks": history}
+        return {"lamps": status_indicators(history[0] if history else None), "checks": history}
 
     @routes.get("/archive", summary="Kho lưu / the archive")
     def archive_now() -> dict[str, Any]:

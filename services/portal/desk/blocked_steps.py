@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.tasks import Task
     from services.reporting.projections.board import Cell
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 _EVENT_BY_STEP: Final = {
     "registration": "participation-registered",
@@ -26,7 +26,7 @@ _EVENT_BY_STEP: Final = {
 
 
 def blocked_steps(
-    read: Reading, code: str, open_tasks: Collection[Task]
+    read: ReadSnapshot, code: str, open_tasks: Collection[Task]
 ) -> Iterator[tuple[str, Cell]]:
     """Yield the cycle and board cell of each step that a unit has not completed and has no task for."""
     cycles = {task.offer.subject for task in open_tasks if "/" in task.offer.subject}
@@ -41,7 +41,7 @@ def blocked_steps(
                     yield cycle, cell
 
 
-def unregistered_members(read: Reading, open_tasks: Collection[Task]) -> dict[str, list[str]]:
+def unregistered_members(read: ReadSnapshot, open_tasks: Collection[Task]) -> dict[str, list[str]]:
     """Return the members that missed the registration deadline, by cycle of the authority."""
     cycles = {task.offer.subject for task in open_tasks if task.event == "exception-granted"}
     missed = {

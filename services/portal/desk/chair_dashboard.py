@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.display_names import Names
     from services.portal.desk.ledger import Ledger
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import Event
     from thidua.deciding import Refused
 
@@ -71,12 +71,12 @@ def outstanding_tasks(
     )
 
 
-def open_protests(read: Reading, cycle: str) -> list[dict[str, Any]]:
+def open_protests(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     """Return the score protests that have not been answered."""
     return [dict(row) for row in read.rows(protests, cycle=cycle) if row["outcome"] is None]
 
 
-def team_progress(read: Reading, cycle: str) -> tuple[TeamProgress, ...]:
+def team_progress(read: ReadSnapshot, cycle: str) -> tuple[TeamProgress, ...]:
     """Return a cycle's cross-check teams with their progress."""
     checked = {
         row.unit

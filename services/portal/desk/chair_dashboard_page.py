@@ -19,7 +19,7 @@ from services.portal.desk.tasks import tasks
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.leading import leading
+from services.reporting.projections.leadership import acting_officers
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
@@ -82,7 +82,7 @@ class _Page(DeskPages):
                 members=members,
                 of_year=of_year,
                 now=now,
-                led=leading(read, cycle),
+                led=acting_officers(read, cycle),
                 owed=outstanding_tasks(
                     ledger, cycle, [item for item in members if item != code], names, now
                 ),

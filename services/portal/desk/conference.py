@@ -10,14 +10,14 @@ from services.portal.desk.secret_setup import ballot_setups
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
     Ballot,
-    BallotInFull,
-    ballot_in_full,
+    BallotDetails,
+    ballot_details,
     ballots_of,
     nominations_of,
 )
 from services.reporting.projections.conferences import Conference, conferences_of
-from services.reporting.projections.eligibility import Verdict, eligibility
-from services.reporting.projections.leading import Leading, leading
+from services.reporting.projections.eligibility import EligibilityResult, eligibility
+from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.organisations import organisation
 from services.reporting.projections.pledge_queries import Pledge, pledge
 from services.reporting.projections.ranking import ranking
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.secret_setup import BallotSetup
     from services.portal.desk.tasks import Task
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.deciding.registry import Registry
 
 OFFICES: Final = ("chair", "deputy")
@@ -64,7 +64,7 @@ class Nominee(NamedTuple):
 
     unit: str
     by: tuple[str, ...]
-    verdict: Verdict | None
+    verdict: EligibilityResult | None
 
 
 class AgendaItem(NamedTuple):
@@ -73,8 +73,8 @@ class AgendaItem(NamedTuple):
     about: str
     for_year: int | None
     nominees: tuple[Nominee, ...]
-    barred: tuple[Verdict, ...]
-    ballots: tuple[BallotInFull, ...]
+    barred: tuple[EligibilityResult, ...]
+    ballots: tuple[BallotDetails, ...]
     prepared: BallotSetup | None = None
     """The secret ballot that is being prepared."""
 
@@ -100,7 +100,7 @@ class ConferenceView:
     """
 
     conference: Conference | None
-    led: Leading
+    led: ActingOfficers
     members: tuple[str, ...]
     quorum: int
     ranking: int | None
@@ -116,7 +116,7 @@ class ConferenceView:
         return 0 if conference is None else len(conference.present) + len(conference.remote)
 
     @property
-    def now(self) -> BallotInFull | None:
+    def now(self) -> BallotDetails | None:
         """The current ballot: the open one, or else the most recent."""
         ballots = [full for matter in self.matters for full in matter.ballots]
         ballots.sort(key=lambda full: (full.ballot.state == "open", full.ballot.position))
@@ -130,7 +130,7 @@ class ConferenceView:
             (item for item in ballots if item.state == "decided"), key=lambda item: item.position
         )
 
-    def counting(self, full: BallotInFull) -> list[str]:
+    def counting(self, full: BallotDetails) -> list[str]:
         """Return the counting board's units that may count next; a second count excludes the first count's members."""
         board = [] if self.conference is None else self.conference.board
         counted = {member for record in full.counts for member in record["counters"]}
@@ -140,7 +140,7 @@ class ConferenceView:
         )
 
 
-def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> ConferenceView:
+def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) -> ConferenceView:
     """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
     year = int(cycle.rpartition("/")[2])
     conferences = conferences_of(read, cycle)
@@ -148,7 +148,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> ConferenceVi
     voting = None if rules is None else rules.rules.voting
     verdicts = eligibility(read, cycle)
     nominations = nominations_of(read, cycle)
-    full = [ballot_in_full(read, cycle, item.ballot) for item in ballots_of(read, cycle)]
+    full = [ballot_details(read, cycle, item.ballot) for item in ballots_of(read, cycle)]
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
     prepared = ballot_setups(read, cycle, members)
     matters = []
@@ -180,7 +180,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> ConferenceVi
         )
     return ConferenceView(
         conferences[-1] if conferences else None,
-        leading(read, cycle),
+        acting_officers(read, cycle),
         members,
         0 if voting is None else voting.quorum.needed(len(members)),
         None if ranked is None else ranked.version,
@@ -191,7 +191,7 @@ def sitting(read: Reading, cycle: str, members: tuple[str, ...]) -> ConferenceVi
     )
 
 
-def _titles_by_consent(read: Reading, cycle: str) -> dict[str, list[str]]:
+def _titles_by_consent(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
     authority, cluster, year = cycle.split("/")
     organised = organisation(read, cluster, int(year), authority)
     proposed = awards_of(read, cycle).rows
@@ -257,7 +257,7 @@ def counts_agree(counts: Sequence[Mapping[str, Any]]) -> bool:
     return len(set(figures)) < len(figures)
 
 
-def cycle_in_conference(read: Reading, subject: str) -> str | None:
+def cycle_in_conference(read: ReadSnapshot, subject: str) -> str | None:
     """Return the cycle with a conference in progress: *subject*, the previous year's cycle, or ``None``."""
     if "/" not in subject:
         return None

@@ -9,12 +9,12 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.desk.conference import (
     board_successors,
+    conference_view,
     counts_agree,
     group_by_step,
     members_without_keys,
     next_required_task,
     shorten_names,
-    sitting,
 )
 from services.portal.desk.display_names import task_title
 from services.portal.desk.request_context import POLICY, ROOT, DeskPages
@@ -66,7 +66,7 @@ class _Page(DeskPages):
             authority, cluster, _ = cycle.split("/")
             registry = visit.ledger.registry(authority)
             members = registry.members(cluster, local_day(visit.now))
-            view = sitting(read, cycle, members)
+            view = conference_view(read, cycle, members)
             tasks_by_step = group_by_step(visit.tasks(visit.now), cycle, view)
             first = next_required_task(tasks_by_step, view)
 

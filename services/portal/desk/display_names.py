@@ -18,7 +18,7 @@ from services.reporting.projections.ranking import ranking
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.score_queries import scores
 from services.reporting.projections.ties import ties_of
-from services.reporting.projections.timeline import happening
+from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts.units import CycleOpened, ScoreProtestedV2
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
     from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.commendations import Commendation
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 _PLEDGE_EVENTS: Final = frozenset({"pledge-signed", "pledge-declined"})
 NEW_CODE_FIELDS: Final = {
@@ -59,7 +59,7 @@ class Names:
     """A lookup of display names for one cycle or one authority's registry."""
 
     def __init__(
-        self, ledger: Ledger, read: Reading, speech: Formatter, subject: str, now: datetime
+        self, ledger: Ledger, read: ReadSnapshot, speech: Formatter, subject: str, now: datetime
     ) -> None:
         self._ledger, self._read, self._speech = ledger, read, speech
         self._subject, self._day = subject, local_day(now)
@@ -236,7 +236,7 @@ class Names:
 
     def event(self, digest: str) -> str:
         """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
-        record = happening(self._read, event=digest)
+        record = find_timeline_entry(self._read, event=digest)
         if record is None:
             return digest
         return f"{self._speech.t(record.vi, record.en)} ({self._speech.moment(record.rx)})"

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.requirements import lacking
+from services.reporting.projections.requirements import missing_required_documents
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 
     from services.portal.desk.tasks import Task
     from services.reporting.projections.awards import Award
-    from services.reporting.projections.dossiers import Dossier, Limit
-    from services.reporting.reading import Reading
+    from services.reporting.projections.dossiers import Dossier, DossierDeadline
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u
 
 SECTION_BY_EVENT: Final = {
@@ -52,7 +52,7 @@ class ProposedUnit(NamedTuple):
     """Documents missing here that most dossiers for the same title contain; used if the authority has no checklist."""
 
     @property
-    def now(self) -> Limit | None:
+    def now(self) -> DossierDeadline | None:
         """The first deadline that has not been met."""
         limits = self.dossier.limits if self.dossier else ()
         return next((limit for limit in limits if limit.done is None), None)
@@ -64,7 +64,7 @@ class ProposedUnit(NamedTuple):
 
 
 def proposed_units(
-    read: Reading, cycle: str, now: datetime, required: u.DossierRequirementsSet | None
+    read: ReadSnapshot, cycle: str, now: datetime, required: u.DossierRequirementsSet | None
 ) -> tuple[ProposedUnit, ...]:
     """Return a record for each unit proposed for an award, in proposal order."""
     awards: dict[str, list[Award]] = {}
@@ -113,7 +113,7 @@ def _list_documents(
     papers = [DossierDocument(item["kind"], item["name"], item["sha256"]) for item in sent]
     kinds = {item.kind for item in papers}
     titles = (dossier and dossier.titles) or [item.award for item in awards]
-    absent = lacking(required.papers if required else (), titles, kinds)
+    absent = missing_required_documents(required.papers if required else (), titles, kinds)
     missing = (DossierDocument(item.kind, item.name_vi, None) for item in absent)
     return (*papers, *missing)
 

@@ -11,7 +11,7 @@ from services.portal.desk.batches import find_batches
 from services.portal.desk.display_names import task_title
 from services.portal.desk.dossiers import group_by_section, proposed_units
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.documents.dossier import MOST_BYTES, uploaded_files
+from services.portal.documents.dossier import MAX_DOSSIER_BYTES, uploaded_files
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
@@ -61,7 +61,7 @@ class _Pages(DeskPages):
                 of_year=of_year,
                 files=proposed_units(read, cycle, visit.now, required),
                 required=required,
-                most_bytes=MOST_BYTES,
+                most_bytes=MAX_DOSSIER_BYTES,
                 signatures=signatures_of(read, cycle),
                 sent=lambda unit: [item._asdict() for item in uploaded_files(read, cycle, unit)],
                 listing=next(

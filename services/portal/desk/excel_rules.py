@@ -15,10 +15,10 @@ from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
-def form_rules(read: Reading, kind: Kind, cycle: str) -> Rules | None:
+def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
     """Return the rules for one kind of Excel form, or ``None`` if the cycle has not adopted them yet."""
     summary = cycle_of(read, cycle)
     if summary is None or not summary.opened:

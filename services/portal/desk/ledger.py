@@ -14,7 +14,7 @@ from services.pledges import queries as pledges
 from services.portal.desk.earlier_years import EarlierYears
 from services.portal.rendering.errors import LogLoadingError
 from services.reporting.projections.subject_index import subject_index
-from services.reporting.reading import NothingYetError, reading
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
@@ -219,9 +219,9 @@ class LiveLedger:
         if self._engine is None:
             return snapshot
         try:
-            with reading(self._engine) as read:
+            with read_snapshot(self._engine) as read:
                 index = subject_index(read, files.size)
-        except NothingYetError:
+        except NoReadModelsError:
             return snapshot
         if index is None or index.position <= snapshot.position:
             return snapshot

@@ -66,9 +66,9 @@ from services.portal.desk.tasks import Task, newly_available, tasks
 from services.portal.desk.unit_files import unit_files
 from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.workbooks import rules_for
-from services.portal.documents.dossier import MOST_BYTES
+from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
-from services.reporting.projections.timeline import happenings
+from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import format_instant, local_day
 from thidua.words.mending import mending
 
@@ -189,11 +189,11 @@ class _Pages(DeskPages):
                 years=[item for item in years if visit.ledger.frame(item).opened],
                 together={item.tasks[0].event: item for item in reversed(find_batches(open_tasks))},
                 files=list(unit_files(visit, years)),
-                most_bytes=MOST_BYTES,
+                most_bytes=MAX_DOSSIER_BYTES,
                 waiting=list(blocked_steps(read, code, open_tasks)),
                 unregistered=unregistered_members(read, open_tasks),
                 ahead=next_year_checklist(visit.ledger, code, open_tasks, local_day(visit.now)),
-                done=happenings(read, most=_RECENT_EVENTS_SHOWN, source=visit.source),
+                done=timeline_entries(read, most=_RECENT_EVENTS_SHOWN, source=visit.source),
             )
 
     def form(self, code: given.Code, task: TaskName, mau: TemplateName = None) -> Response:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from services.portal.desk.tasks import Task
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
 class ContestableScore(NamedTuple):
@@ -29,7 +29,9 @@ class ContestableScore(NamedTuple):
         return self.score.points != self.score.self_points
 
 
-def contestable_scores(read: Reading, unit: str, tasks: Iterable[Task]) -> list[ContestableScore]:
+def contestable_scores(
+    read: ReadSnapshot, unit: str, tasks: Iterable[Task]
+) -> list[ContestableScore]:
     """Return the criteria that *unit* may protest against, in the order of *tasks*."""
     result = []
     scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
@@ -46,14 +48,16 @@ def contestable_scores(read: Reading, unit: str, tasks: Iterable[Task]) -> list[
     return result
 
 
-def unanswered_protests(read: Reading, unit: str, cycles: Iterable[str]) -> list[dict[str, Any]]:
+def unanswered_protests(
+    read: ReadSnapshot, unit: str, cycles: Iterable[str]
+) -> list[dict[str, Any]]:
     """Return the unanswered protests of *unit*."""
     sent = (row for cycle in cycles for row in read.rows(protests, cycle=cycle, unit=unit))
     return [dict(row) for row in sent if row["outcome"] is None]
 
 
 def point_adjustments(
-    read: Reading, unit: str, points: Iterable[ContestableScore]
+    read: ReadSnapshot, unit: str, points: Iterable[ContestableScore]
 ) -> list[dict[str, Any]]:
     """Return the bonus and penalty points of *unit* in the cycles that *points* covers."""
     cycles = sorted({item.task.offer.subject for item in points})

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 ROOT: Final = "/ban-lam-viec"
 _LOADER_SCRIPT: Final = Path(__file__).parent / "templates" / "loading.js"
@@ -55,7 +55,7 @@ class DeskRequest:
     source: str
     ledger: Ledger
     now: datetime
-    read: Reading
+    read: ReadSnapshot
     speech: Formatter
     _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
     _tasks: dict[datetime, tuple[Task, ...]] = field(
@@ -88,7 +88,7 @@ class DeskPages:
         self.moments, self.renderer, self.live, self.language = moments, renderer, live, language
         self.clock = WallClock()
 
-    def visit(self, code: str, read: Reading) -> DeskRequest:
+    def visit(self, code: str, read: ReadSnapshot) -> DeskRequest:
         """Return the request context for a unit or authority code; an unknown code results in a 404."""
         ledger = self.live.newest()
         source = require_found(source_of(ledger, code), code)
@@ -97,7 +97,7 @@ class DeskPages:
         return DeskRequest(code, source, ledger, now, read, speech)
 
     def page(
-        self, template: str, path: str, read: Reading, ledger: Ledger, **extra: Any
+        self, template: str, path: str, read: ReadSnapshot, ledger: Ledger, **extra: Any
     ) -> HTMLResponse:
         """Render an uncacheable page with a content security policy that allows the site's own scripts."""
         log = {"origin": ledger.origin, "root": ledger.root_spki}

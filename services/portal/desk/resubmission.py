@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.projections.ballot_queries import ballot_in_full
+from services.reporting.projections.ballot_queries import ballot_details
 from services.reporting.projections.ballots import votes
 from services.reporting.projections.scores import reports, sheets
 from thidua.contracts.ballots import HandsRecorded
@@ -13,7 +13,7 @@ from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmittedV2
 if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.tasks import Task
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 RESUBMISSION_TITLES: Final = {
     "score-sheet-submitted": ("chấm lại điểm đã tự chấm", "submit another self-score"),
@@ -22,7 +22,7 @@ RESUBMISSION_TITLES: Final = {
 }
 
 
-def replaced_position(read: Reading, task: Task) -> int | None:
+def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
     """Return the position of the entry that a task would replace, or ``None`` if there is none."""
     row: Any = None
     match task.offer.data:
@@ -39,10 +39,10 @@ def replaced_position(read: Reading, task: Task) -> int | None:
     return row["position"] if row else None
 
 
-def previous_voters(read: Reading, task: Task) -> FormInput:
+def previous_voters(read: ReadSnapshot, task: Task) -> FormInput:
     """Return the voters of the show of hands that a task would replace, instead of the default of all eligible voters."""
     data = task.offer.data
     if not isinstance(data, HandsRecorded):
         return {}
-    full = ballot_in_full(read, task.offer.subject, data.ballot)
+    full = ballot_details(read, task.offer.subject, data.ballot)
     return {"voters": tuple(full.hands)} if full and full.hands else {}

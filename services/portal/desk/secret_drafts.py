@@ -12,7 +12,7 @@ from services.portal.desk.form_validation import input_shapes
 from services.reporting.projections.ballot_queries import nominations_of
 from services.reporting.projections.conferences import conferences_of
 from services.reporting.projections.eligibility import eligibility
-from services.reporting.projections.secret_queries import keys_at_hand
+from services.reporting.projections.secret_queries import reusable_keys
 from thidua.clock import format_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
     from services.reporting.projections.conferences import Conference
-    from services.reporting.projections.secret_queries import KeysAtHand
-    from services.reporting.reading import Reading
+    from services.reporting.projections.secret_queries import ReusableKeys
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.deciding.offers import Offer
 
 ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
@@ -75,26 +75,26 @@ class DraftContext:
     """
 
     called: Conference | None
-    kept: KeysAtHand | None
+    kept: ReusableKeys | None
     holders: frozenset[str]
     needed: str
 
 
-def draft_context(read: Reading, task: Task, typed: FormInput) -> DraftContext | None:
+def draft_context(read: ReadSnapshot, task: Task, typed: FormInput) -> DraftContext | None:
     """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
     if task.event != ELECTION_DRAFTED:
         return None
     sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
     return DraftContext(
         _convened_conference(read, task) if "conference" in task.offer.asked else None,
-        keys_at_hand(read, task.offer.subject),
+        reusable_keys(read, task.offer.subject),
         frozenset(text for name in sources for text in typed[name]),
         " ".join(typed.get("trustees/1/threshold", ())),
     )
 
 
 def initial_draft_input(
-    read: Reading, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
+    read: ReadSnapshot, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
 ) -> FormInput:
     """
     Return the initial input of a secret ballot draft.
@@ -119,7 +119,7 @@ def initial_draft_input(
         data |= {name: proposed[name] for name in _NOMINATION_FIELDS if name in proposed}
     else:
         data["nominees"] = _eligible_nominees(read, subject, about, members)
-    conference, kept = _convened_conference(read, task), keys_at_hand(read, subject)
+    conference, kept = _convened_conference(read, task), reusable_keys(read, subject)
     if conference is not None:
         data["conference"] = conference.conference
     if kept is not None:
@@ -139,16 +139,16 @@ def default_closing_time(task: Task, now: datetime) -> FormInput:
     return {"closes": (format_input("moment", format_instant(now + _CONFERENCE_VOTING_PERIOD)),)}
 
 
-def with_reused_keys(read: Reading, task: Task, typed: FormInput) -> FormInput:
+def with_reused_keys(read: ReadSnapshot, task: Task, typed: FormInput) -> FormInput:
     """Return the submitted input, with the selected trustees replaced by those whose keys are reused."""
-    kept = keys_at_hand(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
+    kept = reusable_keys(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed
     rest = {name: texts for name, texts in typed.items() if not name.startswith("trustees/")}
     return {**rest, **to_form_input(input_shapes(task), {"trustees": kept.groups})}
 
 
-def _convened_conference(read: Reading, task: Task) -> Conference | None:
+def _convened_conference(read: ReadSnapshot, task: Task) -> Conference | None:
     """Return the latest conference that is convened and not closed."""
     conferences = conferences_of(read, task.offer.subject)
     return next(
@@ -156,7 +156,9 @@ def _convened_conference(read: Reading, task: Task) -> Conference | None:
     )
 
 
-def _eligible_nominees(read: Reading, cycle: str, about: str, members: Iterable[str]) -> list[str]:
+def _eligible_nominees(
+    read: ReadSnapshot, cycle: str, about: str, members: Iterable[str]
+) -> list[str]:
     barred = {
         item.unit for item in eligibility(read, cycle) if item.title == about and not item.eligible
     }

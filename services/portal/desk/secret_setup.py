@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from services.reporting.projections.secret_queries import elections_ahead, key_generation
+from services.reporting.projections.secret_queries import key_generation, upcoming_elections
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.reporting.projections.secret_queries import TrusteeShare
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 TrusteeStep = Literal["makes", "waits", "tries", "ready"]
 """A trustee's next step: generate its key, wait for the other trustees, verify and test its share, or nothing."""
@@ -42,10 +42,10 @@ class BallotSetup(NamedTuple):
         return sum(trustee.step == "ready" for trustee in self.trustees)
 
 
-def ballot_setups(read: Reading, cycle: str, members: Sequence[str]) -> dict[str, BallotSetup]:
+def ballot_setups(read: ReadSnapshot, cycle: str, members: Sequence[str]) -> dict[str, BallotSetup]:
     """Return the latest drafted but unopened secret ballot for each title or office."""
     setups = {}
-    for row in sorted(elections_ahead(read, cycle), key=lambda item: item["position"]):
+    for row in sorted(upcoming_elections(read, cycle), key=lambda item: item["position"]):
         shares = key_generation(read, cycle, row["ballot"]) or []
         has_keys, registered = row["fingerprint"] is not None, row["registered"]
         setups[row["about"]] = BallotSetup(

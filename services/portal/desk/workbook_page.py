@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.excel.rules import Rules
 
 PAGE: Final = "/{code}/{task}/excel"
@@ -152,7 +152,7 @@ class _Pages(DeskPages):
             most=MAX_FILE // 1_000_000,
         )
 
-    def _task_context(self, read: Reading, code: str, name: str) -> _TaskContext:
+    def _task_context(self, read: ReadSnapshot, code: str, name: str) -> _TaskContext:
         """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
         visit = self.visit(code, read)
         open_tasks = visit.tasks(visit.now)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from services.portal.desk.field_specs import FieldSpec
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.tasks import Task
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.excel.checking import Draft, Report
     from thidua.excel.forms import Form
     from thidua.excel.rules import Rules
@@ -36,7 +36,7 @@ def form_for(task: Task) -> Form | None:
     return next((form for form in FORMS.values() if event_of(form.wire_type) is event), None)
 
 
-def rules_for(read: Reading, task: Task, code: str) -> Rules | None:
+def rules_for(read: ReadSnapshot, task: Task, code: str) -> Rules | None:
     """Return the rules for a unit's workbook, restricted to that unit's rows."""
     form = form_for(task)
     rules = form_rules(read, form.kind, task.offer.subject) if form else None

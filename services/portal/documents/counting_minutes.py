@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.reporting.projections.ballot_queries import Ballot, BallotInFull, ballot_in_full
+from services.reporting.projections.ballot_queries import Ballot, BallotDetails, ballot_details
 from services.reporting.projections.conferences import Conference, conferences_of
 from services.reporting.projections.rules import regulation, rulebook
 from services.reporting.projections.secret_queries import (
@@ -26,8 +26,8 @@ from services.reporting.projections.unit_queries import names
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
-    from services.portal.documents.boxes import Boxes
-    from services.reporting.reading import Reading
+    from services.portal.documents.ballot_archives import BallotArchiveCache
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,10 +109,10 @@ class CountingMinutes:
 
 
 def counting_minutes(
-    read: Reading, boxes: Boxes, cycle: str, ballot: str
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, ballot: str
 ) -> CountingMinutes | None:
     """Return the minutes of a counted or voided ballot, or ``None`` for an unfinished or unknown one."""
-    full = ballot_in_full(read, cycle, ballot)
+    full = ballot_details(read, cycle, ballot)
     if full is None or full.ballot.state not in ("decided", "void"):
         return None
     summary = full.ballot
@@ -168,7 +168,7 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
     return lines
 
 
-def _is_list(read: Reading, full: BallotInFull, cycle: str) -> bool:
+def _is_list(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     """Return whether voters marked names in a list instead of answering for each nominee."""
     ballot = full.ballot
     secret = secret_election(read, cycle, ballot.ballot)
@@ -179,7 +179,9 @@ def _is_list(read: Reading, full: BallotInFull, cycle: str) -> bool:
     return any(each.form == "choose" for each in questions if each.about == ballot.about)
 
 
-def _secret_box(read: Reading, boxes: Boxes, ballot: Ballot, cycle: str) -> SecretBox | None:
+def _secret_box(
+    read: ReadSnapshot, boxes: BallotArchiveCache, ballot: Ballot, cycle: str
+) -> SecretBox | None:
     election = secret_election(read, cycle, ballot.ballot)
     if election is None or election.fingerprint is None:
         return None
@@ -200,7 +202,7 @@ def _secret_box(read: Reading, boxes: Boxes, ballot: Ballot, cycle: str) -> Secr
 
 
 def _names_on_count_day(
-    read: Reading, ballot: Ballot, conferences: list[Conference], cycle: str
+    read: ReadSnapshot, ballot: Ballot, conferences: list[Conference], cycle: str
 ) -> dict[str, str]:
     moment = ballot.decided or ballot.closed or ballot.opened
     day: date = parse_instant(moment).astimezone(LOCAL).date()

@@ -7,24 +7,27 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.documents.blocks import Column, Heading, Items, Line, Paper, Table, Title
-from services.portal.documents.files import File, files_of
+from services.portal.documents.files import File, render_files
 from services.portal.documents.packing import reproducible_zip
-from services.portal.documents.papers import KINDS
+from services.portal.documents.papers import DOCUMENT_KINDS
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.requirements import lacking, required_papers
+from services.reporting.projections.requirements import (
+    missing_required_documents,
+    required_documents,
+)
 from services.reporting.projections.scores import evidence
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import names
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from services.portal.documents.boxes import Boxes
-    from services.portal.documents.footing import Footing
-    from services.reporting.reading import Reading
+    from services.portal.documents.ballot_archives import BallotArchiveCache
+    from services.portal.documents.provenance import Provenance
+    from services.reporting.snapshot import ReadSnapshot
 
-MOST_BYTES: Final = 200_000_000
+MAX_DOSSIER_BYTES: Final = 200_000_000
 """The maximum total size of a dossier's files, which exceeds what document management systems accept."""
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
 _CLUSTER_DOCUMENTS: Final = ("xep-hang", "bien-ban-kiem-phieu", "bien-ban-hoi-nghi", "to-trinh")
@@ -32,7 +35,7 @@ Draft = tuple[str, File]
 """A generated document's display name and file."""
 
 
-class Attached(NamedTuple):
+class Attachment(NamedTuple):
     """A file uploaded with a dossier: its path in the archive, its display name and its hash."""
 
     name: str
@@ -51,7 +54,7 @@ class Dossier:
 
     name: str
     files: tuple[File, ...]
-    attached: tuple[Attached, ...]
+    attached: tuple[Attachment, ...]
     missing: tuple[str, ...] | None
 
     def archive(self, contents: Iterable[bytes] = ()) -> bytes:
@@ -61,7 +64,7 @@ class Dossier:
         return reproducible_zip([*files, *sent])
 
 
-def uploaded_files(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]:
+def uploaded_files(read: ReadSnapshot, cycle: str, unit: str) -> tuple[Attachment, ...]:
     """Return the files uploaded with a unit's dossier, with later additions last."""
     dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
     documents = [*dossier.documents, *dossier.added] if dossier else []
@@ -72,33 +75,35 @@ def uploaded_files(read: Reading, cycle: str, unit: str) -> tuple[Attached, ...]
         extensions = [row["name"].rpartition(".")[2] for row in stored if row["position"]]
         extension = extensions[0] if extensions and extensions[0].isalnum() else "bin"
         name = f"da-gui/{place:02}-{item['kind']}.{extension}"
-        attached.append(Attached(name, item["name"], item["sha256"]))
+        attached.append(Attachment(name, item["name"], item["sha256"]))
     return tuple(attached)
 
 
-def missing_documents(read: Reading, cycle: str, unit: str) -> tuple[str, ...] | None:
+def missing_documents(read: ReadSnapshot, cycle: str, unit: str) -> tuple[str, ...] | None:
     """Return the names of the documents missing from a unit's dossier, or ``None`` if the authority has no checklist."""
-    required = required_papers(read, cycle)
+    required = required_documents(read, cycle)
     if required is None:
         return None
     dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
     proposed = [item.award for item in awards_of(read, cycle).rows if item.unit == unit]
     kinds = {item["kind"] for item in (*dossier.documents, *dossier.added)} if dossier else set()
     titles = dossier.titles if dossier and dossier.titles else proposed
-    return tuple(item.name_vi for item in lacking(required, titles, kinds))
+    return tuple(item.name_vi for item in missing_required_documents(required, titles, kinds))
 
 
-def common_drafts(read: Reading, boxes: Boxes, cycle: str, footing: Footing) -> list[Draft]:
+def common_drafts(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, footing: Provenance
+) -> list[Draft]:
     """Generate the cluster-wide documents that every unit's dossier includes."""
     return _drafts(read, boxes, cycle, footing, _CLUSTER_DOCUMENTS)
 
 
-def dossier_of(
-    read: Reading,
-    boxes: Boxes,
+def build_dossier(
+    read: ReadSnapshot,
+    boxes: BallotArchiveCache,
     cycle: str,
     unit: str,
-    footing: Footing,
+    footing: Provenance,
     common: Sequence[Draft] | None = None,
 ) -> Dossier | None:
     """
@@ -135,25 +140,25 @@ def dossier_of(
 
 
 def _drafts(
-    read: Reading,
-    boxes: Boxes,
+    read: ReadSnapshot,
+    boxes: BallotArchiveCache,
     cycle: str,
-    footing: Footing,
+    footing: Provenance,
     codes: Iterable[str],
     unit: str | None = None,
 ) -> list[Draft]:
     return [
-        (KINDS[code].vi, File(f"lap-tu-so/{file.name}", file.content))
+        (DOCUMENT_KINDS[code].vi, File(f"lap-tu-so/{file.name}", file.content))
         for code in codes
-        for file in files_of(read, boxes, cycle, footing, code, unit)
+        for file in render_files(read, boxes, cycle, footing, code, unit)
     ]
 
 
 def _build_index(
-    read: Reading,
+    read: ReadSnapshot,
     cycle: str,
     unit: str,
-    attached: Iterable[Attached],
+    attached: Iterable[Attachment],
     hashes: Iterable[tuple[str, str]],
     missing: tuple[str, ...] | None,
 ) -> Paper:
@@ -167,7 +172,7 @@ def _build_index(
     else:
         state = (Line("Đủ thành phần theo quy định của cơ quan chủ trì."),)
     year = cycle.rpartition("/")[2]
-    moment = newest_moment(read)
+    moment = last_arrival_time(read)
     if moment is None:
         msg = f"{cycle} is known from entries, and each has its moment"
         raise AssertionError(msg)

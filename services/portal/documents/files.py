@@ -5,16 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from services.portal.documents.papers import paper_of, papers_of
+from services.portal.documents.papers import available_documents, build_document
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.boxes import Boxes
-    from services.portal.documents.footing import Footing
     from services.portal.documents.papers import Kind
-    from services.reporting.reading import Reading
+    from services.portal.documents.provenance import Provenance
+    from services.reporting.snapshot import ReadSnapshot
 
 MEDIA: Final = {
     "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
@@ -37,7 +37,7 @@ def file_extensions(kind: Kind) -> tuple[str, ...]:
 
 
 def render_file(
-    paper: Paper, kind: Kind, cycle: str, about: str, footing: Footing, ending: str
+    paper: Paper, kind: Kind, cycle: str, about: str, footing: Provenance, ending: str
 ) -> File:
     """Render a document as a file, named after its kind, subject and log position."""
     if ending == "docx":
@@ -49,18 +49,20 @@ def render_file(
     return File(name, write(paper, footing))
 
 
-def files_of(
-    read: Reading,
-    boxes: Boxes,
+def render_files(
+    read: ReadSnapshot,
+    boxes: BallotArchiveCache,
     cycle: str,
-    footing: Footing,
+    footing: Provenance,
     code: str | None = None,
     only: str | None = None,
 ) -> Iterator[File]:
     """Yield the files of all available documents, optionally limited to one kind (*code*) or subject (*only*)."""
-    for kind, abouts in papers_of(read, boxes, cycle):
+    for kind, abouts in available_documents(read, boxes, cycle):
         for about in abouts if code in (None, kind.code) else ():
-            paper = paper_of(read, boxes, kind, cycle, about) if only in (None, about) else None
+            paper = (
+                build_document(read, boxes, kind, cycle, about) if only in (None, about) else None
+            )
             if paper is not None:
                 for ending in file_extensions(kind):
                     yield render_file(paper, kind, cycle, about, footing, ending)

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from docx.table import Table, _Cell
     from docx.text.paragraph import Paragraph
 
-    from services.portal.documents.footing import Footing
+    from services.portal.documents.provenance import Provenance
 
 _LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
 _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
@@ -30,7 +30,7 @@ _LEFT: Final = WD_ALIGN_PARAGRAPH.LEFT
 _RED: Final = RGBColor(0x8B, 0x1A, 0x1A)
 
 
-def to_word(paper: a.Paper, footing: Footing) -> bytes:
+def to_word(paper: a.Paper, footing: Provenance) -> bytes:
     """Render a document as ``.docx``; the same arguments always give the same bytes."""
     writer = _WordWriter(paper, footing)
     for block in paper.blocks:
@@ -41,7 +41,7 @@ def to_word(paper: a.Paper, footing: Footing) -> bytes:
 class _WordWriter:
     """A writer that appends a document's blocks to a Word file."""
 
-    def __init__(self, paper: a.Paper, footing: Footing) -> None:
+    def __init__(self, paper: a.Paper, footing: Provenance) -> None:
         self._word: Word = Document(io.BytesIO(blank_document()))
         about = self._word.core_properties
         about.title, about.created, about.modified = xml_safe(paper.title), paper.made, paper.made

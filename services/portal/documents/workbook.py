@@ -16,7 +16,7 @@ from services.portal.documents.packing import strip_timestamps, xml_safe
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from services.portal.documents.footing import Footing
+    from services.portal.documents.provenance import Provenance
 
 _LETTERHEAD_WIDTHS: Final = (64, 96)
 """The column widths in millimetres of a sheet without a table: issuer on the left, state motto on the right."""
@@ -34,7 +34,7 @@ _MAX_DIGITS: Final = 15
 _FIGURE: Final = re.compile(r"-?(\d{1,3}(?:\.\d{3})+|\d+)(?:,(\d+))?")
 
 
-def to_workbook(paper: a.Paper, footing: Footing) -> bytes:
+def to_workbook(paper: a.Paper, footing: Provenance) -> bytes:
     """Render a document as ``.xlsx``; the same arguments always give the same bytes."""
     buffer = io.BytesIO()
     book = xlsxwriter.Workbook(buffer, {"in_memory": True})

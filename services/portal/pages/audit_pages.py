@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.archive.check_results import lamps, read_checks
+from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.sealed import checkpoint_qr_code, sealed_entry
 from services.portal.pages.event_fields import describe_event
@@ -15,11 +15,11 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
-from services.reporting.fingerprint import Figures, are_of_this_release
+from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import refused_at
-from services.reporting.projections.timeline import entries_by_outcome, happening
+from services.reporting.projections.timeline import entries_by_outcome, find_timeline_entry
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
@@ -39,7 +39,7 @@ def audit_pages(
     @routes.get("/su-kien/{position}")
     def entry(position: given.Position) -> HTMLResponse:
         with moments.reading() as read:
-            record = require_found(happening(read, position=position), position)
+            record = require_found(find_timeline_entry(read, position=position), position)
             proven = sealed_entry(archive, position)
             payload = proven.payload if proven and record.outcome == "recorded" else None
             context: dict[str, Any] = {
@@ -58,21 +58,23 @@ def audit_pages(
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
         with moments.reading() as read:
             is_long = read.position > LONG_LOG and not read.is_earlier
-            are_shown = are_of_this_release(read) and not is_long
+            are_shown = is_built_by_this_release(read) and not is_long
             return renderer.page(
                 "audit.html",
                 language,
                 "/kiem-tra",
                 read,
                 source="/v1/checks",
-                figures=moments.figures.of(read) if are_shown else Figures(read.position, {}),
+                figures=moments.figures.of(read)
+                if are_shown
+                else FingerprintSnapshot(read.position, {}),
                 is_long=is_long,
                 called={model.name: (model.vi, model.en) for model in ALL},
                 gate=archive.gate(),
                 checkpoint=checkpoint,
                 qr=checkpoint_qr_code(checkpoint, label) if checkpoint else None,
                 checks=checks,
-                lamps=lamps(checks[0] if checks else None),
+                lamps=status_indicators(checks[0] if checks else None),
                 counted=entries_by_outcome(read),
                 parked=len(parked_entries(read)),
             )

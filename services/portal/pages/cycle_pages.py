@@ -15,7 +15,7 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
-    ballot_in_full,
+    ballot_details,
     ballots_of,
     nominations_of,
 )
@@ -26,21 +26,25 @@ from services.reporting.projections.conferences import conferences_of
 from services.reporting.projections.cycles import cycle_of, milestones_of
 from services.reporting.projections.dossiers import dossiers_of
 from services.reporting.projections.eligibility import eligibility
-from services.reporting.projections.examples import chosen, examples_of
+from services.reporting.projections.examples import examples_of, filter_examples
 from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.inspections import inspections_of
-from services.reporting.projections.leading import leading
+from services.reporting.projections.leadership import acting_officers
 from services.reporting.projections.officers import officers_of
 from services.reporting.projections.period_reports import period_reports_of
-from services.reporting.projections.pledge_queries import launch, pledge
+from services.reporting.projections.pledge_queries import movement_launch, pledge
 from services.reporting.projections.ranking import ranking, ranking_versions
-from services.reporting.projections.rules import conferred_by, rulebook
+from services.reporting.projections.rules import conferring_bodies, rulebook
 from services.reporting.projections.score_queries import evidence_of, reports_of, scores
-from services.reporting.projections.secret_queries import elections_ahead
-from services.reporting.projections.timeline import happenings
-from services.reporting.projections.tracker_search import SHORTEST, find_tracker, read_beginning
+from services.reporting.projections.secret_queries import upcoming_elections
+from services.reporting.projections.timeline import timeline_entries
+from services.reporting.projections.tracker_search import (
+    MIN_PREFIX_LENGTH,
+    find_tracker,
+    parse_tracker_prefix,
+)
 from services.reporting.projections.unit_queries import unit as unit_of
-from services.reporting.reading import Reading
+from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -51,7 +55,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.dossiers import Dossier
 
     Show: TypeAlias = Callable[
-        [str, str, str, str, Callable[[Reading], dict[str, Any]]], HTMLResponse
+        [str, str, str, str, Callable[[ReadSnapshot], dict[str, Any]]], HTMLResponse
     ]
 
 YEAR = "/nam/{authority}/{cluster}/{year}"
@@ -68,7 +72,7 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         cycle: str,
         suffix: str,
         source: str,
-        load_context: Callable[[Reading], dict[str, Any]],
+        load_context: Callable[[ReadSnapshot], dict[str, Any]],
     ) -> HTMLResponse:
         with moments.reading() as read:
             of_year = require_found(cycle_of(read, cycle), cycle)
@@ -89,7 +93,7 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
 
 
 def _missing_documents(
-    read: Reading, cycle: str, dossiers: Iterable[Dossier]
+    read: ReadSnapshot, cycle: str, dossiers: Iterable[Dossier]
 ) -> dict[str, list[str]]:
     """
     Return the documents missing from each unit's dossier.
@@ -109,7 +113,7 @@ def _missing_documents(
 def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
     @routes.get(YEAR)
     def board_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             of_units, passed = board(read, cycle), milestones_of(read, cycle)
             year = cycle_of(read, cycle)
             return {
@@ -120,16 +124,16 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "ballots": ballots_of(read, cycle),
                 "awards": awards_of(read, cycle).rows,
                 "officers": officers_of(read, cycle),
-                "led": leading(read, cycle),
-                "launch": launch(read, cycle),
-                "latest": happenings(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
+                "led": acting_officers(read, cycle),
+                "launch": movement_launch(read, cycle),
+                "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }
 
         return show("board.html", cycle, "", "/board", ask)
 
     @routes.get(f"{YEAR}/xep-hang")
     def ranking_page(cycle: given.Cycle, version: given.Version = None) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             found_ranking = ranking(read, cycle, version)
             if version is not None:
                 require_found(found_ranking, version)
@@ -149,7 +153,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
 
     @routes.get(f"{YEAR}/don-vi/{{code}}")
     def unit_page(cycle: given.Cycle, code: given.Code) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             require_found(unit_of(read, code), code)
             ranked = ranking(read, cycle)
             lines = ranked.rows if ranked else []
@@ -184,7 +188,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
 
     @routes.get(f"{YEAR}/giao-uoc")
     def pledge_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             signed = pledge(read, cycle)
             targets = signed.targets if signed else []
             drawn = {
@@ -201,10 +205,10 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
     def examples_page(
         cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             every = examples_of(read, cycle)
             return {
-                "examples": chosen(every, field, place),
+                "examples": filter_examples(every, field, place),
                 "fields": sorted({item.field for item in every}),
                 "places": sorted({item.place for item in every}),
                 "asked": {"field": field, "place": place},
@@ -226,13 +230,13 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
 def _add_award_pages(routes: APIRouter, show: Show) -> None:
     @routes.get(f"{YEAR}/bo-phieu")
     def ballots_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             return {
                 "ballots": ballots_of(read, cycle),
                 "conferences": conferences_of(read, cycle),
-                "led": leading(read, cycle),
+                "led": acting_officers(read, cycle),
                 "nominations": nominations_of(read, cycle),
-                "ahead": elections_ahead(read, cycle),
+                "ahead": upcoming_elections(read, cycle),
             }
 
         return show("ballots.html", cycle, "/bo-phieu", "/ballots", ask)
@@ -243,9 +247,9 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
         ballot: given.Slug,
         ma: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "",
     ) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
-            full = require_found(ballot_in_full(read, cycle, ballot), ballot)
-            prefix = read_beginning(ma)
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
+            full = require_found(ballot_details(read, cycle, ballot), ballot)
+            prefix = parse_tracker_prefix(ma)
             search = find_tracker(read, cycle, ballot, prefix) if prefix else None
             item = full.ballot
             votes = {code: item.marks.get(code, {}).get("yes", 0) for code in item.nominees}
@@ -255,7 +259,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
                 for code, given in votes.items()
             )
             context = {"full": full, "drawn": drawn}
-            return {**context, "typed": ma, "search": search, "shortest": SHORTEST}
+            return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}
 
         return show("ballot.html", cycle, f"/bo-phieu/{ballot}", f"/ballots/{ballot}", ask)
 
@@ -269,13 +273,13 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
             lambda read: {
                 "awards": awards_of(read, cycle),
                 "commendations": commendations_of(read, cycle),
-                "conferred_by": conferred_by(read, cycle),
+                "conferred_by": conferring_bodies(read, cycle),
             },
         )
 
     @routes.get(f"{YEAR}/ho-so")
     def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: Reading) -> dict[str, Any]:
+        def ask(read: ReadSnapshot) -> dict[str, Any]:
             sent = dossiers_of(read, cycle)
             proposed = {item.unit for item in awards_of(read, cycle).rows if item.proposal_position}
             return {

@@ -8,10 +8,10 @@ from fastapi import APIRouter, Path
 from fastapi.responses import HTMLResponse, Response
 
 from services.portal.api.sealed import checkpoint_qr_code
-from services.portal.documents.dossier import dossier_of, missing_documents
+from services.portal.documents.dossier import build_dossier, missing_documents
 from services.portal.documents.files import MEDIA, file_extensions, render_file
-from services.portal.documents.footing import footing
-from services.portal.documents.papers import KINDS, paper_of, papers_of
+from services.portal.documents.papers import DOCUMENT_KINDS, available_documents, build_document
+from services.portal.documents.provenance import provenance_at
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.awards import awards_of
@@ -21,21 +21,25 @@ from services.reporting.projections.signed_papers import signed_papers_of
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.portal.documents.boxes import Boxes
-    from services.portal.documents.footing import Footing
+    from services.portal.documents.ballot_archives import BallotArchiveCache
+    from services.portal.documents.provenance import Provenance
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 _COUNTING: Final = "bien-ban-kiem-phieu"
 _PAPER: Final = f"/nam/{_YEAR}/van-ban/{{kind}}/{{about}}"
-Paper = Annotated[str, Path(pattern=rf"^({'|'.join(KINDS)})$")]
+Paper = Annotated[str, Path(pattern=rf"^({'|'.join(DOCUMENT_KINDS)})$")]
 Ending = Annotated[str, Path(pattern=rf"^({'|'.join(MEDIA)})$")]
 About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
 
 
 def document_pages(
-    moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, renderer: Renderer, language: str
+    moments: ReadModelProvider,
+    archive: SealedLog,
+    boxes: BallotArchiveCache,
+    renderer: Renderer,
+    language: str,
 ) -> APIRouter:
     """Return the routes of the draft pages in ``vi`` or ``en``; the document itself is always in Vietnamese."""
     routes = APIRouter()
@@ -46,7 +50,7 @@ def document_pages(
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             paper = require_found(
-                paper_of(read, boxes, KINDS[kind], cycle, about), f"{kind}/{about}"
+                build_document(read, boxes, DOCUMENT_KINDS[kind], cycle, about), f"{kind}/{about}"
             )
             return renderer.page(
                 "paper.html",
@@ -55,8 +59,8 @@ def document_pages(
                 read,
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}/ballots/{about}/minutes" if kind == _COUNTING else None,
-                kind=KINDS[kind],
-                endings=file_extensions(KINDS[kind]),
+                kind=DOCUMENT_KINDS[kind],
+                endings=file_extensions(DOCUMENT_KINDS[kind]),
                 about=about,
                 paper=paper,
                 under=_build_footer(archive, read.position, sandbox=renderer.sandbox),
@@ -74,7 +78,7 @@ def document_pages(
                 f"/nam/{cycle}/van-ban",
                 read,
                 cycle=cycle,
-                papers=list(papers_of(read, boxes, cycle)),
+                papers=list(available_documents(read, boxes, cycle)),
                 signed=signed_papers_of(read, cycle),
                 signatures=signatures_of(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
@@ -92,17 +96,17 @@ def document_pages(
 
 
 def document_files(
-    moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, *, sandbox: bool
+    moments: ReadModelProvider, archive: SealedLog, boxes: BallotArchiveCache, *, sandbox: bool
 ) -> APIRouter:
     """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
 
     @routes.get(f"{_PAPER}.{{ending}}")
     def paper(cycle: given.Cycle, kind: Paper, about: About, ending: Ending) -> Response:
-        document_kind, name = KINDS[kind], f"{kind}/{about}"
+        document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
-            document = require_found(paper_of(read, boxes, document_kind, cycle, about), name)
+            document = require_found(build_document(read, boxes, document_kind, cycle, about), name)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
         require_found(ending in file_extensions(document_kind) or None, f"{name}.{ending}")
         file = render_file(document, document_kind, cycle, about, footer, ending)
@@ -122,14 +126,14 @@ def document_files(
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
-            document = require_found(dossier_of(read, boxes, cycle, code, footer), code)
+            document = require_found(build_dossier(read, boxes, cycle, code, footer), code)
         headers = {"content-disposition": f'attachment; filename="{document.name}"'}
         return Response(document.archive(), media_type="application/zip", headers=headers)
 
     return routes
 
 
-def _build_footer(archive: SealedLog, position: int, *, sandbox: bool) -> Footing:
+def _build_footer(archive: SealedLog, position: int, *, sandbox: bool) -> Provenance:
     newest = archive.checkpoint()
     files = archive.files(newest.size if newest else 0)
-    return footing(files, newest.origin if newest else None, position, sandbox=sandbox)
+    return provenance_at(files, newest.origin if newest else None, position, sandbox=sandbox)

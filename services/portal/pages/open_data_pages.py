@@ -9,9 +9,9 @@ from fastapi.responses import HTMLResponse, Response
 
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
-from services.reporting.columns import MEANING
+from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 
 if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
@@ -37,7 +37,7 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 "models": ALL,
                 "counted": row_counts,
                 "most": MAX_ROWS,
-                "meaning": MEANING,
+                "meaning": DESCRIPTION_KEY,
             }
             return renderer.page("open_data.html", language, PATH, read, **context)
 
@@ -48,7 +48,7 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
             context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
             return renderer.page(
-                "open_data_table.html", language, path, read, meaning=MEANING, **context
+                "open_data_table.html", language, path, read, meaning=DESCRIPTION_KEY, **context
             )
 
     return routes
@@ -62,7 +62,7 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
     def dictionary() -> Response:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        return _attachment(open_data.dictionary({}), spreadsheets.CSV, "tu-dien.csv")
+        return _attachment(open_data.data_dictionary({}), spreadsheets.CSV, "tu-dien.csv")
 
     @routes.get(PATH + "/{name}.{kind}")
     def table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
@@ -71,7 +71,7 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
         wanted = require_found(_TABLES.get(name), name)
         with moments.reading() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
-            rows, moment = read.rows(wanted), newest_moment(read)
+            rows, moment = read.rows(wanted), last_arrival_time(read)
         if kind == "csv":
             return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
         book = open_data.tables_workbook([(wanted, rows)], moment)

@@ -21,12 +21,16 @@ from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.board import STEPS, board
 from services.reporting.projections.cycles import all_cycles, milestones_of
-from services.reporting.projections.holders import titles_held
-from services.reporting.projections.officers import officers_through_years
+from services.reporting.projections.officers import officers_by_year
 from services.reporting.projections.organisations import shared_terms
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import refused_events
-from services.reporting.projections.timeline import entries_by_outcome, happenings, types_told
+from services.reporting.projections.timeline import (
+    entries_by_outcome,
+    recorded_event_types,
+    timeline_entries,
+)
+from services.reporting.projections.title_holders import current_title_holders
 from services.reporting.projections.unit_queries import all_clusters, all_units
 from services.reporting.projections.unit_queries import unit as unit_of
 from thidua.text import collation_key
@@ -35,14 +39,14 @@ from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.projections.awards import Award
     from services.reporting.projections.ballot_queries import Ballot
     from services.reporting.projections.board import Board
     from services.reporting.projections.cycles import Cycle
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 RECENT_EVENTS_SHOWN = 10
 _MAX_DETAILED_CYCLES: Final = 12
@@ -67,7 +71,11 @@ class CycleSummary(NamedTuple):
 
 
 def add_pages(
-    app: FastAPI, moments: ReadModelProvider, archive: SealedLog, boxes: Boxes, renderer: Renderer
+    app: FastAPI,
+    moments: ReadModelProvider,
+    archive: SealedLog,
+    boxes: BallotArchiveCache,
+    renderer: Renderer,
 ) -> None:
     """Add all public pages, each of which accepts an ``as_of`` parameter."""
 
@@ -111,7 +119,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 steps=STEPS,
                 clusters=all_clusters(read),
                 counted=entries_by_outcome(read),
-                latest=happenings(read, most=RECENT_EVENTS_SHOWN),
+                latest=timeline_entries(read, most=RECENT_EVENTS_SHOWN),
             )
 
     @routes.get("/don-vi")
@@ -128,7 +136,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
             record = require_found(unit_of(read, code), code)
             clusters = {(m.authority, m.cluster) for m in record.memberships}
             cycles = [c for c in all_cycles(read) if (c.authority, c.cluster) in clusters]
-            latest = happenings(read, unit=code, most=RECENT_EVENTS_SHOWN)
+            latest = timeline_entries(read, unit=code, most=RECENT_EVENTS_SHOWN)
             about = {"unit": record, "cycles": cycles, "latest": latest}
             source = f"/v1/units/{code}"
             return renderer.page(
@@ -151,15 +159,15 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 cluster=cluster,
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
                 about=require_found(record, f"{authority}/{cluster}"),
-                officers=officers_through_years(read, authority, cluster),
+                officers=officers_by_year(read, authority, cluster),
                 cycles=cycles,
-                held=titles_held(read, cycles),
+                held=current_title_holders(read, cycles),
             )
 
     return routes
 
 
-def _cycle_summaries(read: Reading) -> list[CycleSummary]:
+def _cycle_summaries(read: ReadSnapshot) -> list[CycleSummary]:
     """Return the summaries of all cycles, newest first, with those that have results before the others."""
     years = []
     for index, cycle in enumerate(all_cycles(read)):
@@ -189,7 +197,7 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
         wanted = {name: value for name, value in filters.items() if value is not None}
         with moments.reading() as read:
-            entries = happenings(read, most=part.most, before=part.before, **wanted)
+            entries = timeline_entries(read, most=part.most, before=part.before, **wanted)
             more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
             terms = CLUSTER if language == "en" else shared_terms(read)
             return renderer.page(
@@ -206,7 +214,7 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
                 types=sorted(
                     (
                         (event_type, terms.say(event_name(event_type, language)))
-                        for event_type in types_told(read)
+                        for event_type in recorded_event_types(read)
                     ),
                     key=lambda pair: collation_key(pair[1]),
                 ),

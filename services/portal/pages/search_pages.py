@@ -7,21 +7,21 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.documents.papers import papers_of
+from services.portal.documents.papers import available_documents
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.cycles import all_cycles
-from services.reporting.projections.timeline import Happening, happenings
+from services.reporting.projections.timeline import TimelineEntry, timeline_entries
 from services.reporting.projections.unit_queries import Unit, all_units
 from thidua.text import search_form
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 PATH: Final = "/tim"
 _MAX_QUERY_LENGTH: Final = 100
@@ -43,7 +43,7 @@ class FoundPaper(NamedTuple):
 
 
 def search_pages(
-    moments: ReadModelProvider, boxes: Boxes, renderer: Renderer, language: str
+    moments: ReadModelProvider, boxes: BallotArchiveCache, renderer: Renderer, language: str
 ) -> APIRouter:
     """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
@@ -89,15 +89,17 @@ def _unit_names(unit: Unit) -> Iterator[str]:
         yield from (name.name_vi, name.short_vi, name.name_en or "")
 
 
-def _recent_documents(read: Reading, boxes: Boxes, language: str) -> Iterator[FoundPaper]:
+def _recent_documents(
+    read: ReadSnapshot, boxes: BallotArchiveCache, language: str
+) -> Iterator[FoundPaper]:
     for summary in all_cycles(read)[:_CYCLES_SEARCHED]:
         speech = Formatter(language, read, summary.cycle)
-        for kind, abouts in papers_of(read, boxes, summary.cycle):
+        for kind, abouts in available_documents(read, boxes, summary.cycle):
             for about in abouts:
                 called = speech.called(about) or ""
                 yield FoundPaper(summary.cycle, kind.code, kind.vi, kind.en, about, called)
 
 
-def _matching_entries(read: Reading, matches: Callable[..., bool]) -> list[Happening]:
-    recent = happenings(read, most=_ENTRIES_SEARCHED)
+def _matching_entries(read: ReadSnapshot, matches: Callable[..., bool]) -> list[TimelineEntry]:
+    recent = timeline_entries(read, most=_ENTRIES_SEARCHED)
     return [entry for entry in recent if matches(entry.vi, entry.en)][:_MAX_RESULTS]

@@ -11,7 +11,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from starlette.exceptions import HTTPException
 
 from services.portal.history_cache import InvalidAsOfError, StillRebuildingError
-from services.reporting.reading import NothingYetError
+from services.reporting.snapshot import NoReadModelsError
 from thidua.errors import RetryError, ThiduaError
 from thidua.refusals import Code, problem
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -106,7 +106,7 @@ def add_error_handlers(
         return respond(request, document, {"retry-after": str(RETRY_SECONDS)})
 
     for kind in (
-        NothingYetError,
+        NoReadModelsError,
         StillRebuildingError,
         LogLoadingError,
         SQLAlchemyError,

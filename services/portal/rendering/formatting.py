@@ -17,8 +17,8 @@ from services.reporting.projections.ballot_queries import ballot_names
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.organisations import shared_terms, terms_of
 from services.reporting.projections.rules import title_names
+from services.reporting.projections.timeline_sentences import publisher_display_name
 from services.reporting.projections.unit_queries import names
-from services.reporting.projections.wording import publisher
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from services.reporting.projections.ballot_queries import Ballot
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 NOTHING: Final = "–"
 _INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
@@ -44,7 +44,7 @@ class Formatter:
     def __init__(
         self,
         language: str,
-        read: Reading | None = None,
+        read: ReadSnapshot | None = None,
         cycle: str | None = None,
         cluster: str | None = None,
     ) -> None:
@@ -132,7 +132,7 @@ class Formatter:
         """Return the display name of an event's ``source``."""
         if not source or self._names is None:
             return NOTHING
-        return publisher(source, self._names, self.language)
+        return publisher_display_name(source, self._names, self.language)
 
     def day(self, raw: str | None) -> str:
         """Format a date, or the local date of a timestamp."""

@@ -13,13 +13,13 @@ from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.navigation import CYCLE_PAGES
 from services.portal.rendering.page_route import current_address
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from thidua.clock import format_instant
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.tlog.notes import Checkpoint
 
 _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')
@@ -49,7 +49,7 @@ class Renderer:
         template: str,
         language: str,
         path: str,
-        read: Reading,
+        read: ReadSnapshot,
         *,
         cycle: str | None = None,
         cluster: str | None = None,
@@ -62,7 +62,7 @@ class Renderer:
         *cycle* is the page's cycle, *cluster* the cluster of a page without a cycle, and *source* the URL of
         the same data as JSON.
         """
-        moment = newest_moment(read)
+        moment = last_arrival_time(read)
         followed = {
             "position": read.position,
             "moment": format_instant(moment) if moment else None,

@@ -15,7 +15,7 @@ from services.reporting.projections.examples import EXAMPLES
 from services.reporting.projections.file_signatures import FILE_SIGNATURES
 from services.reporting.projections.inspections import INSPECTIONS
 from services.reporting.projections.keys import KEYS
-from services.reporting.projections.leading import LEADING
+from services.reporting.projections.leadership import LEADING
 from services.reporting.projections.letterheads import LETTERHEADS
 from services.reporting.projections.officers import OFFICERS
 from services.reporting.projections.organisations import ORGANISATIONS

@@ -17,16 +17,16 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballots import ballots
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 proposals = read_model(
     "proposals",
@@ -151,7 +151,7 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -
         council_votes,
         cycle=entry.subject,
         title=data.title,
-        held_on=as_text(data.held_on),
+        held_on=format_log_time(data.held_on),
         present=data.present,
         votes=dict(data.votes),
         chair_agrees=list(data.chair_agrees),
@@ -162,7 +162,7 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -
 
 @AWARDS.on(b.AwardDecided)
 def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -> None:
-    decided_on = as_text(data.decided_on)
+    decided_on = format_log_time(data.decided_on)
     columns = {"reward": data.reward, "decision": data.decision, "decided_on": decided_on}
     _set_award_state(entry, rows, data.unit, data.award, "decided", **columns)
 
@@ -182,7 +182,7 @@ def _on_award_revoked(entry: ProjectedEntry, data: b.AwardRevoked, rows: Rows) -
 @AWARDS.on(b.AwardDowngraded)
 def _on_award_downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: Rows) -> None:
     _end_award(entry, data, rows, state="downgraded", replaced_by=data.to)
-    decided_on = as_text(data.decided_on)
+    decided_on = format_log_time(data.decided_on)
     columns = {"decision": data.decision, "decided_on": decided_on, "reason": data.reason}
     new = {"reward": data.reward, "replaces": data.award}
     _set_award_state(entry, rows, data.unit, data.to, "decided", **columns, **new)
@@ -195,7 +195,7 @@ def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Row
             notices,
             cycle=entry.subject,
             unit=unit,
-            notified_on=as_text(data.notified_on),
+            notified_on=format_log_time(data.notified_on),
             rx=entry.rx,
             position=entry.position,
         )
@@ -231,7 +231,7 @@ def _end_award(
         data.award,
         reason=data.reason,
         ended_by=data.decision,
-        ended_on=as_text(data.decided_on),
+        ended_on=format_log_time(data.decided_on),
         ended_at=entry.position,
         **columns,
     )
@@ -285,7 +285,7 @@ class Awards:
     state_titles: list[dict[str, Any]]
 
 
-def awards_of(read: Reading, cycle: str) -> Awards:
+def awards_of(read: ReadSnapshot, cycle: str) -> Awards:
     """Return the proposals and awards of a cycle, in the order in which they were proposed."""
     proposed = {(row["unit"], row["title"]): row for row in read.rows(proposals, cycle=cycle)}
     decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}

@@ -21,11 +21,11 @@ from services.reporting.projections.ties import Tie, ties_of
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
 
 
-def ballot_names(read: Reading, cycle: str, *, english: bool = False) -> dict[str, str]:
+def ballot_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:
     """Return the display name of each ballot in a cycle, by ballot code, based on the title or office voted on."""
     titles, language = title_names(read, cycle, english=english), "en" if english else "vi"
     terms = terms_of(read, cycle)
@@ -124,7 +124,7 @@ class Ballot:
 
 
 @dataclass(frozen=True, slots=True)
-class BallotInFull:
+class BallotDetails:
     """
     A ballot with the units that have voted, the counts, and (once it is closed) the roll-call votes.
 
@@ -147,7 +147,7 @@ _LIST_FIELDS = frozenset({"nominees", "roll", "reached", "passed"})
 _MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
 
 
-def ballots_of(read: Reading, cycle: str) -> list[Ballot]:
+def ballots_of(read: ReadSnapshot, cycle: str) -> list[Ballot]:
     """Return the ballots of a cycle in the order in which they were opened."""
     open_ties = ties_of(read, cycle)
     rows = read.rows(ballots, cycle=cycle)
@@ -155,7 +155,7 @@ def ballots_of(read: Reading, cycle: str) -> list[Ballot]:
     return sorted(results, key=lambda ballot: ballot.position)
 
 
-def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | None:
+def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails | None:
     """Return a ballot with its votes and counts. Signed votes are hidden while the ballot is open."""
     row = read.one(ballots, cycle=cycle, ballot=ballot)
     if row is None:
@@ -166,7 +166,7 @@ def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | Non
     visible_votes = [] if row["state"] == "open" else [dict(vote) for vote in vote_rows]
     signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
     hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
-    return BallotInFull(
+    return BallotDetails(
         _build_ballot(row, ties_of(read, cycle).get(ballot)),
         sorted({vote["unit"] for vote in vote_rows} | {vote.unit for vote in box}),
         visible_votes,
@@ -178,7 +178,7 @@ def ballot_in_full(read: Reading, cycle: str, ballot: str) -> BallotInFull | Non
     )
 
 
-def nominations_of(read: Reading, cycle: str) -> list[dict[str, Any]]:
+def nominations_of(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     """Return a cycle's nominations: the nominee, the title or office, and the nominator."""
     return [dict(row) for row in read.rows(nominations, cycle=cycle)]
 

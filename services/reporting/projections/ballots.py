@@ -16,12 +16,12 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
 
 ballots = read_model(
@@ -159,7 +159,7 @@ def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -
         round=1 + (before["round"] or 1) if before else 1,
         previous=data.previous,
         nominees=list(data.nominees),
-        closes=as_text(data.closes),
+        closes=format_log_time(data.closes),
         opened=entry.rx,
         hash=entry.hash,
         position=entry.position,
@@ -183,7 +183,7 @@ def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> No
 
 @BALLOTS.on(b.BallotExtended)
 def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, data.ballot, closes=as_text(data.closes))
+    rows.change(ballots, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @BALLOTS.on(b.BallotVoided)

@@ -10,15 +10,15 @@ from services.reporting.projections.awards import proposals
 from services.reporting.projections.cycles import milestones_of, steps, suspended_units
 from services.reporting.projections.organisations import terms_of
 from services.reporting.projections.rules import regulation
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import members
 from thidua.clock import local_day, parse_instant
 
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import Deadlines
 
@@ -73,7 +73,7 @@ class BoardRow:
 
 
 @dataclass(frozen=True, slots=True)
-class Next:
+class PendingStep:
     """
     An outstanding step, with its deadline (if any) and the units that have not completed it.
 
@@ -93,7 +93,7 @@ class Board:
     cycle: str
     today: str
     rows: list[BoardRow]
-    next: list[Next]
+    next: list[PendingStep]
 
 
 def last_valid_day(deadline: Deadline | None) -> date | None:
@@ -103,10 +103,10 @@ def last_valid_day(deadline: Deadline | None) -> date | None:
     return deadline.date - timedelta(days=1) if deadline.kind == "before" else deadline.date
 
 
-def board(read: Reading, cycle: str, now: datetime | None = None) -> Board:
+def board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
     """Return a cycle's progress board at *now*, which defaults to the time of the last log entry."""
     authority, cluster, year = cycle.split("/")
-    moment = now or newest_moment(read)
+    moment = now or last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
     rules = regulation(read, authority, int(year))
     deadlines = rules.deadlines if rules else None
@@ -185,8 +185,8 @@ def _waive_unneeded_dossier(cell: Cell, unit: str, proposed: set[str]) -> Cell:
 
 def _pending_steps(
     rows: list[BoardRow], deadlines: Deadlines | None, passed: set[str], today: date
-) -> list[Next]:
-    waiting: list[Next] = []
+) -> list[PendingStep]:
+    waiting: list[PendingStep] = []
     for index, step in enumerate(STEPS):
         cells = [(row.unit, row.cells[index]) for row in rows]
         units = [unit for unit, cell in cells if cell.state in {"open", "missed"}]
@@ -196,12 +196,12 @@ def _pending_steps(
                 last = last_valid_day(getattr(deadlines, _IMPLIED_DEADLINES[step]))
                 until = last.isoformat() if last else None
                 overdue = last is not None and today > last
-            waiting.append(Next(step, until, units, overdue))
+            waiting.append(PendingStep(step, until, units, overdue))
     # A multi-year pledge was already sent to the authority in its first year.
     reached = passed | ({"pledge-sent"} if "pledge-continued" in passed else set())
     for milestone, name in _CLUSTER_STEPS:
         if milestone not in reached:
             last = last_valid_day(getattr(deadlines, name)) if deadlines else None
             until = last.isoformat() if last else None
-            waiting.append(Next(milestone, until, [], last is not None and today > last))
+            waiting.append(PendingStep(milestone, until, [], last is not None and today > last))
     return sorted(waiting, key=lambda pending: (pending.until is None, pending.until or ""))

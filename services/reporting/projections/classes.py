@@ -12,9 +12,9 @@ from services.reporting.projections.ranking import ranking
 from thidua.contracts import classes as c
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 class_lists = read_model(
     "class_lists",
@@ -80,7 +80,7 @@ class Classes:
         return next((classified for classified in self.units if classified.unit == unit), None)
 
 
-def classes_of(read: Reading, cycle: str, version: int | None = None) -> Classes | None:
+def classes_of(read: ReadSnapshot, cycle: str, version: int | None = None) -> Classes | None:
     """
     Return a year's performance classes, or ``None`` if the cluster has adopted none.
 

@@ -16,15 +16,15 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import commendations as c
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 commendations = read_model(
     "commendations",
@@ -105,7 +105,7 @@ def _on_commendation_revoked(
         state="revoked",
         reason=data.reason,
         ended_by=data.decision,
-        ended_on=as_text(data.decided_on),
+        ended_on=format_log_time(data.decided_on),
         ended_at=entry.position,
     )
 
@@ -155,7 +155,7 @@ class Commendation:
     late: int | None = None
 
 
-def commendations_of(read: Reading, cycle: str) -> list[Commendation]:
+def commendations_of(read: ReadSnapshot, cycle: str) -> list[Commendation]:
     """Return a cycle's ad hoc commendations, newest first."""
     results = []
     for row in read.rows(commendations, cycle=cycle):

@@ -16,16 +16,16 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.leading import presiding_over
+from services.reporting.projections.leadership import presiding_units
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 conferences = read_model(
     "conferences",
@@ -95,7 +95,7 @@ def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, r
         entry.subject,
         data.conference,
         state="convened",
-        starts=as_text(data.starts),
+        starts=format_log_time(data.starts),
         place=data.place,
         agenda=list(data.agenda),
         convened=entry.rx,
@@ -127,7 +127,7 @@ def _on_conference_adjourned(
         data.conference,
         state="adjourned",
         adjourned_reason=data.reason,
-        resumes=as_text(data.resumes),
+        resumes=format_log_time(data.resumes),
     )
 
 
@@ -192,7 +192,7 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
     rows.put(
         reviews,
         cycle=entry.subject,
-        held_on=as_text(data.held_on),
+        held_on=format_log_time(data.held_on),
         place=data.place,
         present=list(data.present),
         reports=data.reports,
@@ -247,10 +247,10 @@ class Conference:
 _LIST_FIELDS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
 
 
-def conferences_of(read: Reading, cycle: str) -> list[Conference]:
+def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
     """Return the conferences of a cycle."""
     results = []
-    presides = presiding_over(read, cycle)
+    presides = presiding_units(read, cycle)
     for row in read.rows(conferences, cycle=cycle):
         fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__}
         if row["conference"] in presides:
@@ -261,7 +261,7 @@ def conferences_of(read: Reading, cycle: str) -> list[Conference]:
     return results
 
 
-def cluster_report(read: Reading, cycle: str) -> dict[str, Any] | None:
+def cluster_report(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
     """Return the cluster's report to the authority (sender, time and ranking version), or ``None``."""
     row = read.one(cluster_reports, cycle=cycle)
     return None if row is None else dict(row)

@@ -16,18 +16,18 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.sent_reports import standing_report
+from services.reporting.projections.sent_reports import latest_active_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 cycles = read_model(
@@ -190,7 +190,7 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows:
 
 @CYCLES.on(u.ReportWithdrawn)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
-    current_report = standing_report(rows, entry.subject, data.unit, data.kind)
+    current_report = latest_active_report(rows, entry.subject, data.unit, data.kind)
     if current_report is None:
         rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
     else:
@@ -222,7 +222,7 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
     row = rows.get(steps, entry.subject, data.unit, "dossier")
     if row is None:
         _record_step(entry, rows, data.unit, "dossier")
-    rows.change(steps, entry.subject, data.unit, "dossier", sent_on=as_text(data.postmark))
+    rows.change(steps, entry.subject, data.unit, "dossier", sent_on=format_log_time(data.postmark))
 
 
 @CYCLES.on(u.UnitSuspended)
@@ -303,19 +303,19 @@ class Milestone:
     last_at: int
 
 
-def all_cycles(read: Reading) -> list[Cycle]:
+def all_cycles(read: ReadSnapshot) -> list[Cycle]:
     """Return all cycles, newest first."""
     results = [_build_cycle(row) for row in read.rows(cycles)]
     return sorted(results, key=lambda cycle: (-cycle.year, cycle.cycle))
 
 
-def cycle_of(read: Reading, cycle: str) -> Cycle | None:
+def cycle_of(read: ReadSnapshot, cycle: str) -> Cycle | None:
     """Return a cycle, or ``None`` if it has not been opened and has no elected officer."""
     row = read.one(cycles, cycle=cycle)
     return None if row is None else _build_cycle(row)
 
 
-def milestones_of(read: Reading, cycle: str) -> list[Milestone]:
+def milestones_of(read: ReadSnapshot, cycle: str) -> list[Milestone]:
     """Return the milestones that a cycle has reached, in the usual order of a year."""
     by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
     columns = ("milestone", "first", "last", "times", "first_at", "last_at")
@@ -326,7 +326,7 @@ def milestones_of(read: Reading, cycle: str) -> list[Milestone]:
     ]
 
 
-def suspended_units(read: Reading, cycle: str) -> dict[str, dict[str, Any]]:
+def suspended_units(read: ReadSnapshot, cycle: str) -> dict[str, dict[str, Any]]:
     """Return the suspension records of a cycle, including lifted ones, by unit code."""
     return {row["unit"]: dict(row) for row in read.rows(suspensions, cycle=cycle)}
 

@@ -16,7 +16,7 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.board import last_valid_day
@@ -26,7 +26,7 @@ from services.reporting.projections.rules import (
     regulation,
     worked_weekends,
 )
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.deciding.working_days import add_working_days, unpublished_year
@@ -34,9 +34,9 @@ from thidua.deciding.working_days import add_working_days, unpublished_year
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.rulebook import WorkingDays
 
 dossiers = read_model(
@@ -98,8 +98,8 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
         entry.subject,
         data.unit,
         state="received",
-        postmark=as_text(data.postmark),
-        received_on=as_text(data.received_on),
+        postmark=format_log_time(data.postmark),
+        received_on=format_log_time(data.received_on),
         received=entry.rx,
         last_at=entry.position,
     )
@@ -147,7 +147,7 @@ def _on_dossier_appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows:
 
 
 @dataclass(frozen=True, slots=True)
-class Limit:
+class DossierDeadline:
     """
     A deadline in the processing of a dossier: who must act, by which date, and when the step was done.
 
@@ -184,19 +184,19 @@ class Dossier:
     appraised: str | None
     appraisal: str | None
     appraisal_reason: str | None
-    limits: list[Limit]
+    limits: list[DossierDeadline]
     hash: str | None
     position: int | None
     last_at: int
 
 
-def dossiers_of(read: Reading, cycle: str, now: datetime | None = None) -> list[Dossier]:
+def dossiers_of(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> list[Dossier]:
     """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))
     days_off, worked_days = holidays(read, authority), worked_weekends(read, authority)
     published = calendar_years(read, authority)
-    moment = now or newest_moment(read)
+    moment = now or last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
     decisions: dict[str, str] = {}
     notice_dates: dict[str, str] = {}
@@ -239,7 +239,7 @@ class _DeadlineCalculator:
         self.days_off = days_off
         self.worked_days = worked_days
         self.published = published
-        self.limits: list[Limit] = []
+        self.limits: list[DossierDeadline] = []
 
     def add_appraisal_deadlines(self, row: Row, days: WorkingDays) -> None:
         """Add the deadlines from the receipt of the dossier to its appraisal."""
@@ -272,14 +272,16 @@ class _DeadlineCalculator:
         until = last.isoformat()
         missing = unpublished_year(first, last, self.published)
         late = missing is None and (done or self.today.isoformat()) > until
-        self.limits.append(Limit(step, by, until, done, late, missing))
+        self.limits.append(DossierDeadline(step, by, until, done, late, missing))
 
 
 def _local_date(rx: str | None) -> str | None:
     return local_day(parse_instant(rx)).isoformat() if rx else None
 
 
-def _build_dossier(row: Row, last: date | None, counts: str, limits: list[Limit]) -> Dossier:
+def _build_dossier(
+    row: Row, last: date | None, counts: str, limits: list[DossierDeadline]
+) -> Dossier:
     effective_date = (
         row["postmark"] if counts == "sent" else row["received_on"] or _local_date(row["submitted"])
     )

@@ -19,9 +19,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 eligibilities = read_model(
     "eligibilities",
@@ -94,7 +94,7 @@ def _on_eligibility_determined(
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class EligibilityResult:
     """A unit's eligibility for a title. Each finding has the keys ``rule``, ``holds``, ``fact`` and ``event`` (a hash)."""
 
     title: str
@@ -108,14 +108,14 @@ class Verdict:
     position: int
 
 
-def eligibility(read: Reading, cycle: str) -> list[Verdict]:
+def eligibility(read: ReadSnapshot, cycle: str) -> list[EligibilityResult]:
     """Return a cycle's latest eligibility results, sorted by title and unit."""
     findings: dict[tuple[str, str], list[dict[str, Any]]] = {}
     for row in read.rows(eligibility_findings, cycle=cycle):
         finding = {name: row[name] for name in ("rule", "holds", "fact", "event")}
         findings.setdefault((row["title"], row["unit"]), []).append(finding)
     return [
-        Verdict(
+        EligibilityResult(
             title=row["title"],
             unit=row["unit"],
             eligible=row["eligible"],

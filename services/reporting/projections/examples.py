@@ -12,9 +12,9 @@ from thidua.contracts import pledges as p
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 examples = read_model(
     "examples",
@@ -112,7 +112,7 @@ class GoodExample:
     position: int
 
 
-def examples_of(read: Reading, cycle: str) -> list[GoodExample]:
+def examples_of(read: ReadSnapshot, cycle: str) -> list[GoodExample]:
     """Return a cycle's good-practice examples, the most widely adopted first."""
     followed, adopted = read.rows(followings, cycle=cycle), read.rows(adoptions, cycle=cycle)
     results = [
@@ -128,7 +128,7 @@ def examples_of(read: Reading, cycle: str) -> list[GoodExample]:
     return sorted(results, key=lambda example: (-len(example.adopted), example.position))
 
 
-def chosen(
+def filter_examples(
     candidates: Iterable[GoodExample], field: str | None, place: str | None
 ) -> list[GoodExample]:
     """Filter examples by *field* and *place*. An empty filter matches every example."""

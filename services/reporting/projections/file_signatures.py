@@ -13,9 +13,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 file_signatures = read_model(
     "file_signatures",
@@ -45,7 +45,7 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
     )
 
 
-def signatures_of(read: Reading, cycle: str) -> dict[str, list[str] | None]:
+def signatures_of(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
     """
     Return the verification status of each signature in a cycle's stored files, by file hash.
 

@@ -19,9 +19,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 inspections = read_model(
     "inspections",
@@ -110,7 +110,7 @@ class Inspection:
     shortcomings: list[Shortcoming]
 
 
-def inspections_of(read: Reading, cycle: str) -> list[Inspection]:
+def inspections_of(read: ReadSnapshot, cycle: str) -> list[Inspection]:
     """Return a cycle's inspections, sorted by start date."""
     corrections = {
         (row["inspection"], row["shortcoming"]): dict(row)

@@ -6,24 +6,24 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    bound,
     code,
     day,
     event_hash,
+    log_dependent,
     moment,
     number,
     position,
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 keys = read_model(
@@ -52,7 +52,7 @@ chains = read_model(
     code("service", "dịch vụ", "service", key=True),
     number("seq"),
     event_hash(),
-    bound(moment("rx")),
+    log_dependent(moment("rx")),
     position(),
 )
 
@@ -98,7 +98,7 @@ def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> No
         status="revoked",
         ended=entry.rx,
         reason=data.reason,
-        suspect_from=as_text(data.suspect_from),
+        suspect_from=format_log_time(data.suspect_from),
     )
 
 
@@ -127,7 +127,7 @@ def _put_key(
 
 
 @dataclass(frozen=True, slots=True)
-class KeyOnRecord:
+class RegisteredKey:
     """A registered signing key with the head of its event chain in each service (service, seq, hash, rx, position)."""
 
     kid: str
@@ -146,13 +146,15 @@ class KeyOnRecord:
     chains: list[dict[str, Any]]
 
 
-def all_keys(read: Reading) -> list[KeyOnRecord]:
+def all_keys(read: ReadSnapshot) -> list[RegisteredKey]:
     """Return every key ever registered, sorted by key id."""
     chains_by_key: dict[str, list[dict[str, Any]]] = {}
     for row in read.rows(chains):
         chains_by_key.setdefault(row["kid"], []).append(dict(row))
-    names = [name for name in KeyOnRecord.__slots__ if name != "chains"]
+    names = [name for name in RegisteredKey.__slots__ if name != "chains"]
     return [
-        KeyOnRecord(**{name: row[name] for name in names}, chains=chains_by_key.get(row["kid"], []))
+        RegisteredKey(
+            **{name: row[name] for name in names}, chains=chains_by_key.get(row["kid"], [])
+        )
         for row in read.rows(keys)
     ]

@@ -9,9 +9,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 letterheads = read_model(
     "letterheads",
@@ -47,7 +47,7 @@ class Letterhead(NamedTuple):
     symbol: str | None = None
 
 
-def letterhead(read: Reading, unit: str | None) -> Letterhead:
+def letterhead(read: ReadSnapshot, unit: str | None) -> Letterhead:
     """Return the current letterhead of *unit*."""
     row = read.one(letterheads, unit=unit) if unit else None
     return Letterhead(row["parent"], row["place"], row["symbol"]) if row else Letterhead()

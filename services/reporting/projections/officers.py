@@ -15,7 +15,7 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.organisations import organisation
 from thidua.contracts import ballots as b
@@ -25,9 +25,9 @@ from thidua.deciding.evolve import with_officer
 from thidua.deciding.registry import Frame, Officer
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 officer_steps = read_model(
     "officer_steps",
@@ -52,7 +52,7 @@ OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 1, 
 
 @OFFICERS.on(b.OfficerCarriedOver)
 def _on_officer_carried_over(entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: Rows) -> None:
-    on, basis = as_text(data.elected_on), data.basis
+    on, basis = format_log_time(data.elected_on), data.basis
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis
     )
@@ -70,7 +70,7 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> N
 
 @OFFICERS.on(b.OfficerRecognised)
 def _on_officer_recognised(entry: ProjectedEntry, data: b.OfficerRecognised, rows: Rows) -> None:
-    on, basis = as_text(data.decided_on), data.decision
+    on, basis = format_log_time(data.decided_on), data.decision
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis
     )
@@ -78,7 +78,7 @@ def _on_officer_recognised(entry: ProjectedEntry, data: b.OfficerRecognised, row
 
 @OFFICERS.on(b.RecognitionRefused)
 def _on_recognition_refused(entry: ProjectedEntry, data: b.RecognitionRefused, rows: Rows) -> None:
-    on, basis = as_text(data.decided_on), data.reason
+    on, basis = format_log_time(data.decided_on), data.reason
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis
     )
@@ -141,7 +141,7 @@ class Officers:
     deputies: list[OfficerStep]
 
 
-def officers_of(read: Reading, cycle: str) -> Officers:
+def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
     """Return the chair and deputies of a cycle."""
     authority, cluster, year = cycle.split("/")
     organised = organisation(read, cluster, int(year), authority) or UNSAID
@@ -153,14 +153,14 @@ def officers_of(read: Reading, cycle: str) -> Officers:
         next((s for s in reversed(history) if s.office == office), None)
         for office in ("chair", "deputy")
     )
-    frame = frame_of(read, cycle)
+    frame = officer_frame(read, cycle)
     further = [officer.unit for officer in frame.further if officer.status != "refused"]
     units = [*further[len(further) - organised.deputies + 1 :], deputy.unit] if deputy else []
     newest = {step.unit: step for step in history if step.office == "deputy"}
     return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
 
 
-def frame_of(read: Reading, cycle: str) -> Frame:
+def officer_frame(read: ReadSnapshot, cycle: str) -> Frame:
     """Return a cycle's officers as the :class:`Frame` that the judges use."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
@@ -169,7 +169,7 @@ def frame_of(read: Reading, cycle: str) -> Frame:
     return frame
 
 
-def _read_officer_steps(read: Reading, cycle: str) -> list[OfficerStep]:
+def _read_officer_steps(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
     steps = [
         OfficerStep(**{name: row[name] for name in OfficerStep.__slots__})
         for row in read.rows(officer_steps, cycle=cycle)
@@ -183,7 +183,7 @@ def _with_display_status(step: OfficerStep, leadership: str) -> OfficerStep:
     return replace(step, status=leadership) if unvoted else step
 
 
-def officers_through_years(read: Reading, authority: str, cluster: str) -> list[Officers]:
+def officers_by_year(read: ReadSnapshot, authority: str, cluster: str) -> list[Officers]:
     """Return a cluster's officers for every year, newest first."""
     prefix = f"{authority}/{cluster}/"
     cycles = {row["cycle"] for row in read.rows(officer_steps)}

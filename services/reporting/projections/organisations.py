@@ -12,9 +12,9 @@ from thidua.contracts.organisation import Organisation
 from thidua.words.terms import CLUSTER, by_name
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.words.terms import Terms
 
 organisations = read_model(
@@ -46,7 +46,7 @@ def _on_cluster_organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows:
 
 
 def organisation(
-    read: Reading, cluster: str, year: int | None = None, authority: str | None = None
+    read: ReadSnapshot, cluster: str, year: int | None = None, authority: str | None = None
 ) -> Organisation | None:
     """Return the organisation of *cluster* in *year* (default: the latest), or ``None`` if no authority has set one."""
     filters = (
@@ -59,7 +59,7 @@ def organisation(
     return None if newest is None else Organisation.model_validate_json(newest["body"])
 
 
-def shared_terms(read: Reading) -> Terms:
+def shared_terms(read: ReadSnapshot) -> Terms:
     """Return the terminology that all clusters in the log share, or the default (*cụm*) terminology if they differ."""
     latest_rows = {(row["authority"], row["cluster"]): row for row in read.rows(organisations)}
     distinct_terms = {
@@ -71,7 +71,7 @@ def shared_terms(read: Reading) -> Terms:
     return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER
 
 
-def terms_of(read: Reading, subject: str) -> Terms:
+def terms_of(read: ReadSnapshot, subject: str) -> Terms:
     """Return the terminology of a cluster. *subject* is a cluster code or a cycle."""
     authority, cluster, year = subject.split("/") if "/" in subject else (None, subject, None)
     organised = organisation(read, cluster, int(year) if year else None, authority)

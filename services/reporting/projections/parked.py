@@ -11,8 +11,8 @@ from services.reporting.projection import Projection
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.reading import Reading
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 parked = read_model(
     "parked",
@@ -26,20 +26,20 @@ PARKED = Projection("parked", "Mục để riêng", "Parked entries", 1, parked)
 """The projection of parked entries. It has no event handlers: the projector writes its rows with :func:`park_entries`."""
 
 
-def park(rows: Rows, left_out: Mapping[int, str]) -> None:
+def park_entries(rows: Rows, left_out: Mapping[int, str]) -> None:
     """Record the log positions that were skipped in a batch, with the reason for each."""
     for log_position, reason in left_out.items():
         rows.put(parked, position=log_position, reason=reason)
 
 
 @dataclass(frozen=True, slots=True)
-class Parked:
+class ParkedEntry:
     """A log entry that was skipped because it could not be applied to the read models."""
 
     position: int
     reason: str
 
 
-def parked_entries(read: Reading) -> list[Parked]:
+def parked_entries(read: ReadSnapshot) -> list[ParkedEntry]:
     """Return all parked entries in log order."""
-    return [Parked(row["position"], row["reason"]) for row in read.rows(parked)]
+    return [ParkedEntry(row["position"], row["reason"]) for row in read.rows(parked)]

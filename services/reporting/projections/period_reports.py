@@ -18,9 +18,9 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 period_reports = read_model(
     "period_reports",
@@ -56,7 +56,7 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Row
     )
 
 
-def period_reports_of(read: Reading, cycle: str, unit: str) -> list[Row]:
+def period_reports_of(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:
     """Return a unit's reports for cluster-defined periods, in order of submission."""
     reports = read.rows(period_reports, cycle=cycle, unit=unit)
     return sorted(reports, key=lambda row: int(row["position"]))

@@ -18,8 +18,8 @@ from services.reporting.projections.pledges import (
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +108,7 @@ class Pledge:
         return [signature.unit for signature in self.signatures if signature.answer == "signed"]
 
 
-def pledge(read: Reading, cycle: str) -> Pledge | None:
+def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     """Return the pledge of a cycle, or ``None`` if it has not been drafted."""
     row = read.one(pledges, cycle=cycle)
     if row is None:
@@ -139,14 +139,14 @@ def pledge(read: Reading, cycle: str) -> Pledge | None:
     )
 
 
-def launch(read: Reading, cycle: str) -> dict[str, Any] | None:
+def movement_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
     """Return the emulation movement launched in a cycle (theme, contents, waves, place, publisher, time), or ``None``."""
     row = read.one(launches, cycle=cycle)
     return None if row is None else dict(row)
 
 
 def _read_signatures(
-    read: Reading, cycle: str, version: int, members: list[str]
+    read: ReadSnapshot, cycle: str, version: int, members: list[str]
 ) -> list[Signature]:
     columns = ("unit", "answer", "signer_role", "reason", "rx", "kid", "hash", "position")
     responses = {
@@ -161,7 +161,7 @@ def _read_signatures(
 
 
 def _read_targets(
-    read: Reading, cycle: str, draft: Row | None, term: Term | None
+    read: ReadSnapshot, cycle: str, draft: Row | None, term: Term | None
 ) -> list[PledgeTarget]:
     if draft is None:
         return []
@@ -211,7 +211,9 @@ def _read_targets(
     return targets
 
 
-def _sum_earlier_results(read: Reading, cycle: str, years: range) -> dict[tuple[str, str], Decimal]:
+def _sum_earlier_results(
+    read: ReadSnapshot, cycle: str, years: range
+) -> dict[tuple[str, str], Decimal]:
     """Return the sum of each unit's results for each target over *years*, keyed by (target, unit)."""
     sums: dict[tuple[str, str], Decimal] = {}
     for year in years:
@@ -226,7 +228,7 @@ def _meets_target(value: str, target_value: str, sense: str) -> bool:
     return reached >= limit if sense == "at-least" else reached <= limit
 
 
-def target_names(read: Reading, cycle: str) -> dict[str, str]:
+def target_names(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the names of a cycle's pledge targets, by target code."""
     draft_rows = sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
     return {target["target"]: target["name_vi"] for row in draft_rows for target in row["targets"]}

@@ -15,9 +15,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 terms = read_model(
     "pledge_terms",
@@ -63,7 +63,7 @@ def _put_term(entry: ProjectedEntry, version: int, first: int, until: int, rows:
     )
 
 
-def term_of(read: Reading, cycle: str, version: int) -> Term | None:
+def term_of(read: ReadSnapshot, cycle: str, version: int) -> Term | None:
     """Return the years that a cycle's pledge covers, or ``None`` for a single-year pledge."""
     row = read.one(terms, cycle=cycle, version=version)
     return None if row is None else Term(row["first"], row["until"])

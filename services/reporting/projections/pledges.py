@@ -17,13 +17,13 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
 
 pledges = read_model(
@@ -267,7 +267,7 @@ def _on_target_result_reported(
         target=data.target,
         unit=data.unit,
         value=format_points(data.value),
-        as_of=as_text(data.as_of),
+        as_of=format_log_time(data.as_of),
         note=data.note,
         rx=entry.rx,
         position=entry.position,

@@ -22,9 +22,9 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 rankings = read_model(
     "rankings",
@@ -140,7 +140,7 @@ class Ranking:
     position: int
 
 
-def ranking(read: Reading, cycle: str, version: int | None = None) -> Ranking | None:
+def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
     """Return *version* of a cycle's ranking (default: the latest), or ``None`` if it does not exist."""
     all_versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
     matching = [row for row in all_versions if version is None or row["version"] == version]
@@ -168,12 +168,12 @@ def ranking(read: Reading, cycle: str, version: int | None = None) -> Ranking | 
     )
 
 
-def ranking_versions(read: Reading, cycle: str) -> list[int]:
+def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:
     """Return the version numbers of a cycle's ranking."""
     return [row["version"] for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
 
 
-def _point_changes_by_unit(read: Reading, cycle: str) -> dict[str, list[dict[str, Any]]]:
+def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dict[str, Any]]]:
     reasons: dict[str, list[dict[str, Any]]] = {}
     for row in read.rows(adjustments, cycle=cycle):
         reasons.setdefault(row["unit"], []).append(

@@ -21,9 +21,9 @@ from thidua.refusals import Code, problem
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
 
@@ -94,7 +94,7 @@ class RefusedEvent:
 
 
 def refused_events(
-    read: Reading, *, subject: str | None = None, most: int = 100, before: int | None = None
+    read: ReadSnapshot, *, subject: str | None = None, most: int = 100, before: int | None = None
 ) -> list[RefusedEvent]:
     """Return the most recent refused events, newest first, optionally only those of *subject*."""
     filters = {} if subject is None else {"subject": subject}
@@ -106,13 +106,13 @@ def refused_events(
     return [_build_refused_event(row, terms[row["subject"]]) for row in rows]
 
 
-def refused_at(read: Reading, position: int) -> RefusedEvent | None:
+def refused_at(read: ReadSnapshot, position: int) -> RefusedEvent | None:
     """Return the refused event at a log position, or ``None`` if there is none."""
     row = read.one(refusals, position=position)
     return None if row is None else _build_refused_event(row, _subject_terms(read, row["subject"]))
 
 
-def _subject_terms(read: Reading, subject: str) -> Terms:
+def _subject_terms(read: ReadSnapshot, subject: str) -> Terms:
     """Return the terminology of the cluster in an event's *subject*."""
     return terms_of(read, subject) if "/" in subject else CLUSTER
 

@@ -11,9 +11,9 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 requirements = read_model(
     "requirements",
@@ -45,7 +45,7 @@ def _on_dossier_requirements_set(
     )
 
 
-def required_papers(read: Reading, cycle: str) -> tuple[u.RequiredPaper, ...] | None:
+def required_documents(read: ReadSnapshot, cycle: str) -> tuple[u.RequiredPaper, ...] | None:
     """Return the documents that the authority requires for a cycle's year, or ``None`` if it has set no list."""
     authority, _, year = cycle.split("/")
     row = read.one(requirements, authority=authority, year=int(year))
@@ -57,7 +57,7 @@ def required_papers(read: Reading, cycle: str) -> tuple[u.RequiredPaper, ...] | 
     )
 
 
-def lacking(
+def missing_required_documents(
     required: Iterable[u.RequiredPaper], titles: Collection[str], kinds: Collection[str]
 ) -> list[u.RequiredPaper]:
     """Return the documents that are required for *titles* and whose kind is not among *kinds*."""

@@ -17,16 +17,16 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 calendars = read_model(
     "calendars",
@@ -136,7 +136,7 @@ def _on_calendar_published(entry: ProjectedEntry, data: u.CalendarPublishedV2, r
         calendars,
         authority=entry.subject,
         year=data.year,
-        holidays=[as_text(day) for day in data.holidays],
+        holidays=[format_log_time(day) for day in data.holidays],
         basis=data.basis,
         position=entry.position,
     )
@@ -150,7 +150,7 @@ def _update_worked_days(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows
             worked_days,
             authority=entry.subject,
             year=data.year,
-            worked=[as_text(day) for day in data.worked],
+            worked=[format_log_time(day) for day in data.worked],
             position=entry.position,
         )
 
@@ -160,7 +160,7 @@ def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows
     rows.put(
         salaries,
         authority=entry.subject,
-        valid_from=as_text(data.valid_from),
+        valid_from=format_log_time(data.valid_from),
         amount=data.amount,
         basis=data.basis,
         position=entry.position,
@@ -234,7 +234,7 @@ def _on_movement_approved(entry: ProjectedEntry, data: p.MovementApproved, rows:
         theme=data.theme,
         contents=list(data.contents),
         basis=data.basis,
-        decided_on=as_text(data.decided_on),
+        decided_on=format_log_time(data.decided_on),
         position=entry.position,
     )
 
@@ -250,13 +250,13 @@ class Rulebook:
     position: int
 
 
-def regulation(read: Reading, authority: str, year: int) -> u.RegulationIssuedV2 | None:
+def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV2 | None:
     """Return the authority's regulation for a year, or ``None`` if it has issued none."""
     row = read.one(regulations, authority=authority, year=year)
     return None if row is None else u.RegulationIssuedV2.model_validate_json(row["body"])
 
 
-def rulebook(read: Reading, cycle: str, version: int | None = None) -> Rulebook | None:
+def rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rulebook | None:
     """Return *version* of a cycle's rulebook (default: the latest), or ``None`` if it does not exist."""
     versions = read.rows(rulebooks, cycle=cycle)
     if version is not None:
@@ -268,7 +268,7 @@ def rulebook(read: Reading, cycle: str, version: int | None = None) -> Rulebook 
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 
-def holidays(read: Reading, authority: str) -> frozenset[date]:
+def holidays(read: ReadSnapshot, authority: str) -> frozenset[date]:
     """Return all holidays that the authority has published."""
     return frozenset(
         date.fromisoformat(day)
@@ -277,12 +277,12 @@ def holidays(read: Reading, authority: str) -> frozenset[date]:
     )
 
 
-def calendar_years(read: Reading, authority: str) -> frozenset[int]:
+def calendar_years(read: ReadSnapshot, authority: str) -> frozenset[int]:
     """Return the years for which the authority has published holidays."""
     return frozenset(row["year"] for row in read.rows(calendars, authority=authority))
 
 
-def worked_weekends(read: Reading, authority: str) -> frozenset[date]:
+def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
     """Return all weekend days that the authority has declared make-up working days."""
     return frozenset(
         date.fromisoformat(day)
@@ -291,7 +291,7 @@ def worked_weekends(read: Reading, authority: str) -> frozenset[date]:
     )
 
 
-def conferred_by(read: Reading, cycle: str) -> dict[str, str]:
+def conferring_bodies(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the conferring body by title code, for titles that the cluster's own authority does not confer."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))
@@ -299,7 +299,7 @@ def conferred_by(read: Reading, cycle: str) -> dict[str, str]:
     return {title.code: title.authority_vi for title in titles if title.authority_vi}
 
 
-def title_names(read: Reading, cycle: str, *, english: bool = False) -> dict[str, str]:
+def title_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:
     """Return the names of the titles in a cycle's regulation, by title code."""
     authority, _, year = cycle.split("/")
     rules = regulation(read, authority, int(year))

@@ -17,7 +17,7 @@ from services.reporting.projections.scores import (
 )
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class Scores:
     protests: list[dict[str, Any]]
 
 
-def scores(read: Reading, cycle: str, unit: str) -> Scores:
+def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
     """Return a unit's scores in a cycle, with the criteria in the order of the scoring table."""
     sheet = read.one(sheets, cycle=cycle, unit=unit)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
@@ -92,7 +92,7 @@ def scores(read: Reading, cycle: str, unit: str) -> Scores:
     )
 
 
-def reports_of(read: Reading, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
+def reports_of(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
     """Return a cycle's reports with their figures and evidence, optionally only those of *unit*."""
     filters = {} if unit is None else {"unit": unit}
     return [dict(row) for row in read.rows(reports, cycle=cycle, **filters)]
@@ -118,7 +118,7 @@ class EvidenceFile:
     signatures: list[str] | None = None
 
 
-def evidence_of(read: Reading, cycle: str, unit: str) -> list[EvidenceFile]:
+def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
     """Return every file that a unit uploaded or cited in its reports and score sheet, sorted by hash."""
     stored = {row["sha256"]: row for row in read.rows(evidence, cycle=cycle, unit=unit)}
     cited: dict[str, dict[str, Any]] = {}

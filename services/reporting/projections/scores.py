@@ -17,16 +17,16 @@ from services.reporting.columns import (
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.sent_reports import standing_report
+from services.reporting.projections.sent_reports import latest_active_report
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from decimal import Decimal
 
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
 
 reports = read_model(
@@ -165,7 +165,7 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows:
 
 @SCORES.on(u.ReportWithdrawn)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
-    standing = standing_report(rows, entry.subject, data.unit, data.kind)
+    standing = latest_active_report(rows, entry.subject, data.unit, data.kind)
     if standing is not None:
         rows.put(reports, **standing, state="submitted")
         return
@@ -236,8 +236,8 @@ def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, ro
             lead=team.lead,
             members=list(team.members),
             checks=list(team.checks),
-            starts=as_text(data.starts),
-            ends=as_text(data.ends),
+            starts=format_log_time(data.starts),
+            ends=format_log_time(data.ends),
             place=data.place,
             position=entry.position,
         )

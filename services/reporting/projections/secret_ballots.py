@@ -10,26 +10,26 @@ from itertools import count
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    bound,
     code,
     digest,
     document,
     event_hash,
     flag,
+    log_dependent,
     moment,
     number,
     position,
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.rounds import places
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
 
 elections = read_model(
@@ -39,7 +39,7 @@ elections = read_model(
     code("cycle", key=True),
     code("ballot", key=True),
     code("state"),
-    bound(code("uuid", "mã riêng của phiếu kín", "unique id of the secret ballot")),
+    log_dependent(code("uuid", "mã riêng của phiếu kín", "unique id of the secret ballot")),
     code("about"),
     document("nominees"),
     code("form", "mẫu phiếu", "form of the ballot"),
@@ -50,13 +50,13 @@ elections = read_model(
     number("min_ballots", "số phiếu ít nhất để kiểm", "minimum number of votes for decryption"),
     number("decrypt_hours", "số giờ để mở kết quả", "hours allowed for decrypting the tally"),
     number("complaint_days", "số ngày khiếu nại", "days for complaints"),
-    bound(digest("fingerprint", "mã băm nội dung phiếu", "fingerprint of the election")),
-    bound(text("election_text", "toàn văn nội dung phiếu", "exact text of the election")),
+    log_dependent(digest("fingerprint", "mã băm nội dung phiếu", "fingerprint of the election")),
+    log_dependent(text("election_text", "toàn văn nội dung phiếu", "exact text of the election")),
     document("roll"),
     moment("closes"),
     number("box_opened", "lúc mở hòm, giây", "when the box opened, in seconds"),
     number("counted", "số phiếu được cộng", "votes that were added up"),
-    bound(text("encrypted_sum", "tổng đã mã hóa", "the encrypted sum")),
+    log_dependent(text("encrypted_sum", "tổng đã mã hóa", "the encrypted sum")),
     document("sums", "các tổng đã mở", "decrypted sums"),
     text("void_reason"),
     position(),
@@ -68,7 +68,9 @@ credentials = read_model(
     code("cycle", key=True),
     code("ballot", key=True),
     code("unit", key=True),
-    bound(text("credential", "phần công khai của thẻ cử tri", "public half of a credential")),
+    log_dependent(
+        text("credential", "phần công khai của thẻ cử tri", "public half of a credential")
+    ),
     moment("rx"),
     position(),
 )
@@ -80,7 +82,7 @@ secret_votes = read_model(
     code("ballot", key=True),
     code("unit", key=True),
     number("sequence", "lần bỏ phiếu", "number of the member's vote", key=True),
-    bound(digest("tracker", "mã tra cứu", "tracker", index=True)),
+    log_dependent(digest("tracker", "mã tra cứu", "tracker", index=True)),
     flag(
         "checked",
         "chính đơn vị bỏ phiếu xác nhận đã tìm thấy",
@@ -99,12 +101,12 @@ key_shares = read_model(
     number("trustee", "số của người giữ khóa", "trustee's number", key=True),
     text("source"),
     code("office"),
-    bound(document("committed", "cam kết khóa", "commitment to the key")),
-    bound(document("shared_out", "mảnh khóa đã niêm phong", "sealed shares")),
-    bound(document("key_published", "phần khóa công bố", "published part of the key")),
-    bound(document("key_confirmed", "khóa đã xác nhận", "confirmed key")),
+    log_dependent(document("committed", "cam kết khóa", "commitment to the key")),
+    log_dependent(document("shared_out", "mảnh khóa đã niêm phong", "sealed shares")),
+    log_dependent(document("key_published", "phần khóa công bố", "published part of the key")),
+    log_dependent(document("key_confirmed", "khóa đã xác nhận", "confirmed key")),
     flag("drilled", "đã thử khóa", "the key share was tested"),
-    bound(text("decryption", "phần giải mã", "partial decryption")),
+    log_dependent(text("decryption", "phần giải mã", "partial decryption")),
     flag("destroyed", "đã hủy mảnh khóa", "the share is destroyed"),
 )
 
@@ -213,7 +215,7 @@ def _on_credential_registered(
 @SECRET_BALLOTS.on(b.BallotOpened, fills=False)
 def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
     if data.mode == "secret":
-        rows.change(elections, entry.subject, data.ballot, closes=as_text(data.closes))
+        rows.change(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(b.RollFrozen, fills=False)
@@ -225,7 +227,7 @@ def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> No
 @SECRET_BALLOTS.on(b.BallotExtended, fills=False)
 def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
     if _get_election(entry, data.ballot, rows):
-        rows.change(elections, entry.subject, data.ballot, closes=as_text(data.closes))
+        rows.change(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(s.ElectionOpened)

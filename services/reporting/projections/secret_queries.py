@@ -18,8 +18,8 @@ from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import places, trustees_of
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
 
 
 _UNOPENED_STATES: Final = ("drafted", "fixed")
@@ -107,14 +107,14 @@ class TrusteeShare:
 
 
 @dataclass(frozen=True, slots=True)
-class KeysAtHand:
+class ReusableKeys:
     """Election keys that the trustees still hold: the ballot they were generated for, and its trustee groups."""
 
     ballot: str
     groups: list[dict[str, Any]]
 
 
-def secret_election(read: Reading, cycle: str, ballot: str) -> SecretElection | None:
+def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElection | None:
     """Return the setup of a secret ballot, or ``None`` if there is no such secret ballot."""
     row = read.one(elections, cycle=cycle, ballot=ballot)
     if row is None:
@@ -159,7 +159,7 @@ def secret_election(read: Reading, cycle: str, ballot: str) -> SecretElection | 
     )
 
 
-def trackers_of(read: Reading, cycle: str, ballot: str) -> list[TrackedVote] | None:
+def trackers_of(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote] | None:
     """Return the votes cast in a secret ballot, oldest first, or ``None`` if there is no such secret ballot."""
     if read.one(elections, cycle=cycle, ballot=ballot) is None:
         return None
@@ -181,7 +181,7 @@ def trackers_of(read: Reading, cycle: str, ballot: str) -> list[TrackedVote] | N
     ]
 
 
-def checked_trackers(read: Reading, cycle: str, ballot: str) -> CheckedTrackers | None:
+def checked_trackers(read: ReadSnapshot, cycle: str, ballot: str) -> CheckedTrackers | None:
     """Return how many counted votes their voters have checked, or ``None`` if there is no such secret ballot."""
     votes = trackers_of(read, cycle, ballot)
     if votes is None:
@@ -192,7 +192,7 @@ def checked_trackers(read: Reading, cycle: str, ballot: str) -> CheckedTrackers 
     return CheckedTrackers(sum(tracker in checked for tracker in counting), len(counting))
 
 
-def elections_ahead(read: Reading, cycle: str) -> list[dict[str, Any]]:
+def upcoming_elections(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     """Return a cycle's drafted but unopened secret ballots, each with its fingerprint (if any) and registered voters."""
     upcoming = [
         row for row in read.rows(elections, cycle=cycle) if row["state"] in _UNOPENED_STATES
@@ -209,7 +209,7 @@ def elections_ahead(read: Reading, cycle: str) -> list[dict[str, Any]]:
     ]
 
 
-def keys_at_hand(read: Reading, cycle: str) -> KeysAtHand | None:
+def reusable_keys(read: ReadSnapshot, cycle: str) -> ReusableKeys | None:
     """
     Return the cycle's latest election keys that a later ballot may reuse, or ``None``.
 
@@ -230,11 +230,11 @@ def keys_at_hand(read: Reading, cycle: str) -> KeysAtHand | None:
     for row in rows:
         name = row["ballot"]
         if name not in unusable and all(share["key_confirmed"] for share in shares[name]):
-            return KeysAtHand(name, row["trustees_wanted"])
+            return ReusableKeys(name, row["trustees_wanted"])
     return None
 
 
-def key_generation(read: Reading, cycle: str, ballot: str) -> list[TrusteeShare] | None:
+def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeShare] | None:
     """Return each trustee's messages, ordered by trustee number, or ``None`` if there is no such secret ballot."""
     if read.one(elections, cycle=cycle, ballot=ballot) is None:
         return None
@@ -255,7 +255,7 @@ def key_generation(read: Reading, cycle: str, ballot: str) -> list[TrusteeShare]
     ]
 
 
-def _trustees_text(read: Reading, row: Row) -> str:
+def _trustees_text(read: ReadSnapshot, row: Row) -> str:
     """Return the exact trustees text, built from the ballot for which the keys were generated."""
     while row["keys_of"] is not None:
         earlier = read.one(elections, cycle=row["cycle"], ballot=row["keys_of"])

@@ -24,7 +24,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
 
 sent_reports = read_model(
@@ -66,14 +66,14 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows:
 
 @SENT_REPORTS.on(u.ReportWithdrawn, fills=False)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
-    while (report := standing_report(rows, entry.subject, data.unit, data.kind)) is not None:
+    while (report := latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
         # Under judge version 1, a withdrawal removes the earlier reports too.
         if entry.judge > 1:
             return
 
 
-def standing_report(rows: Rows, cycle: str, unit: str, kind: str) -> Row | None:
+def latest_active_report(rows: Rows, cycle: str, unit: str, kind: str) -> Row | None:
     """Return the latest report of *kind* that *unit* has not withdrawn, or ``None``."""
     sent = rows.where(sent_reports, cycle=cycle, unit=unit, kind=kind)
     return max(sent, key=lambda row: row["position"], default=None)

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 from services.reporting.columns import code, digest, event_hash, moment, position, read_model, text
 from services.reporting.projection import Projection
-from services.reporting.projections.timeline import happening
+from services.reporting.projections.timeline import find_timeline_entry
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.projections.timeline import Happening
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.projections.timeline import TimelineEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 signed_papers = read_model(
     "signed_papers",
@@ -55,18 +55,18 @@ def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows)
 class SignedPaper:
     """An uploaded signed document, the event that it documents, and the unit that attached it."""
 
-    about: Happening
+    about: TimelineEntry
     document: str
     unit: str | None
     rx: str
     position: int
 
 
-def signed_papers_of(read: Reading, cycle: str) -> list[SignedPaper]:
+def signed_papers_of(read: ReadSnapshot, cycle: str) -> list[SignedPaper]:
     """Return a cycle's signed documents in the order in which they were attached."""
     rows = sorted(read.rows(signed_papers, cycle=cycle), key=lambda row: row["position"])
     return [
         SignedPaper(about, row["document"], row["unit"], row["rx"], row["position"])
         for row in rows
-        if (about := happening(read, event=row["event"])) is not None
+        if (about := find_timeline_entry(read, event=row["event"])) is not None
     ]

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from datetime import datetime
 
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
 class SubjectIndex(NamedTuple):
@@ -35,7 +35,7 @@ class SubjectIndex(NamedTuple):
     touching: Sequence[int]
 
 
-def subject_index(read: Reading, until: int) -> SubjectIndex | None:
+def subject_index(read: ReadSnapshot, until: int) -> SubjectIndex | None:
     """Return the index up to position *until* or the end of the read models, or ``None`` if they lack an entry."""
     last = read.one(timeline, position=min(read.position, until))
     if last is None or read.count(parked):

@@ -10,9 +10,9 @@ from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 ties = read_model(
     "ties",
@@ -80,7 +80,7 @@ class Tie:
     decided_at: int | None
 
 
-def ties_of(read: Reading, cycle: str) -> dict[str, Tie]:
+def ties_of(read: ReadSnapshot, cycle: str) -> dict[str, Tie]:
     """Return a cycle's ties, by ballot code."""
     return {
         row["ballot"]: Tie(

@@ -21,17 +21,17 @@ from sqlalchemy import (
 )
 
 from services.reporting.columns import (
-    bound,
     code,
     document,
     event_hash,
+    log_dependent,
     moment,
     number,
     position,
     read_model,
     text,
 )
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballot_queries import ballot_names
 from services.reporting.projections.keys import keys
@@ -40,8 +40,11 @@ from services.reporting.projections.parked import parked
 from services.reporting.projections.pledge_queries import target_names
 from services.reporting.projections.refused import refusals
 from services.reporting.projections.rules import title_names
+from services.reporting.projections.timeline_sentences import (
+    describe_recorded_entry,
+    describe_refused_entry,
+)
 from services.reporting.projections.unit_queries import Names, names
-from services.reporting.projections.wording import refusal_sentence, sentence
 from thidua.clock import format_instant, parse_instant
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import format_points
@@ -50,9 +53,9 @@ from thidua.words.events import EVENTS
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
 
@@ -69,8 +72,8 @@ timeline = read_model(
     code("unit"),
     text("source"),
     code("kid"),
-    bound(number("seq")),
-    bound(text("id")),
+    log_dependent(number("seq")),
+    log_dependent(text("id")),
     code("code"),
     document("facts"),
     event_hash(),
@@ -135,7 +138,7 @@ def _to_json_value(fact: object) -> str | int | bool | list[str] | None:
     if isinstance(fact, Decimal):
         return format_points(fact)
     if isinstance(fact, date):
-        return as_text(fact)
+        return format_log_time(fact)
     if isinstance(fact, dict):
         return list(fact)
     if isinstance(fact, tuple):
@@ -146,7 +149,7 @@ def _to_json_value(fact: object) -> str | int | bool | list[str] | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Happening:
+class TimelineEntry:
     """A log entry with its Vietnamese and English descriptions, the ``facts`` in them, and the fields that pages link to."""
 
     position: int
@@ -167,8 +170,8 @@ class Happening:
     en: str
 
 
-def happenings(
-    read: Reading,
+def timeline_entries(
+    read: ReadSnapshot,
     *,
     subject: str | None = None,
     unit: str | None = None,
@@ -176,7 +179,7 @@ def happenings(
     source: str | None = None,
     most: int = 100,
     before: int | None = None,
-) -> list[Happening]:
+) -> list[TimelineEntry]:
     """Return the most recent timeline entries that match the filters, newest first, optionally *before* a position."""
     arguments = {"subject": subject, "unit": unit, "type": type, "source": source}
     filters = {name: value for name, value in arguments.items() if value is not None}
@@ -184,9 +187,9 @@ def happenings(
     return _describe_rows(read, rows)
 
 
-def happening(
-    read: Reading, *, position: int | None = None, event: str | None = None
-) -> Happening | None:
+def find_timeline_entry(
+    read: ReadSnapshot, *, position: int | None = None, event: str | None = None
+) -> TimelineEntry | None:
     """Return the timeline entry with this position or event hash, or ``None`` if there is none."""
     if event is not None:
         table = read.table(timeline)
@@ -202,20 +205,20 @@ def happening(
     return None if row is None else _describe_rows(read, [row])[0]
 
 
-def in_words_at(read: Reading, positions: Iterable[int]) -> dict[int, Happening]:
+def timeline_entries_at(read: ReadSnapshot, positions: Iterable[int]) -> dict[int, TimelineEntry]:
     """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
     rows = (read.one(timeline, position=position) for position in positions)
     described = _describe_rows(read, [row for row in rows if row is not None])
     return {entry.position: entry for entry in described}
 
 
-def newest_moment(read: Reading) -> datetime | None:
+def last_arrival_time(read: ReadSnapshot) -> datetime | None:
     """Return the arrival time of the last log entry, which the read models treat as the current time."""
     row = read.newest(timeline, "position", most=1)
     return parse_instant(row[0]["rx"]) if row else None
 
 
-def position_at(read: Reading, moment: datetime) -> int:
+def position_at(read: ReadSnapshot, moment: datetime) -> int:
     """Return the position just before the first entry that arrived after *moment*."""
     table = read.table(timeline)
     later = select(func.min(table.c.position)).where(table.c.rx > format_instant(moment))
@@ -223,7 +226,7 @@ def position_at(read: Reading, moment: datetime) -> int:
     return read.position if first is None else int(first) - 1
 
 
-def types_told(read: Reading) -> list[str]:
+def recorded_event_types(read: ReadSnapshot) -> list[str]:
     """Return the event types that have been recorded at least once."""
     table = read.table(timeline)
     known = values(column("type", Text), name="known").data([(name,) for name in CONTRACTS]).cte()
@@ -232,7 +235,7 @@ def types_told(read: Reading) -> list[str]:
     return [*read.connection.execute(select(known.c.type).where(recorded)).scalars()]
 
 
-def entries_by_outcome(read: Reading) -> dict[str, int]:
+def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
     """Return the number of entries that were recorded, were refused by a rule, and failed schema validation."""
     # Nearly all entries are recorded, and each is either in the timeline or parked, so count the others and
     # subtract.
@@ -241,7 +244,7 @@ def entries_by_outcome(read: Reading) -> dict[str, int]:
     return {"recorded": recorded, "refused": refused, "said": malformed}
 
 
-def _describe_rows(read: Reading, rows: list[Row]) -> list[Happening]:
+def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     display_names, default_names = names(read), _YearNames({}, {}, {}, shared_terms(read))
     years: dict[tuple[str, str], _YearNames] = {}
     return [_describe_row(read, row, display_names, years, default_names) for row in rows]
@@ -257,12 +260,12 @@ class _YearNames(NamedTuple):
 
 
 def _describe_row(
-    read: Reading,
+    read: ReadSnapshot,
     row: Row,
     display_names: Names,
     years: dict[tuple[str, str], _YearNames],
     default_names: _YearNames,
-) -> Happening:
+) -> TimelineEntry:
     subject = row["subject"]
     sentences: dict[str, Any] = {}
     for language in ("vi", "en"):
@@ -276,8 +279,10 @@ def _describe_row(
             )
         year_names = years.get((subject, language), default_names)
         if row["outcome"] == "recorded":
-            sentences[language] = sentence(row, display_names, *year_names, language)
+            sentences[language] = describe_recorded_entry(row, display_names, *year_names, language)
         else:
-            sentences[language] = refusal_sentence(row, display_names, year_names.terms, language)
-    fields = {name: row[name] for name in Happening.__slots__ if name in row}
-    return Happening(**{**fields, "facts": row["facts"] or {}}, **sentences)
+            sentences[language] = describe_refused_entry(
+                row, display_names, year_names.terms, language
+            )
+    fields = {name: row[name] for name in TimelineEntry.__slots__ if name in row}
+    return TimelineEntry(**{**fields, "facts": row["facts"] or {}}, **sentences)

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Final, Literal
 from services.reporting.projections.secret_queries import secret_election, trackers_of
 
 if TYPE_CHECKING:
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
-SHORTEST: Final = 8
+MIN_PREFIX_LENGTH: Final = 8
 """The minimum length of a tracker prefix in a search. Its 48 bits identify one vote in any ballot box."""
-_PREFIX_PATTERN: Final = re.compile(rf"[A-Za-z0-9+/]{{{SHORTEST},43}}", re.ASCII)
+_PREFIX_PATTERN: Final = re.compile(rf"[A-Za-z0-9+/]{{{MIN_PREFIX_LENGTH},43}}", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,14 +40,14 @@ class TrackerSearch:
     votes: list[FoundVote]
 
 
-def read_beginning(text: str) -> str | None:
+def parse_tracker_prefix(text: str) -> str | None:
     """Return *text* as a tracker or tracker prefix, or ``None`` if it is too short or malformed."""
     # URL decoding turns an unescaped plus sign into a space.
     prefix = text.strip().replace(" ", "+")
     return prefix if _PREFIX_PATTERN.fullmatch(prefix) else None
 
 
-def find_tracker(read: Reading, cycle: str, ballot: str, prefix: str) -> TrackerSearch | None:
+def find_tracker(read: ReadSnapshot, cycle: str, ballot: str, prefix: str) -> TrackerSearch | None:
     """Return the votes whose tracker starts with *prefix*, or ``None`` if there is no such secret ballot."""
     election = secret_election(read, cycle, ballot)
     votes = trackers_of(read, cycle, ballot)

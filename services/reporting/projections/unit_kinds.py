@@ -9,14 +9,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import code, day, position, read_model, text
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 unit_kinds = read_model(
     "unit_kinds",
@@ -48,12 +48,12 @@ def _put_unit_kind(
         rows.put(
             unit_kinds,
             unit=data.unit,
-            valid_from=as_text(data.valid_from),
+            valid_from=format_log_time(data.valid_from),
             kind_vi=data.kind_vi,
             position=entry.position,
         )
 
 
-def kinds_of_units(read: Reading) -> dict[str, str]:
+def kinds_of_units(read: ReadSnapshot) -> dict[str, str]:
     """Return the current display name of each unit's kind, for the units that have one."""
     return {row["unit"]: row["kind_vi"] for row in read.rows(unit_kinds)}

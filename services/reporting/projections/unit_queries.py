@@ -20,8 +20,8 @@ from services.reporting.projections.units import (
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +119,7 @@ class Names:
         return (english and in_english) or vietnamese
 
 
-def names(read: Reading) -> Names:
+def names(read: ReadSnapshot) -> Names:
     """Load the names of all units, clusters and authorities, so that a page reads them only once."""
     unit_rows: dict[str, list[Row]] = {}
     for row in read.rows(unit_names):
@@ -129,13 +129,13 @@ def names(read: Reading) -> Names:
     return Names(unit_rows, others)
 
 
-def unit(read: Reading, code: str) -> Unit | None:
+def unit(read: ReadSnapshot, code: str) -> Unit | None:
     """Return a unit with its history, or ``None`` if it was never registered."""
     row = read.one(units, unit=code)
     return None if row is None else _build_unit(read, row, kinds_of_units(read))
 
 
-def _build_unit(read: Reading, row: Row, kinds: Mapping[str, str]) -> Unit:
+def _build_unit(read: ReadSnapshot, row: Row, kinds: Mapping[str, str]) -> Unit:
     code = row["unit"]
     columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
     return Unit(
@@ -158,13 +158,13 @@ def _build_unit(read: Reading, row: Row, kinds: Mapping[str, str]) -> Unit:
     )
 
 
-def all_units(read: Reading) -> list[Unit]:
+def all_units(read: ReadSnapshot) -> list[Unit]:
     """Return every unit ever registered, sorted by code."""
     kinds = kinds_of_units(read)
     return [_build_unit(read, row, kinds) for row in read.rows(units)]
 
 
-def members(read: Reading, authority: str, cluster: str, day: date) -> list[str]:
+def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
     """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
     ended = {row["unit"]: row["ended"] for row in read.rows(units)}
     return sorted(
@@ -174,7 +174,7 @@ def members(read: Reading, authority: str, cluster: str, day: date) -> list[str]
     )
 
 
-def all_clusters(read: Reading) -> list[dict[str, Any]]:
+def all_clusters(read: ReadSnapshot) -> list[dict[str, Any]]:
     """Return every cluster with its names and memberships."""
     return [
         {
@@ -187,6 +187,6 @@ def all_clusters(read: Reading) -> list[dict[str, Any]]:
     ]
 
 
-def _read_memberships(read: Reading, **equals: str) -> list[Membership]:
+def _read_memberships(read: ReadSnapshot, **equals: str) -> list[Membership]:
     columns = ("authority", "cluster", "unit", "valid_from", "last_day", "position")
     return [Membership(*(row[c] for c in columns)) for row in read.rows(memberships, **equals)]

@@ -6,12 +6,12 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import code, day, digest, document, position, read_model, text
-from services.reporting.projected import as_text
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
 
 authorities = read_model(
@@ -138,7 +138,7 @@ def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows)
         cluster=data.cluster,
         name_vi=data.name_vi,
         name_en=data.name_en,
-        valid_from=as_text(data.valid_from),
+        valid_from=format_log_time(data.valid_from),
         basis=data.basis,
         position=entry.position,
     )
@@ -152,7 +152,7 @@ def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: R
         authority=entry.subject,
         kind=data.kind,
         province=data.province,
-        valid_from=as_text(data.valid_from),
+        valid_from=format_log_time(data.valid_from),
         into=[],
         predecessors=[],
         position=entry.position,
@@ -170,7 +170,7 @@ def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -
 @UNITS.on(u.UnitMerged)
 def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> None:
     for merged in data.units:
-        rows.change(units, merged, ended=as_text(data.on), into=[data.into])
+        rows.change(units, merged, ended=format_log_time(data.on), into=[data.into])
         _put_unit_change(entry, rows, merged, "merged", data.on, data.basis, (data.into,))
     _add_predecessors(rows, data.into, data.units)
     _put_unit_change(entry, rows, data.into, "took-over", data.on, data.basis, data.units)
@@ -180,7 +180,7 @@ def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> No
 def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None:
     parent: dict[str, Any] = {"into": list(data.into)}
     if not data.continues:
-        parent["ended"] = as_text(data.on)
+        parent["ended"] = format_log_time(data.on)
     rows.change(units, data.unit, **parent)
     _put_unit_change(entry, rows, data.unit, "split", data.on, data.basis, data.into)
     for part in data.into:
@@ -191,7 +191,7 @@ def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None
 @UNITS.on(u.UnitDissolved)
 def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows) -> None:
     into = [data.receiving] if data.receiving else []
-    rows.change(units, data.unit, ended=as_text(data.on), into=into)
+    rows.change(units, data.unit, ended=format_log_time(data.on), into=into)
     _put_unit_change(entry, rows, data.unit, "dissolved", data.on, data.basis, tuple(into))
 
 
@@ -202,7 +202,7 @@ def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, row
         authority=entry.subject,
         cluster=data.cluster,
         unit=data.unit,
-        valid_from=as_text(data.valid_from),
+        valid_from=format_log_time(data.valid_from),
         basis=data.basis,
         position=entry.position,
     )
@@ -214,7 +214,7 @@ def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: R
         memberships, authority=entry.subject, cluster=data.cluster, unit=data.unit, last_day=None
     )
     for row in open_memberships:
-        rows.put(memberships, **{**row, "last_day": as_text(data.last_day)})
+        rows.put(memberships, **{**row, "last_day": format_log_time(data.last_day)})
 
 
 @UNITS.on(u.DelegateAppointed)
@@ -225,8 +225,8 @@ def _on_delegate_appointed(entry: ProjectedEntry, data: u.DelegateAppointed, row
         delegate=data.delegate,
         role_vi=data.role_vi,
         commitment=data.commitment,
-        valid_from=as_text(data.valid_from),
-        valid_to=as_text(data.valid_to),
+        valid_from=format_log_time(data.valid_from),
+        valid_to=format_log_time(data.valid_to),
         position=entry.position,
     )
 
@@ -245,7 +245,7 @@ def _put_unit_name(
     rows.put(
         unit_names,
         unit=data.unit,
-        valid_from=as_text(data.valid_from),
+        valid_from=format_log_time(data.valid_from),
         name_vi=data.name_vi,
         short_vi=data.short_vi,
         name_en=data.name_en,
@@ -274,7 +274,7 @@ def _put_unit_change(
         unit=unit,
         position=entry.position,
         change=change,
-        on=as_text(on),
+        on=format_log_time(on),
         basis=basis,
         others=list(others),
     )

@@ -7,7 +7,7 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain, Words, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_cause
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import tie_decision
@@ -16,10 +16,10 @@ from thidua.contracts import units as u
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
-def explain_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
+def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """
     Add to *chain* the entries that explain why a unit was awarded, refused or not proposed for a title.
 
@@ -34,8 +34,12 @@ def explain_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
         _explain_proposal(facts, chain, proposal)
     _explain_dossier(facts, chain, unit, needed=decision is not None)
     if decision is None:
-        words = Words("mới là đề nghị, cấp có thẩm quyền chưa quyết định", "proposed, not decided")
-        chain.conclusion = Words(f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}")
+        words = BilingualText(
+            "mới là đề nghị, cấp có thẩm quyền chưa quyết định", "proposed, not decided"
+        )
+        chain.conclusion = BilingualText(
+            f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}"
+        )
         return
     council = facts.before(decision.position).last(
         b.CouncilVoted, lambda data: data.title == title and unit in data.votes
@@ -53,7 +57,7 @@ def explain_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
     chain.concluded_by = decision.position
 
 
-def explain_eligibility(facts: Facts, chain: Chain, unit: str, title: str) -> None:
+def explain_eligibility(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """Add the latest eligibility determination for a unit and title, with the event behind each rule."""
     determination = facts.last(b.EligibilityDeterminedV2, lambda data: data.title in (None, title))
     if not chain.require(
@@ -83,11 +87,13 @@ def explain_eligibility(facts: Facts, chain: Chain, unit: str, title: str) -> No
                 f"basis of the rule “{rule[1]}”",
             )
     all_met = all(item.holds for item in row.findings)
-    chain.check_equal(determination, Words("đủ điều kiện", "eligible"), all_met, row.eligible)
+    chain.check_equal(
+        determination, BilingualText("đủ điều kiện", "eligible"), all_met, row.eligible
+    )
 
 
 def _explain_proposal(
-    facts: Facts, chain: Chain, proposal: RecordedEvent[b.ProposalRecorded]
+    facts: CycleEvents, chain: Chain, proposal: RecordedEvent[b.ProposalRecorded]
 ) -> None:
     data, earlier = proposal.data, facts.before(proposal.position)
     chain.add(proposal, "hội nghị đề nghị", "the cluster proposes")
@@ -101,7 +107,7 @@ def _explain_proposal(
     outcome = explain_ballot(earlier, chain, data.ballot)
     if outcome is not None:
         votes = outcome.data.votes.get(data.unit)
-        chain.check_equal(proposal, Words("số phiếu", "votes"), votes, data.votes)
+        chain.check_equal(proposal, BilingualText("số phiếu", "votes"), votes, data.votes)
         tie = tie_decision(earlier, data.ballot)
         if data.unit not in {*outcome.data.passed, *(tie.data.chosen if tie else ())}:
             chain.add_finding(
@@ -109,7 +115,7 @@ def _explain_proposal(
             )
 
 
-def _latest_decision(facts: Facts, unit: str, title: str) -> RecordedEvent[Any] | None:
+def _latest_decision(facts: CycleEvents, unit: str, title: str) -> RecordedEvent[Any] | None:
     decided: list[RecordedEvent[Any]] = [
         *facts.all(b.AwardDecided, lambda data: (data.unit, data.award) == (unit, title)),
         *facts.all(b.AwardRefused, lambda data: (data.unit, data.title) == (unit, title)),
@@ -119,7 +125,7 @@ def _latest_decision(facts: Facts, unit: str, title: str) -> RecordedEvent[Any] 
     return max(decided, key=lambda event: event.position, default=None)
 
 
-def _explain_dossier(facts: Facts, chain: Chain, unit: str, *, needed: bool) -> None:
+def _explain_dossier(facts: CycleEvents, chain: Chain, unit: str, *, needed: bool) -> None:
     steps: tuple[tuple[type[Any], str, str], ...] = (
         (b.DossierSubmitted, "gửi hồ sơ", "dossier sent"),
         (b.DossierReceived, "nhận hồ sơ, dấu bưu điện", "dossier received, postmark"),
@@ -135,7 +141,7 @@ def _explain_dossier(facts: Facts, chain: Chain, unit: str, *, needed: bool) -> 
 
 
 def _explain_council_vote(
-    facts: Facts, chain: Chain, council_vote: RecordedEvent[b.CouncilVoted], unit: str
+    facts: CycleEvents, chain: Chain, council_vote: RecordedEvent[b.CouncilVoted], unit: str
 ) -> None:
     rules = _find_regulation(facts)
     if not chain.require(rules, "quy định của năm", "the year's regulation"):
@@ -152,7 +158,9 @@ def _explain_council_vote(
         chain.add_finding(council_vote, "Hội đồng không đủ túc số", "the council had no quorum")
 
 
-def _check_reward(facts: Facts, chain: Chain, decision: RecordedEvent[Any], title: str) -> None:
+def _check_reward(
+    facts: CycleEvents, chain: Chain, decision: RecordedEvent[Any], title: str
+) -> None:
     rules = _find_regulation(facts)
     day = decision.data.decided_on
     salary = facts.before(decision.position).all(
@@ -171,7 +179,7 @@ def _check_reward(facts: Facts, chain: Chain, decision: RecordedEvent[Any], titl
     step = rules.data.reward_step
     chain.check_equal(
         decision,
-        Words(
+        BilingualText(
             f"tiền thưởng: {award.multiple} × {newest.data.amount} × {award.factor}, tròn lên {step}",
             f"reward: {award.multiple} × {newest.data.amount} × {award.factor}, rounded up to {step}",
         ),
@@ -180,6 +188,6 @@ def _check_reward(facts: Facts, chain: Chain, decision: RecordedEvent[Any], titl
     )
 
 
-def _find_regulation(facts: Facts) -> RecordedEvent[u.RegulationIssuedV2] | None:
+def _find_regulation(facts: CycleEvents) -> RecordedEvent[u.RegulationIssuedV2] | None:
     year = int(facts.cycle.rpartition("/")[2])
     return facts.last(u.RegulationIssuedV2, lambda data: data.year == year)

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import Chain, Words, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_cause
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _OFFICES: Final = ("chair", "deputy")
 _BASE_LABELS: Final = {
@@ -23,7 +23,7 @@ _BASE_LABELS: Final = {
 
 
 def explain_ballot(
-    facts: Facts, chain: Chain, ballot: str
+    facts: CycleEvents, chain: Chain, ballot: str
 ) -> RecordedEvent[b.OutcomeDecided] | None:
     """Add the entries that explain a ballot to *chain* and return its outcome, or ``None`` if it has none."""
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
@@ -68,7 +68,7 @@ def explain_ballot(
     return outcome
 
 
-def _explain_conference(earlier: Facts, chain: Chain, conference: str) -> None:
+def _explain_conference(earlier: CycleEvents, chain: Chain, conference: str) -> None:
     opened = earlier.last(b.ConferenceOpened, lambda data: data.conference == conference)
     chain.require(opened, "khai mạc hội nghị", "the conference was opened")
     attendance = earlier.last(b.AttendanceRecorded, lambda data: data.conference == conference)
@@ -77,7 +77,10 @@ def _explain_conference(earlier: Facts, chain: Chain, conference: str) -> None:
 
 
 def _check_tally(
-    earlier: Facts, chain: Chain, opened: b.BallotOpened, tally: RecordedEvent[b.TallyPublished]
+    earlier: CycleEvents,
+    chain: Chain,
+    opened: b.BallotOpened,
+    tally: RecordedEvent[b.TallyPublished],
 ) -> None:
     written = _written_opinions(earlier, chain, opened)
     if opened.mode == "paper":
@@ -96,13 +99,17 @@ def _check_tally(
     }
     chain.check_equal(
         tally,
-        Words("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"),
+        BilingualText(
+            "phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"
+        ),
         marks,
         recorded,
     )
 
 
-def _written_opinions(earlier: Facts, chain: Chain, opened: b.BallotOpened) -> dict[str, b.Marks]:
+def _written_opinions(
+    earlier: CycleEvents, chain: Chain, opened: b.BallotOpened
+) -> dict[str, b.Marks]:
     """Return, by unit, the written opinions that were received before the ballot box was opened."""
     box = earlier.last(b.BoxOpened, lambda data: data.ballot == opened.ballot)
     in_time = earlier if box is None else earlier.before(box.position)
@@ -116,7 +123,7 @@ def _written_opinions(earlier: Facts, chain: Chain, opened: b.BallotOpened) -> d
     return opinions
 
 
-def _effective_votes(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Marks]:
+def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[str, b.Marks]:
     """
     Return the votes that count, keyed by unit.
 
@@ -144,7 +151,7 @@ def _effective_votes(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.M
     return hands | votes
 
 
-def _signed_count(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
+def _signed_count(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
     """Return the figures of the paper count that the counting board signed, or ``None`` if there is none."""
     for kind, vi, en in (
         (b.SlipsIssued, "phát phiếu", "slips handed out"),
@@ -174,7 +181,7 @@ def _signed_count(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answ
     data = signed_counts[-1].data
     chain.check_equal(
         signed_counts[-1],
-        Words("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
+        BilingualText("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
         data.valid + sum(data.invalid.values()),
         data.returned,
     )
@@ -182,13 +189,13 @@ def _signed_count(earlier: Facts, chain: Chain, ballot: str) -> dict[str, b.Answ
 
 
 def _last_box_event(
-    earlier: Facts, kind: type[b.SlipsIssued | b.BoxSealed | b.BoxOpened], ballot: str
+    earlier: CycleEvents, kind: type[b.SlipsIssued | b.BoxSealed | b.BoxOpened], ballot: str
 ) -> RecordedEvent[Any] | None:
     return earlier.last(kind, lambda data: data.ballot == ballot)
 
 
 def _count_participants(
-    facts: Facts, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain
+    facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain
 ) -> int:
     """Count the units that took part in a ballot: those present, and those that voted, received a slip or wrote in."""
     members = set(roll.roll)
@@ -208,7 +215,7 @@ def _count_participants(
 
 
 def _check_outcome(
-    facts: Facts,
+    facts: CycleEvents,
     chain: Chain,
     outcome: RecordedEvent[b.OutcomeDecided],
     tally: RecordedEvent[b.TallyPublished],
@@ -221,27 +228,29 @@ def _check_outcome(
     if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]
         if questions:
-            rule = Words("ngưỡng theo quy chế", "the rulebook's threshold")
+            rule = BilingualText("ngưỡng theo quy chế", "the rulebook's threshold")
             chain.check_equal(outcome, rule, questions[0].threshold, data.share)
     votes = {unit: counts.yes for unit, counts in tally.data.marks.items()}
-    chain.check_equal(outcome, Words("phiếu tán thành", "yes votes"), votes, dict(data.votes))
+    chain.check_equal(
+        outcome, BilingualText("phiếu tán thành", "yes votes"), votes, dict(data.votes)
+    )
     if roll is not None:
-        members = Words("số được biểu quyết", "on the roll")
+        members = BilingualText("số được biểu quyết", "on the roll")
         chain.check_equal(outcome, members, len(roll.data.roll), data.members)
-        chain.check_equal(outcome, Words("túc số", "quorum"), roll.data.quorum, data.quorum)
+        chain.check_equal(outcome, BilingualText("túc số", "quorum"), roll.data.quorum, data.quorum)
         closed = facts.before(tally.position)
         opened = closed.last(b.BallotOpened, lambda item: item.ballot == data.ballot)
         present = (
             _count_participants(closed, opened.data, roll.data, chain) if opened is not None else 0
         )
         bases = {"members": len(roll.data.roll), "valid": tally.data.valid, "present": present}
-        chain.check_equal(outcome, Words("cơ số", "base"), bases[data.base_of], data.base)
+        chain.check_equal(outcome, BilingualText("cơ số", "base"), bases[data.base_of], data.base)
     vi, en = _BASE_LABELS[data.base_of]
     compared = ">" if data.share.op == "more-than" else "≥"
     fraction = f"{data.share.num}/{data.share.den}"
     chain.check_equal(
         outcome,
-        Words(
+        BilingualText(
             f"cần số phiếu {compared} {fraction} × {data.base} ({vi})",
             f"needed: votes {compared} {fraction} × {data.base} ({en})",
         ),
@@ -262,7 +271,10 @@ def _check_outcome(
 
 
 def _check_winners(
-    facts: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], votes: dict[str, int]
+    facts: CycleEvents,
+    chain: Chain,
+    outcome: RecordedEvent[b.OutcomeDecided],
+    votes: dict[str, int],
 ) -> None:
     """Check which nominees reached the threshold, and that the available places went to those with the most votes."""
     data = outcome.data
@@ -273,7 +285,9 @@ def _check_winners(
     # A unit that was elected to the other office in the meantime drops out of the election.
     if data.about in _OFFICES:
         reached &= recorded
-    chain.check_equal(outcome, Words("đạt ngưỡng", "reached the threshold"), reached, recorded)
+    chain.check_equal(
+        outcome, BilingualText("đạt ngưỡng", "reached the threshold"), reached, recorded
+    )
     left = [votes[unit] for unit in reached - set(data.passed)]
     chosen = [votes.get(unit, 0) for unit in data.passed]
     if not set(data.passed) <= reached or (left and chosen and max(left) > min(chosen)):
@@ -281,11 +295,11 @@ def _check_winners(
             outcome, "được chọn không theo số phiếu", "the winners do not have the most votes"
         )
     if data.next == "done":
-        count = Words("số được chọn", "how many passed")
+        count = BilingualText("số được chọn", "how many passed")
         chain.check_equal(outcome, count, min(len(reached), data.places), len(data.passed))
 
 
-def _is_tie_round(facts: Facts, ballot: str) -> bool:
+def _is_tie_round(facts: CycleEvents, ballot: str) -> bool:
     """Return whether the ballot is a tie-break round, in which the nominees with the most votes need no threshold."""
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
     previous = opened.data.previous if opened is not None else None

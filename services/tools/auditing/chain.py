@@ -18,14 +18,14 @@ else:
     D = TypeVar("D")
 
 
-class Words(NamedTuple):
+class BilingualText(NamedTuple):
     """A sentence in Vietnamese and in English."""
 
     vi: str
     en: str
 
 
-NO_TEXT: Final = Words("", "")
+NO_TEXT: Final = BilingualText("", "")
 
 
 @dataclass(slots=True)
@@ -39,9 +39,9 @@ class Link:
 
     position: int
     hash: str
-    why: list[Words] = field(default_factory=list)
-    figures: list[Words] = field(default_factory=list)
-    sentence: Words = NO_TEXT
+    why: list[BilingualText] = field(default_factory=list)
+    figures: list[BilingualText] = field(default_factory=list)
+    sentence: BilingualText = NO_TEXT
     rx: str = ""
     signer: str = ""
     proof: tuple[str, ...] = ()
@@ -52,7 +52,7 @@ class Finding:
     """An inconsistency or a missing entry in an evidence chain, with its log position if it has one."""
 
     position: int | None
-    words: Words
+    words: BilingualText
 
 
 @dataclass(slots=True)
@@ -65,7 +65,7 @@ class Chain:
     """
 
     result: str
-    conclusion: Words = NO_TEXT
+    conclusion: BilingualText = NO_TEXT
     concluded_by: int | None = None
     links: dict[int, Link] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
@@ -75,18 +75,18 @@ class Chain:
         link = self.links.setdefault(
             recorded_event.position, Link(recorded_event.position, recorded_event.event.hash)
         )
-        if (why := Words(vi, en)) not in link.why:
+        if (why := BilingualText(vi, en)) not in link.why:
             link.why.append(why)
         return link
 
     def add_figure(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> None:
         """Attach a computed figure to an event that is already in the chain."""
-        self.links[recorded_event.position].figures.append(Words(vi, en))
+        self.links[recorded_event.position].figures.append(BilingualText(vi, en))
 
     def add_finding(self, recorded_event: RecordedEvent[Any] | None, vi: str, en: str) -> None:
         """Record an inconsistency or a missing entry."""
         self.findings.append(
-            Finding(recorded_event.position if recorded_event else None, Words(vi, en))
+            Finding(recorded_event.position if recorded_event else None, BilingualText(vi, en))
         )
 
     def require(
@@ -100,7 +100,11 @@ class Chain:
         return True
 
     def check_equal(
-        self, recorded_event: RecordedEvent[Any], what: Words, computed: object, recorded: object
+        self,
+        recorded_event: RecordedEvent[Any],
+        what: BilingualText,
+        computed: object,
+        recorded: object,
     ) -> None:
         """Compare a recomputed figure with the recorded one, and record a finding if they differ."""
         shown, written = _format_value(computed), _format_value(recorded)

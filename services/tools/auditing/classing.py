@@ -11,11 +11,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.tools.auditing.chain import Chain
-    from services.tools.auditing.facts import Facts
+    from services.tools.auditing.facts import CycleEvents
     from thidua.contracts import units as u
 
 
-def explain_classes(facts: Facts, chain: Chain, rows: Iterable[u.Standing]) -> dict[str, str]:
+def explain_classes(facts: CycleEvents, chain: Chain, rows: Iterable[u.Standing]) -> dict[str, str]:
     """
     Add the entries that determine the class of each unit in *rows*, and return the classes by unit.
 

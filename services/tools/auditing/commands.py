@@ -18,19 +18,24 @@ import typer
 from redis.exceptions import RedisError
 
 from services.reporting.fingerprint import fingerprints_of, versions
-from services.reporting.projections.timeline import happening
+from services.reporting.projections.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
-from services.tools.auditing.duties import duties_of, say_duties
+from services.tools.auditing.duties import duties_of, format_duties
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export
-from services.tools.auditing.minutes import minutes_document, minutes_of, say_minutes, write_paper
+from services.tools.auditing.minutes import (
+    format_minutes,
+    generate_minutes,
+    minutes_document,
+    write_paper,
+)
 from services.tools.auditing.papers import write_papers
 from services.tools.auditing.replaying import (
     changes,
     find_read_model,
     published_fingerprints,
-    replayed,
+    replay_read_models,
     rows_of,
 )
 from services.tools.operations.redis_connection import log_from_start
@@ -136,7 +141,7 @@ def replay(
         def pages(after: int, limit: int) -> list[tuple[int, bytes]]:
             return archive.pages(after, limit) if archive else entries[after : after + limit]
 
-        with replayed(pages, position) as read:
+        with replay_read_models(pages, position) as read:
             fingerprints = fingerprints_of(read)
             published = published_fingerprints(archive, position) if archive else None
             compared = compare_prints(published, fingerprints, versions()) if published else None
@@ -259,7 +264,9 @@ def duties(
             requested_time,
             now,
         )
-    _print({**task_list.document(), "position": position}, say_duties(task_list), as_json=as_json)
+    _print(
+        {**task_list.document(), "position": position}, format_duties(task_list), as_json=as_json
+    )
 
 
 def export_folder(
@@ -302,11 +309,11 @@ def minutes(
     """Lập lại biên bản kiểm phiếu từ bản sao kho lưu. / Regenerate a ballot's counting minutes to check a printed copy."""
     with _exit_on_error():
         archive = _open_archive(folder, policy)
-        generated = minutes_of(archive, cycle, ballot, archive.position(at))
+        generated = generate_minutes(archive, cycle, ballot, archive.position(at))
         if docx is not None:
             write_paper(docx, generated.paper)
     document = {**minutes_document(generated.minutes), "checkpoint": archive.checkpoint.note}
-    text = say_minutes(generated.minutes)
+    text = format_minutes(generated.minutes)
     if docx is not None:
         digest = sha256(generated.paper).hexdigest()
         document["docx"] = {"file": str(docx), "sha256": digest}
@@ -361,8 +368,8 @@ def _compare_copies(first: HeldFolder, second: HeldFolder) -> tuple[dict[str, An
     sentences: list[str] = []
     if comparison.parts:
         for archive in (first, second):
-            with replayed(archive.pages, comparison.common + 1) as read:
-                sentence = happening(read, position=comparison.common + 1)
+            with replay_read_models(archive.pages, comparison.common + 1) as read:
+                sentence = find_timeline_entry(read, position=comparison.common + 1)
             sentences.append(f"{sentence.vi} / {sentence.en}" if sentence else "–")
         document["entries"] = sentences
     return document, output.format_comparison(comparison, sentences), comparison.parts

@@ -6,19 +6,19 @@ from functools import cached_property
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.documents.boxes import Boxes
-from services.portal.documents.dossier import MOST_BYTES, common_drafts, dossier_of
-from services.portal.documents.footing import footing
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.dossier import MAX_DOSSIER_BYTES, build_dossier, common_drafts
+from services.portal.documents.provenance import provenance_at
 from services.reporting.projections.awards import awards_of
 from services.tools.auditing.minutes import write_paper
-from services.tools.auditing.replaying import replayed
+from services.tools.auditing.replaying import replay_read_models
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.portal.documents.dossier import Attached
+    from services.portal.documents.dossier import Attachment
     from thidua.audit.verified_archive import HeldFolder
 
 
@@ -48,7 +48,7 @@ class EvidenceFolder:
     def _paths_by_digest(self) -> dict[str, Path]:
         return {sha256_of(path): path for path in sorted(self._folder.iterdir()) if path.is_file()}
 
-    def contents(self, unit: str, attached: tuple[Attached, ...]) -> list[bytes]:
+    def contents(self, unit: str, attached: tuple[Attachment, ...]) -> list[bytes]:
         """Return the contents of a unit's evidence files; raise :class:`DossierIncompleteError` listing any that are missing."""
         places = [self._find_file(item.sha256) for item in attached]
         lost = [f"{item.called} ({item.sha256})" for item, path in zip(attached, places, strict=True) if path is None]  # fmt: skip
@@ -58,10 +58,8 @@ class EvidenceFolder:
             raise DossierIncompleteError(msg)
         paths = [item for item in places if item is not None]
         size = sum(item.stat().st_size for item in paths)
-        if size > MOST_BYTES:
-            msg = (
-                f"{unit}: hồ sơ có {size} byte, nhiều nhất {MOST_BYTES} / the dossier is too large"
-            )
+        if size > MAX_DOSSIER_BYTES:
+            msg = f"{unit}: hồ sơ có {size} byte, nhiều nhất {MAX_DOSSIER_BYTES} / the dossier is too large"
             raise DossierIncompleteError(msg)
         return [item.read_bytes() for item in paths]
 
@@ -76,15 +74,15 @@ def write_dossiers(
     archive: HeldFolder, cycle: str, position: int, evidence: Path, into: Path
 ) -> list[GeneratedDossier]:
     """Write the dossier of every proposed unit as a new file."""
-    boxes = Boxes(lambda: archive.size, archive.entries)
+    boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
-    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
     folder, written = EvidenceFolder(evidence), []
-    with replayed(archive.pages, position) as read:
+    with replay_read_models(archive.pages, position) as read:
         units = dict.fromkeys(row.unit for row in awards_of(read, cycle).rows)
         common = common_drafts(read, boxes, cycle, footer) if units else []
         for unit in units:
-            dossier = dossier_of(read, boxes, cycle, unit, footer, common)
+            dossier = build_dossier(read, boxes, cycle, unit, footer, common)
             if dossier is not None:
                 path = into / dossier.name
                 write_paper(path, dossier.archive(folder.contents(unit, dossier.attached)))

@@ -90,7 +90,7 @@ def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
     return fold.registry(authority).terms(cycle[0], int(cycle[1])) if cycle else CLUSTER
 
 
-def say_duties(duties: Duties) -> str:
+def format_duties(duties: Duties) -> str:
     """Format the tasks and the available actions as two lists with one line per item."""
     lines = [f"{duties.source} · {display_moment(duties.at)}"]
     for owed, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):

@@ -5,14 +5,14 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.timeline import in_words_at
+from services.reporting.projections.timeline import timeline_entries_at
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain, Words
+from services.tools.auditing.chain import BilingualText, Chain
 from services.tools.auditing.classing import explain_classes
-from services.tools.auditing.facts import Facts, facts_of
+from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge, explain_unit
-from services.tools.auditing.replaying import replayed
+from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import ballot_conclusion
 from thidua.audit.registered_keys import keys_of
@@ -48,7 +48,7 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     """
     until = archive.size if position is None else position
     chain = Chain(" ".join(words))
-    facts = facts_of(archive.entries(0, until), words[1] if len(words) > 1 else "")
+    facts = collect_cycle_events(archive.entries(0, until), words[1] if len(words) > 1 else "")
     match words:
         case ["award", _, unit, title]:
             explain_award(facts, chain, unit, title)
@@ -66,7 +66,7 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     return chain
 
 
-def _conclude_ranking(facts: Facts, chain: Chain, unit: str | None = None) -> None:
+def _conclude_ranking(facts: CycleEvents, chain: Chain, unit: str | None = None) -> None:
     ranking = explain_ranking(facts, chain, unit=unit)
     if ranking is not None:
         rows = [row for row in ranking.data.rows if unit in (None, row.unit)]
@@ -74,25 +74,25 @@ def _conclude_ranking(facts: Facts, chain: Chain, unit: str | None = None) -> No
         listed = "; ".join(
             f"{row.rank}. {row.unit} {row.total}{classes.get(row.unit, '')}" for row in rows
         )
-        chain.conclusion = Words(f"xếp hạng: {listed}", f"ranking: {listed}")
+        chain.conclusion = BilingualText(f"xếp hạng: {listed}", f"ranking: {listed}")
 
 
-def _conclude_ballot(facts: Facts, chain: Chain, ballot: str) -> None:
+def _conclude_ballot(facts: CycleEvents, chain: Chain, ballot: str) -> None:
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is not None:
         chain.conclusion = ballot_conclusion(facts, outcome.data)
 
 
-def _annotate_links(archive: HeldFolder, chain: Chain, facts: Facts, until: int) -> None:
+def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until: int) -> None:
     """Fill in each link's timeline sentence, signer and inclusion proof, and verify its signature."""
     by_position = {recorded.position: recorded for recorded in facts.events}
     keys = keys_of(archive.folder, archive.size)
-    with replayed(archive.pages, until) as read:
-        sentences = in_words_at(read, [link.position for link in chain.links.values()])
+    with replay_read_models(archive.pages, until) as read:
+        sentences = timeline_entries_at(read, [link.position for link in chain.links.values()])
         for link in chain.links.values():
             recorded = by_position[link.position]
             if (sentence := sentences.get(link.position)) is not None:
-                link.sentence = Words(sentence.vi, sentence.en)
+                link.sentence = BilingualText(sentence.vi, sentence.en)
             link.rx, link.signer = format_instant(recorded.event.rx), recorded.event.kid
             if link.position == chain.concluded_by:
                 chain.conclusion = link.sentence

@@ -9,10 +9,10 @@ from importlib import import_module
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import as_json
-from services.reporting.open_data import dictionary, table_csv, tables_workbook
+from services.reporting.columns import canonical_json
+from services.reporting.open_data import data_dictionary, table_csv, tables_workbook
 from services.reporting.projections import ALL
-from services.tools.auditing.replaying import replayed
+from services.tools.auditing.replaying import replay_read_models
 from thidua.clock import format_ms, from_ms
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError, StopError
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Table
 
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.audit.verified_archive import HeldFolder
     from thidua.log.entry import Entry
 
@@ -101,7 +101,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
         raise FolderInUseError(to)
     exported = ExportResult(position)
     kinds, last_ms = _write_events(archive, position, to, exported, write="jsonl" in formats)
-    with replayed(archive.pages, position) as read:
+    with replay_read_models(archive.pages, position) as read:
         tables = [(table, read.rows(table)) for model in ALL for table in model.tables]
         _check_empty_tables(read, kinds, exported)
     if "csv" in formats:
@@ -112,7 +112,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
     if "parquet" in formats:
         for table, rows in tables:
             _write_file(to, f"parquet/{table.name}.parquet", _to_parquet(table, rows), exported)
-    _write_file(to, DICTIONARY, dictionary(exported.empty), exported)
+    _write_file(to, DICTIONARY, data_dictionary(exported.empty), exported)
     _write_file(to, README, _readme_text(archive, exported).encode(), exported)
     sums = "".join(f"{value}  {name}\n" for name, value in sorted(exported.files.items()))
     write_whole(to / SUMS, sums.encode())
@@ -140,7 +140,7 @@ def _write_events(
             last_ms = max(last_ms, entry.rx_ms)
             if entry.is_recorded:
                 kinds.add(type(recorded_event(entry).data).TYPE)
-            line = as_json(_entry_to_json(entry)).encode() + b"\n"
+            line = canonical_json(_entry_to_json(entry)).encode() + b"\n"
             digest.update(line)
             file.write(line)
     if write:
@@ -169,7 +169,7 @@ def _entry_to_json(entry: Entry) -> dict[str, Any]:
     return record
 
 
-def _check_empty_tables(read: Reading, kinds: set[str], exported: ExportResult) -> None:
+def _check_empty_tables(read: ReadSnapshot, kinds: set[str], exported: ExportResult) -> None:
     """Record why each empty table is empty; raise :class:`EmptyModelError` for a read model that should have rows."""
     for model in ALL:
         empty = [table.name for table in model.tables if not read.count(table)]
@@ -185,7 +185,7 @@ def _to_parquet(table: Table, rows: list[Row]) -> bytes:
     names = [column.name for column in table.columns]
     columns = {
         name: [
-            value if value is None or isinstance(value, str | int) else as_json(value)
+            value if value is None or isinstance(value, str | int) else canonical_json(value)
             for value in (row[name] for row in rows)
         ]
         for name in names

@@ -26,7 +26,7 @@ class RecordedEvent(NamedTuple, Generic[D]):
 
 
 @dataclass(slots=True)
-class Facts:
+class CycleEvents:
     """
     The recorded events of one cycle and of its authority's registry, in log order.
 
@@ -60,20 +60,20 @@ class Facts:
             (recorded for recorded in self.events if recorded.event.hash == event_hash), None
         )
 
-    def before(self, position: int) -> Facts:
+    def before(self, position: int) -> CycleEvents:
         """Return the events that precede *position* in the log."""
-        return Facts(
+        return CycleEvents(
             self.cycle, [recorded for recorded in self.events if recorded.position < position]
         )
 
 
-def facts_of(entries: Iterable[tuple[int, bytes]], cycle: str) -> Facts:
+def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> CycleEvents:
     """
     Collect the events of *cycle* and of its authority's registry from *entries*.
 
     If *cycle* is a registry's subject, only the registry's events are collected.
     """
-    facts, authority = Facts(cycle), registry_of(cycle)
+    facts, authority = CycleEvents(cycle), registry_of(cycle)
     for position, raw in entries:
         entry = read_entry(position, raw)
         if not entry.is_recorded:

@@ -6,13 +6,13 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.portal.documents.boxes import Boxes
+from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
-from services.portal.documents.footing import footing
-from services.portal.documents.papers import KINDS, paper_of
+from services.portal.documents.papers import DOCUMENT_KINDS, build_document
+from services.portal.documents.provenance import provenance_at
 from services.portal.documents.word import to_word
 from services.reporting.projections.cycles import cycle_of
-from services.tools.auditing.replaying import replayed
+from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError
 from thidua.words.codes import in_both
 
@@ -52,18 +52,20 @@ class GeneratedMinutes:
     paper: bytes
 
 
-def minutes_of(archive: HeldFolder, cycle: str, ballot: str, position: int) -> GeneratedMinutes:
+def generate_minutes(
+    archive: HeldFolder, cycle: str, ballot: str, position: int
+) -> GeneratedMinutes:
     """Generate a ballot's counting minutes as of *position*; raise :class:`NoMinutesError` if it has no outcome."""
-    with replayed(archive.pages, position) as read:
-        boxes = Boxes(lambda: archive.size, archive.entries)
+    with replay_read_models(archive.pages, position) as read:
+        boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
         cycle_exists = cycle_of(read, cycle) is not None
         minutes = counting_minutes(read, boxes, cycle, ballot) if cycle_exists else None
-        kind = KINDS["bien-ban-kiem-phieu"]
-        paper = paper_of(read, boxes, kind, cycle, ballot) if cycle_exists else None
+        kind = DOCUMENT_KINDS["bien-ban-kiem-phieu"]
+        paper = build_document(read, boxes, kind, cycle, ballot) if cycle_exists else None
         if minutes is None or paper is None:
             raise NoMinutesError(cycle, ballot, position)
     origin = archive.checkpoint.origin
-    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
     return GeneratedMinutes(minutes, to_word(paper, footer))
 
 
@@ -87,7 +89,7 @@ def minutes_document(minutes: CountingMinutes) -> dict[str, Any]:
     return asdict(minutes)
 
 
-def say_minutes(minutes: CountingMinutes) -> str:
+def format_minutes(minutes: CountingMinutes) -> str:
     """Format the figures of the counting minutes, one per line, for comparison with a printed copy."""
     ballot, names = minutes.ballot, minutes.names
     lines = [

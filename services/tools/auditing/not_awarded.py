@@ -5,17 +5,17 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain, Words
+from services.tools.auditing.chain import BilingualText, Chain
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
     from thidua.contracts.rulebook import Title
 
 
-def explain_no_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
+def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """
     Add the entries that explain why a unit was not proposed for a title, and set the reason as the conclusion.
 
@@ -41,19 +41,19 @@ def explain_no_award(facts: Facts, chain: Chain, unit: str, title: str) -> None:
     )
     award = titles[title]
     short = registered.data.short_vi
-    chain.conclusion = Words(
+    chain.conclusion = BilingualText(
         f"{short} không được đề nghị tặng {award.name_vi}: {reason.vi}",
         f"{registered.data.name_en or short} was not proposed for {award.name_en}: {reason.en}",
     )
 
 
-def _titles_by_code(facts: Facts) -> dict[str, Title]:
+def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
     year = int(facts.cycle.rpartition("/")[2])
     rules = facts.last(u.RegulationIssuedV2, lambda data: data.year == year)
     return {title.code: title for title in rules.data.titles} if rules is not None else {}
 
 
-def _ballot_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
+def _ballot_reason(facts: CycleEvents, chain: Chain, unit: str, title: str) -> BilingualText | None:
     """Return the reason given by the last ballot in which the unit was a nominee, or ``None`` if there was none."""
     opened = facts.last(b.BallotOpened, lambda data: data.about == title and unit in data.nominees)
     if opened is None:
@@ -62,34 +62,36 @@ def _ballot_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words |
     if facts.last(b.BallotClosed, lambda data: data.ballot == ballot) is None:
         chain.add(opened, "mở cuộc biểu quyết", "the ballot was opened")
         if facts.last(b.BallotVoided, lambda data: data.ballot == ballot) is None:
-            return Words("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
+            return BilingualText("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is None:
-        return Words("cuộc biểu quyết không có kết quả", "the ballot has no outcome")
+        return BilingualText("cuộc biểu quyết không có kết quả", "the ballot has no outcome")
     return _vote_shortfall_reason(chain, outcome, unit)
 
 
 def _vote_shortfall_reason(
     chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], unit: str
-) -> Words:
+) -> BilingualText:
     data = outcome.data
     votes = data.votes.get(unit, 0)
     if unit in data.passed:
         chain.add_finding(outcome, "thiếu: đề nghị của hội nghị", "missing: the cluster's proposal")
     if unit not in data.reached:
-        return Words(
+        return BilingualText(
             f"được {votes} phiếu tán thành, cần từ {data.needed} phiếu",
             f"{votes} votes in favour, {data.needed} needed",
         )
     if data.next in ("revote", "second-round"):
-        return Words("phải biểu quyết lại", "a further round is ordered")
-    return Words(
+        return BilingualText("phải biểu quyết lại", "a further round is ordered")
+    return BilingualText(
         f"đủ tỷ lệ ({votes} phiếu) nhưng ngoài số lượng đề nghị ({data.places})",
         f"enough votes ({votes}), but beyond the number of places ({data.places})",
     )
 
 
-def _ineligibility_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words | None:
+def _ineligibility_reason(
+    facts: CycleEvents, chain: Chain, unit: str, title: str
+) -> BilingualText | None:
     """Return the conditions that the latest eligibility determination found unmet, or ``None`` if there are none."""
     for determination in reversed(facts.all(b.EligibilityDeterminedV2)):
         row = next(
@@ -107,7 +109,7 @@ def _ineligibility_reason(facts: Facts, chain: Chain, unit: str, title: str) -> 
         if row.eligible:
             return None
         rules = [(WORDS["rule"][item.rule], item.fact) for item in unmet]
-        return Words(
+        return BilingualText(
             "chưa đủ điều kiện: " + "; ".join(f"{rule[0]} ({fact})" for rule, fact in rules),
             "not eligible: " + "; ".join(rule[1] for rule, _ in rules),
         )
@@ -115,8 +117,8 @@ def _ineligibility_reason(facts: Facts, chain: Chain, unit: str, title: str) -> 
 
 
 def _exclusion_reason(
-    facts: Facts, chain: Chain, unit: str, title: Title, titles: dict[str, Title]
-) -> Words | None:
+    facts: CycleEvents, chain: Chain, unit: str, title: Title, titles: dict[str, Title]
+) -> BilingualText | None:
     """Return a reason if the unit was already proposed for a title that excludes this one, otherwise ``None``."""
     ballot = facts.last(b.BallotOpened, lambda data: data.about == title.code)
     earlier = facts if ballot is None else facts.before(ballot.position)
@@ -124,14 +126,14 @@ def _exclusion_reason(
         other = titles.get(proposal.data.title)
         if other and (other.code in title.excludes or title.code in other.excludes):
             chain.add(proposal, "được đề nghị hình thức khác", "proposed for another title")
-            return Words(
+            return BilingualText(
                 f"đã được đề nghị tặng {other.name_vi}, không nhận cả hai trong một năm",
                 f"it was proposed for {other.name_en}, and one unit does not get both in a year",
             )
     return None
 
 
-def _nomination_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Words:
+def _nomination_reason(facts: CycleEvents, chain: Chain, unit: str, title: str) -> BilingualText:
     nomination = facts.last(
         b.NominationSubmitted, lambda data: (data.about, data.nominee) == (title, unit)
     )
@@ -140,7 +142,9 @@ def _nomination_reason(facts: Facts, chain: Chain, unit: str, title: str) -> Wor
         chain.add(nomination, "đề cử", "the nomination")
     if ballot is not None:
         chain.add(ballot, "danh sách biểu quyết", "the nominees of the ballot")
-        return Words("không có trong danh sách biểu quyết", "it was not a nominee of the ballot")
+        return BilingualText(
+            "không có trong danh sách biểu quyết", "it was not a nominee of the ballot"
+        )
     if nomination is not None:
-        return Words("đã được đề cử, chưa biểu quyết", "nominated, and not yet voted on")
-    return Words("chưa được đề cử", "it was not nominated")
+        return BilingualText("đã được đề cử, chưa biểu quyết", "nominated, and not yet voted on")
+    return BilingualText("chưa được đề cử", "it was not nominated")

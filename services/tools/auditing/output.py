@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import as_json
+from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
 from thidua.clock import LOCAL, parse_instant
 from thidua.text import display_date
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
     from pathlib import Path
 
-    from services.tools.auditing.chain import Chain, Words
+    from services.tools.auditing.chain import BilingualText, Chain
     from services.tools.auditing.dossiers import GeneratedDossier
     from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import Change
@@ -167,7 +167,7 @@ def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
     return [f"Tính đến vị trí / as of position {position}", provenance]
 
 
-def _bilingual(words: Words) -> str:
+def _bilingual(words: BilingualText) -> str:
     return words.vi if words.vi == words.en else f"{words.vi} / {words.en}"
 
 
@@ -179,7 +179,7 @@ def _format_arrival_time(rx: str) -> str:
 def _format_cell(value: Any) -> str:
     if value is None:
         return "–"
-    return value if isinstance(value, str) else as_json(value)
+    return value if isinstance(value, str) else canonical_json(value)
 
 
 def format_dossiers(dossiers: Iterable[GeneratedDossier]) -> str:

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.boxes import Boxes
-from services.portal.documents.files import files_of
-from services.portal.documents.footing import footing
-from services.portal.documents.papers import KINDS
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.files import render_files
+from services.portal.documents.papers import DOCUMENT_KINDS
+from services.portal.documents.provenance import provenance_at
 from services.reporting.projections.cycles import cycle_of
 from services.tools.auditing.minutes import write_paper
-from services.tools.auditing.replaying import replayed
+from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ class NoPaperError(RejectError):
     """The error raised if the cycle or document kind is unknown, or the log lacks the data for it at that position."""
 
     def __init__(self, requested: str, position: int) -> None:
-        known = ", ".join(KINDS)
+        known = ", ".join(DOCUMENT_KINDS)
         super().__init__(
             f"{requested}: đến vị trí {position} chưa đủ số liệu để lập / not enough data up to that position; có / known: {known}"
         )
@@ -37,12 +37,12 @@ def write_papers(
     archive: HeldFolder, cycle: str, kind: str | None, position: int, into: Path
 ) -> list[Path]:
     """Write all documents of *cycle*, or those of one *kind*, as new files; raise :class:`NoPaperError` if there are none."""
-    boxes = Boxes(lambda: archive.size, archive.entries)
+    boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
-    footer = footing(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
     written = []
-    with replayed(archive.pages, position) as read:
-        for file in files_of(read, boxes, cycle, footer, kind) if cycle_of(read, cycle) else ():
+    with replay_read_models(archive.pages, position) as read:
+        for file in render_files(read, boxes, cycle, footer, kind) if cycle_of(read, cycle) else ():
             write_paper(into / file.name, file.content)
             written.append(into / file.name)
     if not written:

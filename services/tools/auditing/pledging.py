@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.tools.auditing.chain import Chain, Words, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_cause
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
-def explain_pledge(facts: Facts, chain: Chain) -> None:
+def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     """Add the entries of a cycle's pledge to *chain*: draft, opening, answers, conclusion, sending and revisions."""
     continued = facts.last(p.PledgeContinued)
     if continued is not None:
@@ -39,19 +39,21 @@ def explain_pledge(facts: Facts, chain: Chain) -> None:
     concluded = facts.last(p.PledgeConcluded, lambda data: data.version == opened.data.version)
     if concluded is None:
         count = f"{len(signed)}/{len(opened.data.members)}"
-        chain.conclusion = Words(f"chưa ký kết xong, mới {count}", f"not concluded, {count} signed")
+        chain.conclusion = BilingualText(
+            f"chưa ký kết xong, mới {count}", f"not concluded, {count} signed"
+        )
         return
     chain.add(concluded, "giao ước được ký kết", "the pledge was concluded")
     add_cause(chain, concluded, facts.by_hash(concluded.event.cause))
     before = [signature for signature in signed if signature.position < concluded.position]
     for words, computed, recorded in (
         (
-            Words("đã ký", "signed"),
+            BilingualText("đã ký", "signed"),
             {answer.data.unit for answer in before},
             set(concluded.data.signed),
         ),
         (
-            Words("không ký", "declined"),
+            BilingualText("không ký", "declined"),
             {answer.data.unit for answer in declined},
             set(concluded.data.declined),
         ),
@@ -68,11 +70,11 @@ def explain_pledge(facts: Facts, chain: Chain) -> None:
     for revised in facts.all(p.TargetRevisedV2):
         chain.add(revised, "điều chỉnh chỉ tiêu", "a target was revised")
     count = f"{len(concluded.data.signed)}/{len(opened.data.members)}"
-    chain.conclusion = Words(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
+    chain.conclusion = BilingualText(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
 
 
 def _explain_continued(
-    facts: Facts, chain: Chain, continued: RecordedEvent[p.PledgeContinued]
+    facts: CycleEvents, chain: Chain, continued: RecordedEvent[p.PledgeContinued]
 ) -> None:
     """Explain a multi-year pledge in a later year; its text and first signatures are explained in the year it was signed."""
     pledge = continued.data
@@ -87,13 +89,13 @@ def _explain_continued(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
         )
     count = f"{len({*pledge.signed, *(signature.data.unit for signature in signed)})}/{len(pledge.members)}"
-    chain.conclusion = Words(
+    chain.conclusion = BilingualText(
         f"giao ước ký năm {pledge.first}, đến hết năm {pledge.until}: {count} chữ ký",
         f"signed in {pledge.first}, until {pledge.until}: {count} signatures",
     )
 
 
-def explain_unit(facts: Facts, chain: Chain, unit: str) -> None:
+def explain_unit(facts: CycleEvents, chain: Chain, unit: str) -> None:
     """Add the registry events about a unit to *chain*: registration, names, mergers, memberships and keys."""
     registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
     if registered is None:
@@ -104,7 +106,9 @@ def explain_unit(facts: Facts, chain: Chain, unit: str) -> None:
         chain.add(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
     memberships = facts.all(u.MembershipStarted, lambda data: data.unit == unit)
     clusters = ", ".join(sorted({event.data.cluster for event in memberships})) or "–"
-    chain.conclusion = Words(f"{unit}: thành viên của {clusters}", f"{unit}: cluster {clusters}")
+    chain.conclusion = BilingualText(
+        f"{unit}: thành viên của {clusters}", f"{unit}: cluster {clusters}"
+    )
 
 
 def _mentions_unit(data: Any, unit: str) -> bool:

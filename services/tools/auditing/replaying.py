@@ -7,10 +7,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.as_of import as_of
-from services.reporting.columns import as_json
+from services.reporting.as_of import read_models_as_of
+from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
-from services.reporting.reading import Reading, reading
+from services.reporting.snapshot import ReadSnapshot, read_snapshot
 from thidua.errors import RejectError
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNotes
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Table
 
     from services.reporting.projection import Projection
-    from services.reporting.rebuild import Pages
+    from services.reporting.rebuild import PageReader
     from thidua.audit.verified_archive import HeldFolder
 
 Rows = dict[tuple[Any, ...], Mapping[str, Any]]
@@ -56,11 +56,11 @@ class Change:
 
 
 @contextmanager
-def replayed(pages: Pages, position: int) -> Iterator[Reading]:
+def replay_read_models(pages: PageReader, position: int) -> Iterator[ReadSnapshot]:
     """Yield the read models built from the first *position* entries that *pages* returns."""
-    engine = as_of(pages, position)
+    engine = read_models_as_of(pages, position)
     try:
-        with reading(engine) as read:
+        with read_snapshot(engine) as read:
             yield read
     finally:
         engine.dispose()
@@ -74,7 +74,7 @@ def find_read_model(name: str) -> Projection:
     return model
 
 
-def rows_of(read: Reading, table: Table) -> Rows:
+def rows_of(read: ReadSnapshot, table: Table) -> Rows:
     """Return the rows of a table, keyed by primary key."""
     key = [column.name for column in table.primary_key]
     return {tuple(row[name] for name in key): row for row in read.rows(table)}
@@ -89,20 +89,20 @@ def published_fingerprints(archive: HeldFolder, position: int) -> PublishedPrint
     return read_prints(note, archive.policy.log)
 
 
-def changes(pages: Pages, first: int, second: int) -> list[Change]:
+def changes(pages: PageReader, first: int, second: int) -> list[Change]:
     """Return every read-model row that differs between the log positions *first* and *second*."""
-    with replayed(pages, first) as read:
+    with replay_read_models(pages, first) as read:
         before = {
             table.name: rows_of(read, table) for projection in ALL for table in projection.tables
         }
     row_changes: list[Change] = []
-    with replayed(pages, second) as read:
+    with replay_read_models(pages, second) as read:
         for model in ALL:
             for table in model.tables:
                 old, new = before[table.name], rows_of(read, table)
                 row_changes += [
                     Change(model.name, table.name, key, old.get(key), new.get(key))
-                    for key in sorted({*old, *new}, key=as_json)
+                    for key in sorted({*old, *new}, key=canonical_json)
                     if old.get(key) != new.get(key)
                 ]
     return row_changes

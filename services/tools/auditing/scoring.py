@@ -6,17 +6,17 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import Chain, Words, add_cause, points
+from services.tools.auditing.chain import BilingualText, Chain, add_cause, points
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 ZERO: Final = Decimal(0)
 
 
 def explain_ranking(
-    facts: Facts, chain: Chain, *, version: int | None = None, unit: str | None = None
+    facts: CycleEvents, chain: Chain, *, version: int | None = None, unit: str | None = None
 ) -> RecordedEvent[u.RankingConsolidatedV2] | None:
     """
     Add the entries that explain a ranking to *chain* and return the ranking.
@@ -56,7 +56,7 @@ def explain_ranking(
 
 
 def _check_ranking_row(
-    earlier: Facts,
+    earlier: CycleEvents,
     chain: Chain,
     ranking: RecordedEvent[u.RankingConsolidatedV2],
     rules: u.RulebookAdoptedV2,
@@ -83,10 +83,13 @@ def _check_ranking_row(
         ("tổng điểm", "total", total, row.total),
     ):
         chain.check_equal(
-            ranking, Words(f"{unit}: {name}", f"{unit}: {english}"), computed, recorded
+            ranking, BilingualText(f"{unit}: {name}", f"{unit}: {english}"), computed, recorded
         )
     chain.check_equal(
-        ranking, Words(f"{unit}: điểm theo nhóm", f"{unit}: by group"), groups, dict(row.groups)
+        ranking,
+        BilingualText(f"{unit}: điểm theo nhóm", f"{unit}: by group"),
+        groups,
+        dict(row.groups),
     )
     chain.add_figure(
         ranking,
@@ -97,7 +100,7 @@ def _check_ranking_row(
 
 
 def _verified_points(
-    earlier: Facts, chain: Chain, unit: str
+    earlier: CycleEvents, chain: Chain, unit: str
 ) -> tuple[Decimal, dict[str, Decimal]] | None:
     """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
     check = earlier.last(u.CrossCheckRecordedV2, lambda data: data.unit == unit)
@@ -128,7 +131,11 @@ def _verified_points(
 
 
 def _apply_score_change(
-    earlier: Facts, chain: Chain, change: RecordedEvent[Any], unit: str, marks: dict[str, Decimal]
+    earlier: CycleEvents,
+    chain: Chain,
+    change: RecordedEvent[Any],
+    unit: str,
+    marks: dict[str, Decimal],
 ) -> None:
     data = change.data
     if isinstance(data, u.ProtestResolved) and data.unit == unit:
@@ -146,7 +153,7 @@ def _apply_score_change(
         marks[data.criterion] = data.points
 
 
-def _sum_adjustments(earlier: Facts, chain: Chain, unit: str) -> tuple[Decimal, Decimal]:
+def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Decimal, Decimal]:
     sums = {"bonus": ZERO, "minus": ZERO}
     for adjustment in earlier.all(u.PointsAdjusted, lambda data: data.unit == unit):
         chain.add(

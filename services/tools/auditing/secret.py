@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import Words
+from services.tools.auditing.chain import BilingualText
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.setup import answers_of
 
 if TYPE_CHECKING:
     from services.tools.auditing.chain import Chain
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_secret_ballot(
-    facts: Facts, chain: Chain, ballot: str, tally: RecordedEvent[b.TallyPublished]
+    facts: CycleEvents, chain: Chain, ballot: str, tally: RecordedEvent[b.TallyPublished]
 ) -> None:
     """Add the entries that a secret ballot's tally depends on; ``thidua verify`` (check V16) verifies their proofs."""
     draft = facts.last(s.ElectionDrafted, lambda data: data.ballot == ballot)
@@ -41,7 +41,7 @@ def explain_secret_ballot(
     if draft is None:
         chain.add_finding(None, "thiếu: chuẩn bị phiếu kín", "missing: the draft")
         return
-    counted = Words("số phiếu được cộng", "votes added up")
+    counted = BilingualText("số phiếu được cộng", "votes added up")
     chain.check_equal(result, counted, len(voters), result.data.counted)
     computed = answers_of(
         draft.data.form, draft.data.nominees, result.data.result, result.data.counted
@@ -49,11 +49,13 @@ def explain_secret_ballot(
     recorded = {
         unit: (counts.yes, counts.no, counts.none) for unit, counts in tally.data.marks.items()
     }
-    words = Words("phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)")
+    words = BilingualText(
+        "phiếu từng đơn vị (tán thành, không, không ý kiến)", "votes (yes, no, none)"
+    )
     chain.check_equal(tally, words, computed, recorded)
 
 
-def secret_ballot_voters(facts: Facts, chain: Chain, ballot: str) -> set[str]:
+def secret_ballot_voters(facts: CycleEvents, chain: Chain, ballot: str) -> set[str]:
     """Return the units that voted in a secret ballot, and add each vote to *chain* with its tracker."""
     voters: set[str] = set()
     for vote in facts.all(s.SecretVoteCast, lambda data: data.ballot == ballot):

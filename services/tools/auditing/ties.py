@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import Chain, Words
+from services.tools.auditing.chain import BilingualText, Chain
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import Facts, RecordedEvent
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
-def explain_tie(facts: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
+def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
     """Add the entries that broke a tie in votes: the ranking, or a decision by the conference or the chair and deputy."""
     data = outcome.data
     if data.tie_by == "ranking":
@@ -28,39 +28,41 @@ def explain_tie(facts: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDeci
     tied_ranks = {ranks.get(unit) for unit in open_tie.data.among}
     chain.check_equal(
         open_tie,
-        Words("số mức phiếu, số hạng", "different votes, ranks"),
+        BilingualText("số mức phiếu, số hạng", "different votes, ranks"),
         (len(votes), len(tied_ranks)),
         (1, 1),
     )
     if (decided := tie_decision(facts, data.ballot)) is not None:
-        by = Words("các đơn vị điều hành quyết định", "chair and deputy decided")
+        by = BilingualText("các đơn vị điều hành quyết định", "chair and deputy decided")
         if decided.data.conference is not None:
-            by = Words("hội nghị quyết định", "the conference decided")
+            by = BilingualText("hội nghị quyết định", "the conference decided")
         chain.add(decided, by.vi, by.en)
 
 
-def tie_decision(facts: Facts, ballot: str) -> RecordedEvent[b.TieDecided] | None:
+def tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDecided] | None:
     """Return the event that decided a ballot's tie, or ``None`` if there is none."""
     return facts.last(b.TieDecided, lambda event: event.ballot == ballot)
 
 
-def ballot_conclusion(facts: Facts, outcome: b.OutcomeDecided) -> Words:
+def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
     """Return a sentence that names a ballot's winners and any units that are still tied."""
     open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
     decided = tie_decision(facts, outcome.ballot)
     passed = ", ".join((*outcome.passed, *(decided.data.chosen if decided else ()))) or "–"
-    words = Words(f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}")
+    words = BilingualText(
+        f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}"
+    )
     if open_tie is None or decided is not None:
         return words
     among, places = ", ".join(open_tie.data.among), open_tie.data.places
-    return Words(
+    return BilingualText(
         f"{words.vi}; {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
         f"{words.en}; {among} are equal in votes and rank, {places} places are open",
     )
 
 
 def _explain_tie_break_by_rank(
-    earlier: Facts, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]
+    earlier: CycleEvents, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]
 ) -> None:
     data, ranks = outcome.data, _ranks_by_unit(earlier)
     ranked = ", ".join(f"{unit} {ranks.get(unit, '–')}" for unit in data.reached)
@@ -78,6 +80,6 @@ def _explain_tie_break_by_rank(
         )
 
 
-def _ranks_by_unit(earlier: Facts) -> dict[str, int]:
+def _ranks_by_unit(earlier: CycleEvents) -> dict[str, int]:
     ranking = earlier.last(u.RankingConsolidatedV2)
     return {} if ranking is None else {row.unit: row.rank for row in ranking.data.rows}

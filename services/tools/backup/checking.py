@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.checking import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at
 from services.tools.backup.create import ARCHIVE, EVIDENCE, shapes
 from services.tools.backup.manifest import (
     MANIFEST,

@@ -18,12 +18,12 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.archive.trimming import NotTrimmedError, newest_final
-from services.reporting.database import all_generations, looking
-from services.reporting.fingerprint import are_of_this_release, fingerprints_of
-from services.reporting.projection import Plan
+from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
+from services.reporting.database import all_generations, read_transaction
+from services.reporting.fingerprint import fingerprints_of, is_built_by_this_release
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.reading import Reading
+from services.reporting.snapshot import ReadSnapshot
 from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.manifest import (
     MANIFEST,
@@ -270,13 +270,13 @@ def apart(target: Path, keys: Path) -> None:
 
 def shapes() -> dict[str, str]:
     """What the fingerprint of each read model is of: its version and columns, in short."""
-    return {one.name: Plan((one,)).version for one in ALL}
+    return {one.name: ProjectionPlan((one,)).version for one in ALL}
 
 
 def _newest(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
     """The newest checkpoint with a quorum; the newest of all while there is none, which is then said."""
     try:
-        return newest_final(public, policy), True
+        return latest_final_checkpoint(public, policy), True
     except NotTrimmedError:
         return read_checkpoint(read_inside(public, CHECKPOINT, MOST_NOTE_BYTES)), False
 
@@ -286,9 +286,9 @@ def _figures(engine: Engine | None) -> HeldFigures | None:
     if engine is None:
         return None
     try:
-        with looking(engine) as connection:
+        with read_transaction(engine) as connection:
             live = next((g for g in all_generations(connection) if g.state == "live"), None)
-            if live is None or not are_of_this_release(read := Reading(connection, live)):
+            if live is None or not is_built_by_this_release(read := ReadSnapshot(connection, live)):
                 return None
             return HeldFigures(
                 position=read.position, fingerprints=fingerprints_of(read), shapes=shapes()

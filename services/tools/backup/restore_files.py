@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import inspect
 
 from services.archive.store import PUBLIC
-from services.reporting.checking import fingerprints_at
-from services.reporting.database import all_generations, looking
+from services.reporting.database import all_generations, read_transaction
 from services.reporting.database import generations as generations_table
 from services.reporting.fingerprint import fingerprints
 from services.reporting.rebuild import rebuild
+from services.reporting.temporary_rebuilds import fingerprints_at
 from services.tools.backup.checking import pages_of
 from services.tools.backup.create import ARCHIVE, EVIDENCE
 from services.tools.backup.manifest import BackupFaultError, check_files, read_keys_manifest
@@ -97,7 +97,7 @@ async def hold_empty(place: Place) -> None:
         if path.is_dir() and any(path.iterdir()):
             raise NotEmptyError(str(path))
     if inspect(place.engine).has_table(generations_table.name):
-        with looking(place.engine) as connection:
+        with read_transaction(place.engine) as connection:
             if all_generations(connection):
                 raise NotEmptyError(place.engine.url.render_as_string())
 

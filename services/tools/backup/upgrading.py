@@ -10,7 +10,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.reporting.rebuild import build_beside, go_back, switch_when_level
+from services.reporting.rebuild import (
+    build_next_generation,
+    roll_back_generation,
+    switch_if_caught_up,
+)
 from services.tools.backup.atomic_folder import NoRoomError
 from services.tools.backup.checking import check, pages_of
 from services.tools.backup.commands import (
@@ -138,11 +142,11 @@ def upgrade(
 
 def _build(settings: BackupSettings, engine: Engine, checked: Checked) -> Beside:
     _hold_room(engine)
-    built = build_beside(engine, lambda *of: pages_of(checked.restoration, *of))
+    built = build_next_generation(engine, lambda *of: pages_of(checked.restoration, *of))
     if built is None:
         return Beside(changed=False)
     # The old release's reporting, if it runs, would build its own anew and switch back.
-    live = not _reporting_runs(settings) and switch_when_level(engine, built)
+    live = not _reporting_runs(settings) and switch_if_caught_up(engine, built)
     return Beside(True, built.position, built.per_second, live)
 
 
@@ -158,7 +162,7 @@ def _hold_room(engine: Engine) -> None:
 def _back(settings: BackupSettings, engine: Engine) -> int:
     if _reporting_runs(settings):
         raise ReportingRunsError
-    return go_back(engine)
+    return roll_back_generation(engine)
 
 
 def _reporting_runs(settings: BackupSettings) -> bool:

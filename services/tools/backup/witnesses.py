@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import httpx
 
-from services.archive.cosigning import Asking
+from services.archive.cosigning import WitnessPoller
 from services.archive.store import SealedLog
 from thidua.errors import RetryError, StopError
 from thidua.tlog.faults import ArchiveFaultError
@@ -71,7 +71,7 @@ async def ask_witnesses(
     """
     archive = SealedLog(backup)
     async with httpx.AsyncClient(transport=transport) as client:
-        asking = Asking(archive, policy, client)
+        asking = WitnessPoller(archive, policy, client)
         lines = await asking.query_witnesses()
     if asking.diverged:
         who = ", ".join(sorted(asking.diverged))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.archive.gatekeeper import compare
+from services.archive.gatekeeper import compare_log_with_archive
 from services.tools.operations.restore_log import final_checkpoint
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
@@ -63,7 +63,9 @@ async def standing_fault(archive: SealedLog, event_log: EventLog, policy: Policy
         final_checkpoint(archive.public, Policy(policy.log))
     if tail < sealed:
         return f"the log ends at position {tail}, but {sealed} entries are sealed"
-    fault = await compare(archive, event_log) or (await event_log.outline()).fault()
+    fault = (
+        await compare_log_with_archive(archive, event_log) or (await event_log.outline()).fault()
+    )
     if fault is not None:
         return fault
     authentic = Authenticity(policy.log.name, policy.root_spki)

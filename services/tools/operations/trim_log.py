@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.archive.trimming import Bound, NotTrimmedError, bounds, newest_final
+from services.archive.trimming import (
+    NotTrimmedError,
+    TrimLimit,
+    latest_final_checkpoint,
+    trim_limits,
+)
 from services.tools.operations.restore_log import archive_folder, check_tree
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
@@ -41,18 +46,18 @@ def backed_up(copy: Path, files: TileFolder, policy: Policy) -> int:
 
 async def verified_bounds(
     log: RedisLog, folder: Path, policy: Policy, *, copy: Path | None, backup_position: int | None
-) -> tuple[TileFolder, list[Bound]]:
+) -> tuple[TileFolder, list[TrimLimit]]:
     """The verified archive, and everything that bounds how far its log may be trimmed."""
     folder = archive_folder(folder)
-    final = newest_final(folder, policy)
+    final = latest_final_checkpoint(folder, policy)
     files = check_tree(folder, final)
     if copy is not None:
-        backup = Bound(backed_up(copy, files, policy), "có trong bản sao", "in the backup")
+        backup = TrimLimit(backed_up(copy, files, policy), "có trong bản sao", "in the backup")
     elif backup_position is not None:
-        backup = Bound(backup_position, "đã sao lưu theo lời khai", "backed up, as stated")
+        backup = TrimLimit(backup_position, "đã sao lưu theo lời khai", "backed up, as stated")
     else:
         raise NotTrimmedError(
             "cần --backup hoặc --backup-position",
             "--backup or --backup-position must say what is backed up",
         )
-    return files, await bounds(log, final, backup)
+    return files, await trim_limits(log, final, backup)

@@ -12,7 +12,7 @@ import httpx
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.reporting.checking import fingerprints_of_log
+from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import found, plan
 from services.tools.scenarios.forwarder import one_site
 from services.tools.scenarios.player import Player, first_moment

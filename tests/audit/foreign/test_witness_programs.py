@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 import httpx
 import pytest
 
-from services.archive.cosigning import Cosigning
+from services.archive.cosigning import CosignatureCollector
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
 from thidua.service.embedded_redis import free_port
@@ -161,7 +161,7 @@ async def test_five_of_seven_processes_make_a_checkpoint_final_and_a_fork_gets_n
     honest.seal(YEAR[:50])
     forked.seal([*YEAR[:19], (20, YEAR[20][1]), *YEAR[20:80]])
     async with httpx.AsyncClient() as client:
-        cosigning = Cosigning(honest, policy, client)
+        cosigning = CosignatureCollector(honest, policy, client)
         first = honest.checkpoint()
         assert first is not None
         assert set(policy.check(await cosigning.collect(first)).cosigned) == set(seven)
@@ -176,7 +176,7 @@ async def test_five_of_seven_processes_make_a_checkpoint_final_and_a_fork_gets_n
         assert set(quorum.cosigned) == {*THEIRS[1:], *OURS[1:]}
         fork = forked.checkpoint()
         assert fork is not None
-        cheating = policy.check(await Cosigning(forked, policy, client).collect(fork))
+        cheating = policy.check(await CosignatureCollector(forked, policy, client).collect(fork))
         assert (cheating.cosigned, cheating.reached) == ({}, False)
 
 

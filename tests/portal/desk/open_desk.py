@@ -14,7 +14,7 @@ from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player

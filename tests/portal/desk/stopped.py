@@ -13,7 +13,7 @@ import httpx
 from services.archive.store import SealedLog
 from services.portal.desk.ledger import Ledger, LiveLedger
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
 from services.tools.scenarios.sandbox import founded

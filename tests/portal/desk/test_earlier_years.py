@@ -5,8 +5,8 @@ import pytest
 from services.archive.store import SealedLog
 from services.portal.desk import earlier_years, ledger
 from services.portal.desk.ledger import LiveLedger
-from services.reporting.database import prepare
-from services.reporting.following import Projector
+from services.reporting.database import create_bookkeeping_tables
+from services.reporting.projector import Projector
 from tests.portal.desk.stopped import seed_year
 from tests.reporting.archives import archive_in
 from thidua.deciding.log_index import recorded_event
@@ -86,7 +86,7 @@ def test_a_year_is_read_when_it_is_asked_for_and_once(engine, archive, log, monk
 
 @pytest.mark.parametrize("fault", ["none yet", "an entry is parked", "of another log"])
 def test_read_models_that_cannot_tell_are_not_gone_by(fault, engine, archive, log, year):
-    prepare(engine)
+    create_bookkeeping_tables(engine)
     if fault == "an entry is parked":
         project(engine, [(at, b"unreadable" if at == 10 else raw) for at, raw in log[:20]])
     elif fault == "of another log":

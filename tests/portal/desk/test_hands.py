@@ -11,7 +11,7 @@ import pytest
 
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Chain
-from services.tools.auditing.facts import facts_of
+from services.tools.auditing.facts import collect_cycle_events
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk, with_rules
 from tests.portal.journeys.test_conference import YEAR
@@ -70,7 +70,9 @@ def test_both_minutes_say_who_voted_by_hand(desk: PlayedDesk) -> None:
 
 def test_explain_adds_the_hands_up_to_the_tally(desk: PlayedDesk) -> None:
     chain = Chain("ballot")
-    outcome = explain_ballot(facts_of(enumerate(desk.door.raw, 1), desk.cycle), chain, "co-2")
+    outcome = explain_ballot(
+        collect_cycle_events(enumerate(desk.door.raw, 1), desk.cycle), chain, "co-2"
+    )
     assert outcome is not None
     assert outcome.data.votes == {"TNN": 2, "LCI": 2}
     assert chain.findings == []

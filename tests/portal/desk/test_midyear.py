@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
 from services.tools.scenarios.sandbox import founded

@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.scenarios.demo import shipped
 from tests.audit.played import played
 from tests.portal.pages.conftest import site_on

@@ -14,10 +14,10 @@ import httpx
 import pytest
 
 from services.portal.desk.scripts import STATIC
-from services.portal.documents.boxes import Boxes
-from services.portal.documents.dossier import Dossier, dossier_of
-from services.portal.documents.footing import Footing
-from services.reporting.reading import reading
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.dossier import Dossier, build_dossier
+from services.portal.documents.provenance import Provenance
+from services.reporting.snapshot import read_snapshot
 from services.tools.auditing import dossiers
 from services.tools.auditing.dossiers import DossierIncompleteError, EvidenceFolder
 from tests.portal.documents.word_files import read_word
@@ -68,11 +68,11 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engine]:
 
 @pytest.fixture(scope="module")
 def dossier(engine: Engine) -> Dossier:
-    with reading(engine) as read:
-        boxes = Boxes(lambda: 0, lambda *_: iter(()))
-        under = Footing(read.position, None, sandbox=True)
-        made = dossier_of(read, boxes, CYCLE, "HGI", under)
-        assert dossier_of(read, boxes, CYCLE, "XXX", under) is None
+    with read_snapshot(engine) as read:
+        boxes = BallotArchiveCache(lambda: 0, lambda *_: iter(()))
+        under = Provenance(read.position, None, sandbox=True)
+        made = build_dossier(read, boxes, CYCLE, "HGI", under)
+        assert build_dossier(read, boxes, CYCLE, "XXX", under) is None
     assert made is not None
     return made
 

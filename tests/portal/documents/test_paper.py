@@ -15,8 +15,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from services.portal.documents import blocks as a
-from services.portal.documents.footing import SANDBOX_MARK, Footing
 from services.portal.documents.papers.facts import paragraphs
+from services.portal.documents.provenance import SANDBOX_MARK, Provenance
 from services.portal.documents.word import clean, to_word
 from services.portal.documents.word_template import blank_document
 from tests.portal.documents.word_files import WordFile, read_word
@@ -41,7 +41,7 @@ def made(text: str = "Sở", *, sandbox: bool = False) -> bytes:
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
     )
-    return to_word(a.Paper(text[:100], MADE, blocks, text), Footing(7, None, sandbox))
+    return to_word(a.Paper(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
 
 
 def in_mm(length: Length | None) -> float:
@@ -98,9 +98,9 @@ def test_to_whom_a_paper_goes_stands_in_the_row_of_who_signs_it() -> None:
     def row(*signers: str) -> list[str]:
         places = tuple(a.Signature((one,)) for one in signers)
         blocks = (a.Line("Hết"), a.Signatures(places, ("- Như trên;", "- Lưu: VT.")))
-        return read_word(to_word(a.Paper("Thử", MADE, blocks), Footing(7, None, False))).tables[-1][
-            0
-        ]
+        return read_word(to_word(a.Paper("Thử", MADE, blocks), Provenance(7, None, False))).tables[
+            -1
+        ][0]
 
     goes = "Nơi nhận:\n- Như trên;\n- Lưu: VT."
     assert row("Giám đốc")[0] == goes
@@ -160,7 +160,7 @@ def test_a_mark_stands_under_every_sheet() -> None:
 
 
 def of_blocks(*blocks: a.Block) -> WordFile:
-    return read_word(to_word(a.Paper("Thử", MADE, blocks), Footing(7, None, False)))
+    return read_word(to_word(a.Paper("Thử", MADE, blocks), Provenance(7, None, False)))
 
 
 def test_number_and_day_are_level_under_an_issuer_of_any_length() -> None:

@@ -12,8 +12,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from services.portal.documents import blocks as a
-from services.portal.documents.footing import SANDBOX_MARK, Footing
 from services.portal.documents.packing import xml_safe
+from services.portal.documents.provenance import SANDBOX_MARK, Provenance
 from services.portal.documents.workbook import to_workbook
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ def made(text: str = "Sở", figure: str = "1", rows: int = 1, *, sandbox: bool 
         a.Annex(text, text),
         a.Table(text, columns[:2], (("1", text),)),
     )
-    return to_workbook(a.Paper(text[:100], MADE, blocks, text), Footing(7, None, sandbox))
+    return to_workbook(a.Paper(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
 
 
 def opened(raw: bytes) -> Any:

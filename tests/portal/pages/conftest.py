@@ -13,7 +13,7 @@ from fastapi import FastAPI
 from services.archive.store import SealedLog
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import year_2020

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.reporting.database import open_engine, prepare
-from services.reporting.following import Projector
+from services.reporting.database import create_bookkeeping_tables, open_engine
+from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.reporting.archives import signer
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
@@ -313,7 +313,7 @@ async def test_before_anything_was_read_the_answer_is_to_come_back_later(
     tmp_path: Path, visit: Callable[[FastAPI], httpx.AsyncClient]
 ) -> None:
     engine = open_engine(f"sqlite:///{tmp_path}/empty.sqlite3")
-    prepare(engine)
+    create_bookkeeping_tables(engine)
     async with visit(site_on(engine)) as client:
         answer = await client.get("/v1/units")
         page = await client.get("/en/")

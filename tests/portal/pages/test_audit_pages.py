@@ -11,7 +11,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.archive.check_results import Check, check_of, keep_check, lamps, read_checks
+from services.archive.check_results import (
+    Check,
+    check_from_report,
+    read_checks,
+    status_indicators,
+    store_check,
+)
 from services.archive.store import SealedLog
 from services.portal.desk.pages import ROOT as DESK
 from services.portal.history_cache import (
@@ -60,7 +66,7 @@ def checked(path: Path, **verdicts: str) -> None:
         "fails": "fails" in verdicts.values(),
         "checks": results,
     }
-    keep_check(path, check_of(document, "2026-01-02T03:04:05.000Z", ("DBN", "LCA")))
+    store_check(path, check_from_report(document, "2026-01-02T03:04:05.000Z", ("DBN", "LCA")))
 
 
 @pytest.fixture
@@ -135,14 +141,14 @@ def test_a_lamp_is_lit_only_when_all_behind_it_was_checked_and_holds(
     tmp_path: Path, verdict: dict[str, str], states: list[str], position: int | None
 ) -> None:
     checked(tmp_path, **verdict)
-    shown = lamps(read_checks(tmp_path)[0])
+    shown = status_indicators(read_checks(tmp_path)[0])
     assert [one.state for one in shown] == states
     assert {one.position for one in shown if one.state == "fails"} <= {position}
 
 
 def test_past_checks_are_kept_up_to_a_number_the_last_first(tmp_path: Path) -> None:
     for position in range(1, 30):
-        keep_check(tmp_path, Check("2026-01-02T03:04:05.000Z", position, "00", "holds"))
+        store_check(tmp_path, Check("2026-01-02T03:04:05.000Z", position, "00", "holds"))
     kept = read_checks(tmp_path)
     assert [one.position for one in kept] == list(range(29, 9, -1))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY, Entries

@@ -14,11 +14,11 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from services.archive.check_results import LAMPS
+from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.rendering.formatting import Formatter
-from services.reporting.following import Projector
 from services.reporting.projections.board import STEPS
 from services.reporting.projections.cycles import MILESTONES
+from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
@@ -275,7 +275,7 @@ def test_nonsense_in_an_address_never_breaks_the_site(
         ("answer", set(b.Answer.__args__)),
         ("office", set(b.Office.__args__)),
         ("invalid", set(b.InvalidReason.__args__)),
-        ("lamp", set(LAMPS)),
+        ("lamp", set(INDICATOR_CHECKS)),
         ("verdict", set(map(str, Verdict))),
         ("rule", set(r.Rule.__args__)),
         ("tie", {*r.TieStepV2.__args__, "equal", "ranking"}),

@@ -8,7 +8,7 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.reporting.rebuild import rebuild
 from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row

@@ -11,8 +11,8 @@ import openpyxl
 import pytest
 
 from services.portal.rendering.page_tables import parse_cell
-from services.reporting.columns import MEANING, METADATA
-from services.reporting.following import Projector
+from services.reporting.columns import DESCRIPTION_KEY, METADATA
+from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
@@ -170,7 +170,7 @@ async def test_every_table_is_open_data_and_its_columns_are_explained(
         page = (await client.get(f"/du-lieu-mo/{name}")).text
         for column in table.columns:
             assert f"<code>{column.name}</code>" in page
-            assert column.info[MEANING].kind in WORDS["column"]
+            assert column.info[DESCRIPTION_KEY].kind in WORDS["column"]
     points = rows_of(await client.get("/du-lieu-mo/standings.csv"))
     assert {"unit", "rank", "total"} <= set(points[0])
     assert len(points) == 8

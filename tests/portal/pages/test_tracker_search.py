@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.projections.tracker_search import SHORTEST
-from services.reporting.settings import ReadingSettings
+from services.reporting.projections.tracker_search import MIN_PREFIX_LENGTH
+from services.reporting.settings import ArchiveReaderSettings
 from tests.ballots.decisions.year_2020 import UNITS, accept
 from tests.ballots.secret.phieu_kin import NAME, VOTED, is_open
 from tests.portal.pages.conftest import followed, site_on
@@ -50,7 +50,7 @@ async def test_a_vote_that_counts_is_found_by_its_whole_tracker_and_by_its_begin
     secret_reader: httpx.AsyncClient,
 ) -> None:
     [tracker] = cast_by("LCA")
-    for typed in (tracker, tracker[:SHORTEST], f"  {tracker}\n"):
+    for typed in (tracker, tracker[:MIN_PREFIX_LENGTH], f"  {tracker}\n"):
         told = (await secret_reader.get(SEARCH, params={"starts": typed})).json()["data"]
         [vote] = told["votes"]
         assert (vote["tracker"], vote["state"]) == (tracker, "counts")
@@ -94,7 +94,7 @@ async def test_a_tracker_that_is_in_no_box_is_not_there_and_a_short_one_is_not_a
     told = (await secret_reader.get(SEARCH, params={"starts": "A" * 43})).json()["data"]
     assert told == {"asked": "A" * 43, "votes": []}
     assert "Không có trong hòm phiếu này" in await result(secret_reader, "A" * 43)
-    for wrong in ("A" * (SHORTEST - 1), "A" * 44, "không phải mã", "A" * 42 + "-"):
+    for wrong in ("A" * (MIN_PREFIX_LENGTH - 1), "A" * 44, "không phải mã", "A" * 42 + "-"):
         answer = await secret_reader.get(SEARCH, params={"starts": wrong})
         assert (answer.status_code, answer.json()["code"]) == (404, "NOT_FOUND")
         assert "Không đọc được" in await result(secret_reader, wrong)
@@ -157,10 +157,10 @@ def test_the_voting_page_is_an_origin_and_nothing_else(
     monkeypatch.setenv("THIDUA_ORIGIN", "so.example.vn/p0")
     monkeypatch.setenv("THIDUA_VOTING_PAGE", wrong)
     with pytest.raises(SettingsError):
-        ReadingSettings.from_environment()
+        ArchiveReaderSettings.from_environment()
     for right in (VOTING, "/"):
         monkeypatch.setenv("THIDUA_VOTING_PAGE", right)
-        assert ReadingSettings.from_environment().voting_page == right
+        assert ArchiveReaderSettings.from_environment().voting_page == right
 
 
 async def test_how_many_counting_votes_were_checked_is_what_their_voters_signed_and_names_nobody(

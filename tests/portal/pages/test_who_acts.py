@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit

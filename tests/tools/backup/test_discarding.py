@@ -13,7 +13,7 @@ import typer
 from sqlalchemy import inspect
 from typer.testing import CliRunner
 
-from services.reporting.database import open_engine, prepare
+from services.reporting.database import create_bookkeeping_tables, open_engine
 from services.tools.backup.discarding import discard
 from services.tools.operations.init import RECORD, init
 from thidua.log import Names
@@ -45,7 +45,7 @@ class Founded:
         done = _run(init, "--origin", origin, *given, "--redis-url", self.redis_url)
         assert done.exit_code == 0, done.output
         engine = open_engine(self.database)
-        prepare(engine)
+        create_bookkeeping_tables(engine)
         engine.dispose()
         for name in ("archive/gate.json", "evidence/uploads/one"):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)

@@ -13,7 +13,7 @@ import redis
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.backup.manifest import MANIFEST, SUM, sum_line
 from services.tools.scenarios.sandbox import JUDGES
 from tests.system.test_independence import says

@@ -11,9 +11,15 @@ import redis
 import typer
 from sqlalchemy import update
 
-from services.reporting.database import all_generations, generations, looking, open_engine, writing
+from services.reporting.database import (
+    all_generations,
+    generations,
+    open_engine,
+    read_transaction,
+    write_transaction,
+)
 from services.reporting.fingerprint import fingerprints
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.backup.checking import check
 from services.tools.backup.upgrading import REPORTING, upgrade
 from tests.tools.backup.houses import RUN, House, another, restored
@@ -55,13 +61,13 @@ class Old:
 
     def states(self) -> list[tuple[int, str]]:
         """Which generations there are."""
-        with looking(self.engine) as connection:
+        with read_transaction(self.engine) as connection:
             return [(one.number, one.state) for one in all_generations(connection)]
 
     def made_by(self, release: str) -> None:
         """Have the live read models be of another release."""
         live = generations.c.state == "live"
-        with writing(self.engine) as connection:
+        with write_transaction(self.engine) as connection:
             connection.execute(update(generations).where(live).values(version=release))
 
 

@@ -13,20 +13,20 @@ import pytest
 
 from services.door.recent_events import RecentEvents, UnloggedAnswer
 from services.door.responses import dry_run_response
-from services.portal.desk.conference import sitting
+from services.portal.desk.conference import conference_view
 from services.portal.documents import blocks as a
-from services.portal.documents.boxes import Boxes
-from services.portal.documents.papers import paper_of, papers_of
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.papers import available_documents, build_document
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
 from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.pledge_terms import Term
-from services.reporting.projections.rules import conferred_by
+from services.reporting.projections.rules import conferring_bodies
 from services.reporting.projections.unit_queries import all_units
-from services.reporting.reading import reading
+from services.reporting.projector import Projector
+from services.reporting.snapshot import read_snapshot
 from services.tools.auditing.chain import Chain
-from services.tools.auditing.duties import duties_of, say_duties
-from services.tools.auditing.facts import facts_of
+from services.tools.auditing.duties import duties_of, format_duties
+from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import shipped
 from services.tools.scenarios.format import read_scenario
@@ -152,8 +152,8 @@ def test_a_conference_shows_who_was_proposed_without_a_ballot(
     agreed = {
         one.data.title: {*one.data.units} for one in events if isinstance(one.data, b.TitleAgreed)
     }
-    with reading(engine) as read:
-        shown = sitting(read, events[-1].subject, ()).consent
+    with read_snapshot(engine) as read:
+        shown = conference_view(read, events[-1].subject, ()).consent
     assert {title: {*units} for title, units in shown.items()} == agreed
     assert agreed.keys() == {*templates()[kind].organisation.get("by_consent", ())}
 
@@ -169,7 +169,7 @@ def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
     told = UnloggedAnswer("ROLE_REQUIRED", facts, trial)
     _, refused = dry_run_response("x", told, receipts.terms(events[-1].subject))
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
-    duties = say_duties(duties_of(log, leading, None, None))
+    duties = format_duties(duties_of(log, leading, None, None))
     for text in (refused["detail_vi"], refused["fix_vi"], duties):
         assert re.search(FOREIGN[kind], text) is None, text
 
@@ -177,9 +177,9 @@ def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
 def test_units_and_titles_are_of_the_kinds_that_their_people_name(
     kind: str, engine: Engine, events: list[Event]
 ) -> None:
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         shown = {one.kind_vi for one in all_units(read)}
-        confers = conferred_by(read, events[-1].subject)
+        confers = conferring_bodies(read, events[-1].subject)
     known = {"khoi-so": "Sở, ngành", "khoi-xa": "Xã", "truong-hoc": "Trường tiểu học"}
     assert shown == {known.get(kind)}
     titles = templates()[kind].regulation["titles"]
@@ -191,7 +191,7 @@ def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(
 ) -> None:
     """Only the provinces' own clusters sign for more than a year."""
     next_year = events[-1].subject.replace("2024", "2025")
-    with reading(engine) as read:
+    with read_snapshot(engine) as read:
         following = pledge(read, next_year)
     if kind != "cum-tinh":
         assert following is None
@@ -203,7 +203,7 @@ def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(
     assert [(one.value, one.counted) for one in homes.results] == [("300.0", "2400.0")]
     assert homes.ahead
     explained = Chain("pledge")
-    explain_pledge(facts_of(log, next_year), explained)
+    explain_pledge(collect_cycle_events(log, next_year), explained)
     assert explained.findings == []
     assert explained.conclusion.en == "signed in 2024, until 2028: 4/4 signatures"
 
@@ -214,10 +214,10 @@ def written(
 ) -> dict[str, a.Paper]:
     """The last paper of each kind."""
     cycle, made = events[-1].subject, {}
-    with reading(engine) as read:
-        boxes = Boxes(lambda: len(log), lambda after, until: iter(log[after:until]))
-        for one, subjects in papers_of(read, boxes, cycle):
-            paper = paper_of(read, boxes, one, cycle, subjects[-1])
+    with read_snapshot(engine) as read:
+        boxes = BallotArchiveCache(lambda: len(log), lambda after, until: iter(log[after:until]))
+        for one, subjects in available_documents(read, boxes, cycle):
+            paper = build_document(read, boxes, one, cycle, subjects[-1])
             assert paper is not None, one.code
             made[one.code] = paper
     return made

@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.following import Projector
+from services.reporting.projector import Projector
 from services.tools.auditing.explaining import explain
 from tests.audit.played import played, sealed
 from tests.portal.pages.conftest import site_on

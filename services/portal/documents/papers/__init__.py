@@ -23,9 +23,9 @@ from services.portal.rendering.formatting import Formatter
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.documents.blocks import Paper
-    from services.portal.documents.boxes import Boxes
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class Kind:
     is_list: bool = False
 
 
-KINDS: Final = {
+DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
         Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers, recognition.recognition_decision),
@@ -78,16 +78,20 @@ KINDS: Final = {
 """The kinds of document by URL code, in the order of the year."""
 
 
-def paper_of(read: Reading, boxes: Boxes, kind: Kind, cycle: str, about: str) -> Paper | None:
+def build_document(
+    read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle: str, about: str
+) -> Paper | None:
     """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
     facts = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
     return kind.write(facts) if about in kind.subjects(facts) else None
 
 
-def papers_of(read: Reading, boxes: Boxes, cycle: str) -> Iterator[tuple[Kind, list[str]]]:
+def available_documents(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
+) -> Iterator[tuple[Kind, list[str]]]:
     """Yield each kind of document that is available for a cycle, with its subjects, in the order of the year."""
     facts = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
-    for kind in KINDS.values():
+    for kind in DOCUMENT_KINDS.values():
         available = kind.subjects(facts)
         if available:
             yield kind, available

@@ -25,7 +25,7 @@ from services.portal.documents.papers.facts import (
     signature_block,
 )
 from services.reporting.projections.conferences import conferences_of
-from services.reporting.projections.timeline import happenings
+from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
@@ -126,7 +126,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
 def _proceedings(facts: DocumentData, conference: Conference) -> tuple[str, ...]:
     """Return the events recorded between the conference's opening and closing, each with its time."""
     lines = []
-    for entry in reversed(happenings(facts.read, subject=facts.cycle, most=_MAX_ENTRIES)):
+    for entry in reversed(timeline_entries(facts.read, subject=facts.cycle, most=_MAX_ENTRIES)):
         within = (conference.opened or "") <= entry.rx <= (conference.closed or entry.rx)
         if within and entry.outcome == "recorded" and entry.type not in _OMITTED_EVENT_TYPES:
             local = parse_instant(entry.rx).astimezone(LOCAL)

@@ -27,10 +27,10 @@ from services.portal.documents.blocks import (
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import nominations_of
 from services.reporting.projections.cycles import steps
-from services.reporting.projections.leading import Leading, leading
+from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.letterheads import letterhead
 from services.reporting.projections.rules import regulation, rulebook
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import members, names
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 
@@ -38,13 +38,13 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from datetime import datetime
 
-    from services.portal.documents.boxes import Boxes
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.awards import Award
     from services.reporting.projections.rules import Rulebook
     from services.reporting.projections.unit_queries import Names
-    from services.reporting.reading import Reading
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u
 
 _DRAFT_NOTICE: Final = Notice("BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này.")
@@ -70,11 +70,11 @@ class DocumentData:
     in Vietnamese for the same cycle.
     """
 
-    read: Reading
+    read: ReadSnapshot
     cycle: str
     about: str
     formatter: Formatter
-    boxes: Boxes
+    boxes: BallotArchiveCache
 
     @cached_property
     def authority(self) -> str:
@@ -113,7 +113,7 @@ class DocumentData:
     @cached_property
     def now(self) -> datetime:
         """The receive time of the latest log entry."""
-        return newest_moment(self.read) or start_of_local_day(date(self.year, 1, 1))
+        return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
 
     @cached_property
     def regulation(self) -> u.RegulationIssuedV2 | None:
@@ -126,9 +126,9 @@ class DocumentData:
         return rulebook(self.read, self.cycle)
 
     @cached_property
-    def leading(self) -> Leading:
+    def leading(self) -> ActingOfficers:
         """The cluster's current chair and deputy."""
-        return leading(self.read, self.cycle)
+        return acting_officers(self.read, self.cycle)
 
     @cached_property
     def units(self) -> list[str]:

@@ -22,7 +22,7 @@ from services.portal.documents.papers.facts import (
     signature_block,
 )
 from services.reporting.projections.board import last_valid_day
-from services.reporting.projections.pledge_queries import launch, pledge
+from services.reporting.projections.pledge_queries import movement_launch, pledge
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, Paper
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 def movement_plan(facts: DocumentData) -> Paper | None:
     """Build the plan of the emulation movement that the chair launched, with its targets and deadlines."""
-    launched = launch(facts.read, facts.cycle)
+    launched = movement_launch(facts.read, facts.cycle)
     if launched is None:
         return None
     agreed = pledge(facts.read, facts.cycle)

@@ -21,7 +21,7 @@ from services.reporting.projections.awards import awards_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.dossiers import dossiers_of
 from services.reporting.projections.ranking import ranking
-from services.reporting.projections.rules import conferred_by
+from services.reporting.projections.rules import conferring_bodies
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, Paper
@@ -39,7 +39,7 @@ def submission(facts: DocumentData) -> Paper | None:
     counted: dict[str, int] = {}
     for item in proposed:
         counted[item.award] = counted.get(item.award, 0) + 1
-    others = conferred_by(facts.read, facts.cycle)
+    others = conferring_bodies(facts.read, facts.cycle)
     asked = tuple(
         f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number} đơn vị"
         for title, number in counted.items()
@@ -259,7 +259,7 @@ def decision(facts: DocumentData) -> Paper | None:
         Column("Tiền thưởng (đồng)", 50, figures=True),
     )
     authority = facts.formatter.full(facts.authority)
-    issuer = conferred_by(facts.read, facts.cycle).get(facts.about)
+    issuer = conferring_bodies(facts.read, facts.cycle).get(facts.about)
     titles = facts.regulation.titles if facts.regulation else ()
     money = "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
     if any(item.code == facts.about and not item.multiple for item in titles):

@@ -37,7 +37,7 @@ AGE_SECONDS: Final = 3600.0
 EVERY_SECONDS: Final = 300.0
 
 
-class Shrinking:
+class ArchiveCompactor:
     """
     The compaction task of the archive's writer process.
 

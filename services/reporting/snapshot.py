@@ -7,7 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Table, func, select
 
-from services.reporting.database import Generation, live_generation, looking, table_of
+from services.reporting.database import (
+    Generation,
+    live_generation,
+    read_transaction,
+    table_in_generation,
+)
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
@@ -18,14 +23,14 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
 
 
-class NothingYetError(RetryError):
+class NoReadModelsError(RetryError):
     """An error raised when no read model has been built yet."""
 
     def __init__(self) -> None:
         super().__init__("no read model was built yet")
 
 
-class Reading:
+class ReadSnapshot:
     """
     A consistent snapshot of the live read models.
 
@@ -45,7 +50,7 @@ class Reading:
 
     def table(self, table: Table) -> Table:
         """Return this generation's copy of *table*, for use in custom SQL statements."""
-        return table_of(self.generation, table)
+        return table_in_generation(self.generation, table)
 
     def one(self, table: Table, **equals: object) -> Row | None:
         """Return the first row with the given column values, or ``None`` if there is none."""
@@ -119,10 +124,10 @@ def _equality_conditions(
 
 
 @contextmanager
-def reading(engine: Engine) -> Iterator[Reading]:
+def read_snapshot(engine: Engine) -> Iterator[ReadSnapshot]:
     """Yield a snapshot of the live read models. Raise ``NothingYetError`` if the projector has never started."""
-    with looking(engine) as connection:
+    with read_transaction(engine) as connection:
         generation = live_generation(connection)
         if generation is None:
-            raise NothingYetError
-        yield Reading(connection, generation)
+            raise NoReadModelsError
+        yield ReadSnapshot(connection, generation)

@@ -19,22 +19,22 @@ from sqlalchemy.exc import OperationalError
 from services.reporting.database import (
     FencedError,
     Generation,
+    advance_position,
     all_generations,
+    create_bookkeeping_tables,
     create_generation,
+    create_missing_indexes,
     drop_generation,
     live_generation,
-    lock_changes,
-    make_indexes,
-    move_position,
-    prepare,
-    writing,
+    lock_generations,
+    write_transaction,
 )
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projected import UnprojectableError, read_batch
-from services.reporting.projection import Plan
+from services.reporting.projected_entry import UnprojectableError, read_batch
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import park, parked
-from services.reporting.rebuild import MOST, switch
+from services.reporting.projections.parked import park_entries, parked
+from services.reporting.rebuild import BATCH_SIZE, switch_generation
 from services.reporting.rows import Rows
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua.service.stream_reader import Follower
@@ -51,12 +51,12 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-MOST_PARKED = 50
+MAX_PARKED_ENTRIES = 50
 GATHER_SECONDS = 0.02
 """The pause after a multi-entry batch, to let entries accumulate. A transaction costs as much as twenty entries."""
 
 
-class DatabaseAwayError(RetryError):
+class DatabaseUnavailableError(RetryError):
     """An error raised when the database is unreachable, busy or read-only."""
 
     def __init__(self, cause: str) -> None:
@@ -85,10 +85,10 @@ class Projector:
         engine: Engine,
         projections: Iterable[Projection] = ALL,
         *,
-        most_parked: int = MOST_PARKED,
+        most_parked: int = MAX_PARKED_ENTRIES,
     ) -> None:
         self.engine = engine
-        self.plan = Plan(projections)
+        self.plan = ProjectionPlan(projections)
         self.most_parked = most_parked
         self._generation: Generation | None = None
         self._rows: Rows | None = None
@@ -115,9 +115,9 @@ class Projector:
         If the live generation has different projection versions, start a new generation alongside it. The new
         one goes live as soon as it has caught up.
         """
-        prepare(self.engine)
-        with writing(self.engine) as connection:
-            lock_changes(connection)
+        create_bookkeeping_tables(self.engine)
+        with write_transaction(self.engine) as connection:
+            lock_generations(connection)
             chosen = self._select_generation(connection)
             # A generation that was built before this start may already have caught up.
             if chosen.state == "building" and self._go_live_if_caught_up(
@@ -125,7 +125,7 @@ class Projector:
             ):
                 chosen = self._select_generation(connection)
                 log.info("read_models_switched", generation=chosen.number)
-            make_indexes(connection, chosen)
+            create_missing_indexes(connection, chosen)
             self._use_generation(chosen)
         return self._position
 
@@ -148,7 +148,7 @@ class Projector:
             try:
                 self._apply_or_resync(new_entries)
             except OperationalError as error:
-                raise DatabaseAwayError(str(error.orig)) from error
+                raise DatabaseUnavailableError(str(error.orig)) from error
 
     def _apply_or_resync(self, entries: Sequence[tuple[int, bytes]]) -> None:
         try:
@@ -177,13 +177,13 @@ class Projector:
         assert rows is not None  # noqa: S101 - set with the generation
         last = entries[-1][0]
         try:
-            with writing(self.engine, lasting=False) as connection:
+            with write_transaction(self.engine, lasting=False) as connection:
                 rows.begin(connection)
                 # Do this first, so that a second replica blocks here instead of on row locks.
-                move_position(connection, generation, self._position, last)
+                advance_position(connection, generation, self._position, last)
                 self.plan.project_batch(read_batch(entries, left_out), rows)
                 if left_out:
-                    park(rows, left_out)
+                    park_entries(rows, left_out)
                     self._check_parked_limit(rows, max(left_out))
                 rows.flush()
                 return generation.state == "building" and self._go_live_if_caught_up(
@@ -204,7 +204,7 @@ class Projector:
         live = live_generation(connection)
         if live is not None and live.position > last:
             return False
-        switch(connection, generation)
+        switch_generation(connection, generation)
         return True
 
     def _select_generation(self, connection: Connection) -> Generation:
@@ -250,7 +250,7 @@ class Backlog:
         return f"the read models have followed to position {position} of {self.until}"
 
 
-def follow(
+def subscribe_projector(
     broker: RedisBroker,
     stream: str,
     projector: Projector,
@@ -271,7 +271,7 @@ def follow(
         stream,
         apply_batch,
         lambda: f"{projector.position}-0",
-        most=MOST,
+        most=BATCH_SIZE,
         who="projector",
         gather=GATHER_SECONDS,
     )

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from services.reporting.columns import code, number, position, read_model, text
 from services.reporting.projection import Projection
-from services.reporting.projections.officers import frame_of
+from services.reporting.projections.officers import officer_frame
 from services.reporting.projections.organisations import organisation
 from services.reporting.projections.rules import regulation
-from services.reporting.projections.timeline import newest_moment
+from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.units import memberships, units
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -25,9 +25,9 @@ from thidua.deciding.registry import (
 )
 
 if TYPE_CHECKING:
-    from services.reporting.projected import ProjectedEntry
-    from services.reporting.reading import Reading
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
 
 presiding = read_model(
     "presiding",
@@ -89,7 +89,7 @@ def _on_judge_activated(entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: R
 
 
 @dataclass(frozen=True, slots=True)
-class Leading:
+class ActingOfficers:
     """
     The units that may act as chair and deputy of a cluster today.
 
@@ -103,10 +103,10 @@ class Leading:
     instead_of: str | None
 
 
-def leading(read: Reading, cycle: str) -> Leading:
+def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
     """Return the acting chair and deputy of *cycle* on the date of the last log entry."""
     authority, cluster, year = cycle.split("/")
-    moment = newest_moment(read)
+    moment = last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
     organised = organisation(read, cluster, int(year), authority)
     registry = Registry(
@@ -135,17 +135,17 @@ def leading(read: Reading, cycle: str) -> Leading:
         regulations={int(year): rules} if (rules := regulation(read, authority, int(year))) else {},
         organisations={(cluster, int(year)): organised} if organised else {},
     )
-    frame = frame_of(read, cycle)
-    previous_frame = frame_of(read, f"{authority}/{cluster}/{int(year) - 1}")
+    frame = officer_frame(read, cycle)
+    previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}")
     row = read.one(judge_versions, service="ballots")
     chair = acting_chair(registry, frame, previous_frame, today, row["version"] if row else 1)
     deputy = acting_deputy(registry, frame, previous_frame, today)
     elected = frame.chair or previous_frame.chair
     replaced = elected.unit if elected is not None and elected.unit != chair else None
-    return Leading(chair, None if deputy == chair else deputy, replaced)
+    return ActingOfficers(chair, None if deputy == chair else deputy, replaced)
 
 
-def presiding_over(read: Reading, cycle: str) -> dict[str, tuple[str | None, str | None]]:
+def presiding_units(read: ReadSnapshot, cycle: str) -> dict[str, tuple[str | None, str | None]]:
     """Return the latest presiding unit and reason for the chair's absence, by conference code."""
     return {
         row["conference"]: (row["unit"], row["chair_absent"])

@@ -12,11 +12,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.reporting.projections.cycles import Cycle
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class TitleHolders:
     """A title, the last cycle in which it was awarded, and the units that hold it (none if it was revoked)."""
 
     name_vi: str
@@ -25,13 +25,13 @@ class Held:
     units: list[str]
 
 
-def titles_held(read: Reading, cycles: Iterable[Cycle]) -> list[Held]:
+def current_title_holders(read: ReadSnapshot, cycles: Iterable[Cycle]) -> list[TitleHolders]:
     """
     Return the current holders of the titles awarded in one cluster's *cycles*.
 
     Certificates and other commendations are excluded, because they do not pass from one holder to the next.
     """
-    holders: dict[str, Held] = {}
+    holders: dict[str, TitleHolders] = {}
     for cycle in sorted(cycles, key=lambda candidate: -candidate.year):
         rules = regulation(read, cycle.authority, cycle.year)
         conferred = [
@@ -42,6 +42,6 @@ def titles_held(read: Reading, cycles: Iterable[Cycle]) -> list[Held]:
             if rows and title.kind == "title":
                 units = [row["unit"] for row in rows if row["state"] == "decided"]
                 holders.setdefault(
-                    title.code, Held(title.name_vi, title.name_en, cycle.cycle, units)
+                    title.code, TitleHolders(title.name_vi, title.name_en, cycle.cycle, units)
                 )
     return list(holders.values())

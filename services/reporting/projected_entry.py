@@ -95,7 +95,7 @@ class ProjectedEntry(NamedTuple):
         return local_day(parse_instant(self.rx))
 
 
-def as_text(moment: date | datetime | None) -> str | None:
+def format_log_time(moment: date | datetime | None) -> str | None:
     """Format a datetime in the log's timestamp format, or a date in ISO format."""
     if isinstance(moment, datetime):
         return format_instant(moment)
@@ -124,13 +124,13 @@ def read_batch(
         for position, raw in entries[first : first + _PARSE_CHUNK_SIZE]:
             if position not in left_out:
                 try:
-                    parsed.append(projected(read_entry(position, raw)))
+                    parsed.append(to_projected_entry(read_entry(position, raw)))
                 except Exception as error:
                     raise UnprojectableError(position, error) from error
         yield from parsed
 
 
-def projected(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
+def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
     """
     Return *entry* with its typed event, parsing the event unless *opened* already contains it.
 

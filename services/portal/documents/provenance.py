@@ -14,7 +14,7 @@ SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ / SANDBOX, không có giá 
 
 
 @dataclass(frozen=True, slots=True)
-class Footing:
+class Provenance:
     """
     The provenance of a generated document: log position, checkpoint and whether the log is a sandbox.
 
@@ -44,8 +44,10 @@ class Footing:
         return SANDBOX_MARK if self.sandbox else None
 
 
-def footing(files: TileFolder, origin: str | None, position: int, *, sandbox: bool) -> Footing:
+def provenance_at(
+    files: TileFolder, origin: str | None, position: int, *, sandbox: bool
+) -> Provenance:
     """Return the provenance at *position* of the log sealed in *files*; *origin* is ``None`` if nothing is sealed."""
     sealed = origin is not None and position <= files.size
     checkpoint = unsigned(origin, position, files.root(position)) if origin and sealed else None
-    return Footing(position, checkpoint, sandbox)
+    return Provenance(position, checkpoint, sandbox)

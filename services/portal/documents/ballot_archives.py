@@ -23,7 +23,7 @@ from thidua.voting.exporting import Archives
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.reporting.reading import Reading
+    from services.reporting.snapshot import ReadSnapshot
 
 MAX_CACHED: Final = 64
 _ELECTION_EVENT_TYPES: Final = wire_names(
@@ -42,14 +42,14 @@ _ELECTION_EVENT_TYPES: Final = wire_names(
 
 
 @dataclass(frozen=True, slots=True)
-class Box:
+class BallotArchiveDigest:
     """The SHA-256 hash and size in bytes of the archive that ``thidua ballot export`` writes."""
 
     sha256: str
     bytes: int
 
 
-class Boxes:
+class BallotArchiveCache:
     """
     A cache of ballot archive hashes for one sealed log; a counted ballot never changes.
 
@@ -63,9 +63,9 @@ class Boxes:
         entries: Callable[[int, int], Iterator[tuple[int, bytes]]],
     ) -> None:
         self._size, self._sealed = size, entries
-        self._cache: OrderedDict[tuple[str, str], Box] = OrderedDict()
+        self._cache: OrderedDict[tuple[str, str], BallotArchiveDigest] = OrderedDict()
 
-    def of(self, read: Reading, cycle: str, ballot: str) -> Box | None:
+    def of(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
         """Return a decided ballot's archive hash, or ``None`` if the ballot is not secret or not fully sealed."""
         box = self._cache.get((cycle, ballot))
         if box is None:
@@ -76,7 +76,7 @@ class Boxes:
                     self._cache.popitem(last=False)
         return box
 
-    def _compute(self, read: Reading, cycle: str, ballot: str) -> Box | None:
+    def _compute(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
         positions = _positions(read, cycle, ballot)
         if not positions or positions[-1] > self._size():
             return None
@@ -86,7 +86,7 @@ class Boxes:
         archive = archives.get(cycle, ballot)
         if archive is None or archive.result is None:
             return None
-        return Box(sha256(archive.bel).hexdigest(), len(archive.bel))
+        return BallotArchiveDigest(sha256(archive.bel).hexdigest(), len(archive.bel))
 
     def _entries(self, positions: list[int]) -> Iterator[tuple[int, bytes]]:
         """Yield the entries at *positions*, reading each archive bundle once."""
@@ -97,7 +97,7 @@ class Boxes:
                     yield position, raw
 
 
-def _positions(read: Reading, cycle: str, ballot: str) -> list[int]:
+def _positions(read: ReadSnapshot, cycle: str, ballot: str) -> list[int]:
     """Return the positions of the cycle's election events and of the ballot's votes."""
     votes = [row["position"] for row in read.rows(secret_votes, cycle=cycle, ballot=ballot)]
     if not votes:

@@ -6,17 +6,19 @@ import asyncio
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from services.reporting.rebuild import MOST
+from services.reporting.rebuild import BATCH_SIZE
 from thidua.errors import LogTrimmedError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
 
 if TYPE_CHECKING:
-    from services.reporting.following import Projector
+    from services.reporting.projector import Projector
     from thidua.log import EventLog
 
 
-async def take_trimmed(event_log: EventLog, archive_dir: Path, projector: Projector) -> None:
+async def project_trimmed_entries(
+    event_log: EventLog, archive_dir: Path, projector: Projector
+) -> None:
     """
     Project the entries that were trimmed from Redis, reading them from the archive.
 
@@ -25,7 +27,7 @@ async def take_trimmed(event_log: EventLog, archive_dir: Path, projector: Projec
     first_in_redis = (await event_log.outline()).first
     while projector.position + 1 < first_in_redis:
         files, after = _open_tile_folder(archive_dir), projector.position
-        page = list(files.entries(after, min(after + MOST, first_in_redis - 1)))
+        page = list(files.entries(after, min(after + BATCH_SIZE, first_in_redis - 1)))
         if not page:
             raise LogTrimmedError(first_in_redis, f"the archive ends at position {files.size}")
         await asyncio.to_thread(projector.apply, page)

@@ -13,7 +13,13 @@ from typing import TYPE_CHECKING, Final
 import structlog
 from redis.exceptions import RedisError
 
-from services.archive.trimming import Bound, NotTrimmedError, bounds, newest_final, trim
+from services.archive.trimming import (
+    NotTrimmedError,
+    TrimLimit,
+    latest_final_checkpoint,
+    trim,
+    trim_limits,
+)
 from thidua.errors import ThiduaError
 from thidua.tlog.notes import read_checkpoint
 
@@ -26,14 +32,14 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-REST_SECONDS: Final = 3600.0
-AT_ONCE: Final = 10_000
+RETRY_SECONDS: Final = 3600.0
+MAX_ENTRIES_PER_TRIM: Final = 10_000
 """The maximum number of entries trimmed in one step, because trimming blocks Redis."""
-LEAST_PART: Final = 10
+MIN_TRIM_DIVISOR: Final = 10
 """The divisor for the minimum trim size: trim only when the log exceeds the retained entries by a tenth."""
 
 
-class SelfTrim:
+class AutoTrimmer:
     """A trimmer that keeps the latest *recent* entries in Redis, plus any older ones that are not yet safe to remove."""
 
     def __init__(
@@ -51,19 +57,21 @@ class SelfTrim:
         """
         outline = await self._log.outline()
         to = outline.last - self._recent
-        if to < outline.first + self._recent // LEAST_PART:
+        if to < outline.first + self._recent // MIN_TRIM_DIVISOR:
             return 0
         self._backup = note = await self._log.backed_up()
         if note is None:
             raise NotTrimmedError("chưa có bản sao lưu nào", "no backup was made yet")
         files, limits = await asyncio.to_thread(self._read_trim_limits, note)
-        tightest = min(await bounds(self._log, *limits), key=lambda bound: bound.position)
+        tightest = min(await trim_limits(self._log, *limits), key=lambda bound: bound.position)
         if tightest.position < outline.first:
             raise NotTrimmedError(
                 f"chỉ cắt được đến {tightest.position}: {tightest.vi}",
                 f"at most to {tightest.position}: {tightest.en}",
             )
-        return await trim(self._log, files, min(to, tightest.position, outline.first + AT_ONCE))
+        return await trim(
+            self._log, files, min(to, tightest.position, outline.first + MAX_ENTRIES_PER_TRIM)
+        )
 
     async def step(self, now: float) -> None:
         """Trim one batch and log the result. After a failure, wait for an hour from *now* or until the next backup."""
@@ -72,22 +80,22 @@ class SelfTrim:
         try:
             removed = await self.trim()
         except (ThiduaError, RedisError, OSError) as error:
-            self._paused_until = now + REST_SECONDS
+            self._paused_until = now + RETRY_SECONDS
             log.warning("log_not_trimmed", reason=str(error))
         else:
             self._paused_until = 0.0
             if removed:
                 log.info("log_trimmed", entries=removed)
 
-    def _read_trim_limits(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, Bound]]:
+    def _read_trim_limits(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, TrimLimit]]:
         """
         Return the archive's files, its latest final checkpoint, and the trim limit set by the last backup.
 
         Raise :class:`NotTrimmedError` if the backup is of a different history.
         """
-        final = newest_final(self._archive.public, self._policy)
+        final = latest_final_checkpoint(self._archive.public, self._policy)
         files, copy = self._archive.files(), read_checkpoint(note)
         self._policy.check(copy)
         if copy.size > files.size or files.root(copy.size) != copy.root:
             raise NotTrimmedError("bản sao của lịch sử khác", "the copy is of another history")
-        return files, (final, Bound(copy.size, "có trong bản sao lưu", "in the last backup"))
+        return files, (final, TrimLimit(copy.size, "có trong bản sao lưu", "in the last backup"))

@@ -7,15 +7,24 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.columns import APPENDED
-from services.reporting.database import create_generation, open_engine, prepare, writing
+from services.reporting.columns import APPEND_ONLY
+from services.reporting.database import (
+    create_bookkeeping_tables,
+    create_generation,
+    open_engine,
+    write_transaction,
+)
 from services.reporting.fingerprint import RowDigests, fingerprints_of, versions
-from services.reporting.projected import ProjectedEntry, UnprojectableError, projected
-from services.reporting.projection import Plan
+from services.reporting.projected_entry import (
+    ProjectedEntry,
+    UnprojectableError,
+    to_projected_entry,
+)
+from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import park
-from services.reporting.reading import reading
+from services.reporting.projections.parked import park_entries
 from services.reporting.rows import Rows
+from services.reporting.snapshot import read_snapshot
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
 from thidua.log import read_entry
@@ -25,26 +34,26 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.reporting.rebuild import Pages
+    from services.reporting.rebuild import PageReader
     from thidua.deciding.log_index import Opened
     from thidua.log import Entry
 
-MOST: Final = 500
+BATCH_SIZE: Final = 500
 """The maximum number of entries per transaction."""
 
 
 @contextmanager
-def rebuilding() -> Iterator[Rebuild]:
+def temporary_rebuild() -> Iterator[TemporaryRebuild]:
     """Yield a :class:`TemporaryRebuild` backed by a temporary SQLite file, which is deleted on exit."""
     with TemporaryDirectory(prefix="thidua-") as folder:
         engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
         try:
-            yield Rebuild(engine)
+            yield TemporaryRebuild(engine)
         finally:
             engine.dispose()
 
 
-class Rebuild:
+class TemporaryRebuild:
     """
     A temporary set of read models, built from entries that are supplied in log order.
 
@@ -53,12 +62,12 @@ class Rebuild:
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
-        self._plan = Plan(ALL)
-        prepare(engine)
-        with writing(engine) as connection:
+        self._plan = ProjectionPlan(ALL)
+        create_bookkeeping_tables(engine)
+        with write_transaction(engine) as connection:
             generation = create_generation(connection, "live", self._plan.version)
         self._digests = {
-            table.name: RowDigests(table) for table in self._plan.tables if table.info[APPENDED]
+            table.name: RowDigests(table) for table in self._plan.tables if table.info[APPEND_ONLY]
         }
         elsewhere = {name: digests.add for name, digests in self._digests.items()}
         self._rows = Rows(generation.number, self._plan.tables, elsewhere)
@@ -69,16 +78,16 @@ class Rebuild:
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
         """Add the next log entry, parsing its event unless *opened* already contains it."""
         try:
-            self._batch.append(projected(entry, opened))
+            self._batch.append(to_projected_entry(entry, opened))
         except (RejectError, EnvelopeError, FormError) as error:
             self._skipped[entry.position] = UnprojectableError(entry.position, error).reason
-        if len(self._batch) >= MOST:
+        if len(self._batch) >= BATCH_SIZE:
             self._flush_batch()
 
     def prints(self) -> dict[str, str]:
         """Return the fingerprint of each read model for the entries added so far."""
         self._flush_batch()
-        with reading(self._engine) as read:
+        with read_snapshot(self._engine) as read:
             return fingerprints_of(read, elsewhere=self._digests)
 
     def _flush_batch(self) -> None:
@@ -94,9 +103,9 @@ class Rebuild:
     def _write_batch(self) -> None:
         rows = self._rows
         try:
-            with writing(self._engine, lasting=False) as connection:
+            with write_transaction(self._engine, lasting=False) as connection:
                 rows.begin(connection)
-                park(rows, self._skipped)
+                park_entries(rows, self._skipped)
                 projectable = [
                     entry for entry in self._batch if entry.position not in self._skipped
                 ]
@@ -107,16 +116,16 @@ class Rebuild:
             raise
 
 
-def fingerprints_at(pages: Pages, position: int) -> dict[str, str]:
+def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
     """
     Return the fingerprint of each read model after the first *position* entries from *pages*.
 
     Raise ``LogCorruptError`` if there are fewer entries. Errors from parsing a malformed entry propagate.
     """
-    with rebuilding() as rebuild:
+    with temporary_rebuild() as rebuild:
         after = 0
         while after < position:
-            page = pages(after, min(MOST, position - after))
+            page = pages(after, min(BATCH_SIZE, position - after))
             if not page:
                 raise LogCorruptError(after + 1, "an entry")
             for after, raw in page:
@@ -127,7 +136,7 @@ def fingerprints_at(pages: Pages, position: int) -> dict[str, str]:
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
     """Return the fingerprint of each read model built from exactly these *entries*."""
-    with rebuilding() as rebuild:
+    with temporary_rebuild() as rebuild:
         for entry in entries:
             rebuild.take(entry)
         return rebuild.prints()

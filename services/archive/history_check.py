@@ -9,7 +9,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.database import is_prepared
 from services.reporting.projections.timeline import timeline
-from services.reporting.reading import NothingYetError, reading
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
 from thidua.signing import parse_jws
 
@@ -20,7 +20,9 @@ if TYPE_CHECKING:
     from thidua.log import EventLog
 
 
-async def other_history(engine: Engine, event_log: EventLog, archive: SealedLog) -> str | None:
+async def check_read_model_history(
+    engine: Engine, event_log: EventLog, archive: SealedLog
+) -> str | None:
     """
     Return an error message if the read models were projected from a different log, otherwise ``None``.
 
@@ -60,8 +62,8 @@ def _last_projected_entry(engine: Engine) -> tuple[int, str] | None:
     if not is_prepared(engine):
         return None
     try:
-        with reading(engine) as read:
+        with read_snapshot(engine) as read:
             rows = read.newest(timeline, "position", most=1)
-    except NothingYetError:
+    except NoReadModelsError:
         return None
     return (rows[0]["position"], rows[0]["hash"]) if rows else None

@@ -10,12 +10,12 @@ import structlog
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.fingerprint import (
-    SPARING,
-    are_of_this_release,
+    IDLE_TIME_RATIO,
     fingerprints_of,
+    is_built_by_this_release,
     versions,
 )
-from services.reporting.reading import NothingYetError, reading
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua.tlog.writing import write_whole
 
@@ -26,22 +26,22 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-REST_SECONDS: Final = 2.0
+IDLE_SECONDS: Final = 2.0
 """The time for which the log must be idle before the fingerprints are published."""
 
 
-async def publish_at_rest(engine: Engine, archive: Archive) -> None:
+async def publish_when_idle(engine: Engine, archive: Archive) -> None:
     """Publish the fingerprints once for each position at which the log is idle, sealed and projected. Run until cancelled."""
     last = -1
     while True:
-        await asyncio.sleep(REST_SECONDS)
+        await asyncio.sleep(IDLE_SECONDS)
         position = archive.position
         if archive.is_writer and 0 < position == last and not is_published(archive, position):
             began = time.monotonic()
-            prints = await asyncio.to_thread(prints_at, engine, position)
+            prints = await asyncio.to_thread(live_fingerprints_at, engine, position)
             if prints is not None:
                 await asyncio.to_thread(publish, archive, position, prints)
-            await asyncio.sleep(SPARING * (time.monotonic() - began))
+            await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
         last = position
 
 
@@ -50,7 +50,7 @@ def is_published(archive: SealedLog, position: int) -> bool:
     return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
-def prints_at(engine: Engine, position: int) -> dict[str, str] | None:
+def live_fingerprints_at(engine: Engine, position: int) -> dict[str, str] | None:
     """
     Return the fingerprints of the live read models, or ``None`` if they are unreadable or not at *position*.
 
@@ -58,12 +58,12 @@ def prints_at(engine: Engine, position: int) -> dict[str, str] | None:
     versions.
     """
     try:
-        with reading(engine) as read:
-            is_current_release = are_of_this_release(read)
+        with read_snapshot(engine) as read:
+            is_current_release = is_built_by_this_release(read)
             return (
                 fingerprints_of(read) if is_current_release and read.position == position else None
             )
-    except (SQLAlchemyError, NothingYetError) as error:
+    except (SQLAlchemyError, NoReadModelsError) as error:
         log.warning("figures_not_published", error=type(error).__name__)
         return None
 

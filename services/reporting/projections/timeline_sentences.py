@@ -41,7 +41,7 @@ _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
 
 
-def sentence(
+def describe_recorded_entry(
     row: Row,
     names: Names,
     titles: Mapping[str, str],
@@ -68,12 +68,16 @@ def sentence(
     if target := targets.get(formatted.get("target", "")):
         formatted["target"] = target
     template = templates.en if language == "en" else terms.say(templates.vi)
-    return template.format_map({**formatted, "who": publisher(row["source"], names, language, day)})
+    return template.format_map(
+        {**formatted, "who": publisher_display_name(row["source"], names, language, day)}
+    )
 
 
-def refusal_sentence(row: Row, names: Names, terms: Terms, language: str) -> str:
+def describe_refused_entry(row: Row, names: Names, terms: Terms, language: str) -> str:
     """Describe a refused entry in one sentence, in ``vi`` or ``en``."""
-    publisher_name = publisher(row["source"], names, language) if row["source"] else row["kid"]
+    publisher_name = (
+        publisher_display_name(row["source"], names, language) if row["source"] else row["kid"]
+    )
     is_known_code = row["code"] in Code.__members__
     refusal = CATALOGUE[Code(row["code"])] if is_known_code else None
     name = event_name(row["type"], language)
@@ -84,7 +88,9 @@ def refusal_sentence(row: Row, names: Names, terms: Terms, language: str) -> str
     return f"Sự kiện “{terms.say(name)}” của {publisher_name} bị từ chối: {title}"
 
 
-def publisher(source: str, names: Names, language: str, day: date | None = None) -> str:
+def publisher_display_name(
+    source: str, names: Names, language: str, day: date | None = None
+) -> str:
     """Return the display name of the publisher that an event's ``source`` identifies."""
     _, _, rest = source.partition("/")
     kind, _, code = rest.partition("/")
@@ -125,7 +131,7 @@ def _format_fact(
     if (moment := _format_if_date(value, language)) is not None:
         return moment
     if name == "owner":
-        return publisher(value, names, language, day)
+        return publisher_display_name(value, names, language, day)
     return names.full(value, day, english=True) if language == "en" else names.short(value, day)
 
 
