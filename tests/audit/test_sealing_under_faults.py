@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from thidua.service.embedded_redis import RedisServer
 
 KILLS = int(os.environ.get("THIDUA_KILLS", "6"))
-"""``make test-audit`` asks for more."""
+"""``make test-long`` asks for more."""
 PROGRAM = Path(__file__).with_name("sealing_process.py")
 ROOT = Path(__file__).parents[2]
 CHUNK = 150

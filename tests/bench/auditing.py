@@ -30,7 +30,7 @@ PROCESSES: Final = 2
 SEALED_AT_ONCE: Final = 1_000
 SECOND: Final = Path(__file__).parents[2] / "shared" / "verifiers" / "verify.mjs"
 FSCK: Final = Path(sys.prefix) / "foreign" / "fsck"
-"""Built by ``make test-audit``."""
+"""Built by ``make test-long``."""
 
 
 def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes], runs: int) -> None:
@@ -123,7 +123,7 @@ def verified_by_node(of: Sealed) -> Took | None:
 
 
 def verified_by_fsck(of: Sealed) -> Took | None:
-    """Tessera's ``fsck``: tiles and root, no events; if ``make test-audit`` has built it."""
+    """Tessera's ``fsck``: tiles and root, no events; if ``make test-long`` has built it."""
     if not FSCK.exists():
         return None
     asked = [str(FSCK), "-N", "2", "--ui=false", f"--public_key={of.vkey}"]

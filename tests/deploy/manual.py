@@ -38,7 +38,7 @@ BLOCK: Final = re.compile(
 NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "make test-deploy": "this very test",
-    "make test-faults ARGS=--docker": "half an hour of faults on a stack of its own",
+    ".venv/bin/python -m tests.faults --docker": "half an hour of faults on a stack of its own",
     "docker compose down -v": "what nobody may do",
     "sudo cat": "a part of a command",
     "thidua status --at door=https://…": "an example of an option",

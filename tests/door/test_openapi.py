@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 EXAMPLES: Final = int(os.environ.get("THIDUA_TEST_DOOR_EXAMPLES", "15"))
-"""Requests made up for each route; `make test-input` asks for more."""
+"""Requests made up for each route; `make test-long` asks for more."""
 
 
 def test_the_document_is_the_agreed_one() -> None:

@@ -1,5 +1,5 @@
 """
-``make test-faults``: the seed year under faults comes to what the calm year comes to.
+``python -m tests.faults``: the seed year under faults comes to what the calm year comes to.
 
 The year is played calmly once; then once per case, with the very same signed events, while processes
 are killed or doubled and the store is killed, emptied or rolled back. Afterwards the log must hold the
@@ -51,7 +51,7 @@ SHORT_PART: Final = 0.35
 
 def main() -> int:
     """Play, compare, print; 1 when any case differs."""
-    asked = argparse.ArgumentParser(prog="make test-faults", description=__doc__)
+    asked = argparse.ArgumentParser(prog="python -m tests.faults", description=__doc__)
     asked.add_argument(
         "--short",
         action="store_true",

@@ -1,5 +1,5 @@
 """
-The long form of ``make test-faults``: the year again and again in containers, until the time is over.
+The long form of ``python -m tests.faults``: the year again and again in containers, until the time is over.
 
 In every round each container is killed, stores and services are paused and cut off, the stores' disks filled, clocks
 moved and Redis' file cut, at random moments. Then the log, the read models and the publishers' receipts must come to

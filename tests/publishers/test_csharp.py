@@ -21,7 +21,7 @@ from tests.system.one_unit import AUTHORITY, ORIGIN
 if TYPE_CHECKING:
     from tests.publishers.samples import Running
 
-pytestmark = pytest.mark.publishers
+pytestmark = pytest.mark.long
 
 SOURCE = CSHARP.read_text(encoding="utf-8")
 

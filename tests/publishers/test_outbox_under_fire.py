@@ -155,7 +155,7 @@ def test_every_event_is_recorded_once_in_order_on_a_bad_line_while_processes_are
     assert fire.killed == dict.fromkeys(VICTIMS, 1)
 
 
-@pytest.mark.publishers
+@pytest.mark.long
 @pytest.mark.timeout(1800)
 def test_a_thousand_events_are_recorded_once_in_order_through_a_dozen_kills(system: System) -> None:
     fire = under_fire(system, count=1000, batch=20, strikes=12, seed=2020)

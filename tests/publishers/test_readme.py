@@ -109,7 +109,7 @@ def commands(body: str) -> Iterator[tuple[list[str], str | None, int]]:
         yield shlex.split(command), target or None, int(code or 0)
 
 
-@pytest.mark.publishers
+@pytest.mark.long
 @pytest.mark.timeout(900)
 def test_what_the_page_tells_a_province_to_do_works_as_it_stands(province: Province) -> None:
     province.authority_says("unit-registered", UNIT)

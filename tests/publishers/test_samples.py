@@ -13,7 +13,7 @@ from thidua.service.embedded_redis import free_port
 if TYPE_CHECKING:
     from tests.publishers.samples import Running
 
-pytestmark = pytest.mark.publishers
+pytestmark = pytest.mark.long
 
 OVER_HTTP: Final = [sample for sample in SAMPLES if sample.name != "redis"]
 SEVERAL: Final = 6

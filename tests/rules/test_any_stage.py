@@ -14,7 +14,7 @@ from tests.rules.whole_year import MATTERS, STAGES
 from thidua.contracts import ballots as b
 
 CASES: Final = int(os.environ.get("THIDUA_RULES", "10"))
-"""How many years are tried; ``make test-rules`` tries more."""
+"""How many years are tried; ``make test-long`` tries more."""
 
 
 def test_through_whatever_happens_to_its_units_a_year_comes_to_its_outcomes(

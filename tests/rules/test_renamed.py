@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 CASES: Final = int(os.environ.get("THIDUA_RULES", "12"))
-"""How many years are tried; ``make test-rules`` tries more."""
+"""How many years are tried; ``make test-long`` tries more."""
 STEPS: Final = (
     TieRule(by="base"),
     TieRule(by="group", group="A"),

@@ -37,7 +37,7 @@ SCENARIO = replace(YEAR, lines=FIRST, numbers=tuple(range(len(FIRST))))
 """The seed year, as far as version 1 takes it."""
 PLACES = range(len(SCENARIO.lines) + 1)
 ASKED = os.environ.get("THIDUA_ACTIVATIONS", "4")
-"""How many places are tried; ``make test-audit`` tries every one."""
+"""How many places are tried; ``make test-long`` tries every one."""
 CHOSEN = PLACES if ASKED == "all" else sorted(random.Random(2020).sample(PLACES, int(ASKED)))
 
 

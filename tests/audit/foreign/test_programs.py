@@ -72,7 +72,7 @@ def test_openssl_and_coreutils_prove_one_entry(sealed_year: Copy, tmp_path: Path
     assert by_openssl(first, proof, vkey) == 4
 
 
-@pytest.mark.fetched
+@pytest.mark.long
 def test_tesseras_fsck_verifies_the_whole_log(
     sealed_year: Copy, copy: Copy, debian: Path, tmp_path: Path
 ) -> None:
@@ -92,7 +92,7 @@ def test_tesseras_fsck_verifies_the_whole_log(
     assert not holds(copy.folder)
 
 
-@pytest.mark.fetched
+@pytest.mark.long
 def test_spicy_torchwood_verifies_one_entry(
     sealed_year: Copy, debian: Path, tmp_path: Path
 ) -> None:

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.foreign
 PROGRAM = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 SEED = 20_261_125
 MUTATIONS = int(os.environ.get("THIDUA_MUTATIONS", "24"))
-"""``make test-audit`` asks for more."""
+"""``make test-long`` asks for more."""
 
 
 def second(copy: Copy, policy: Path, *options: str) -> tuple[int, dict[str, Any]]:

@@ -29,7 +29,7 @@ from thidua.tlog.writing import TileWriter
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-pytestmark = [pytest.mark.foreign, pytest.mark.fetched]
+pytestmark = [pytest.mark.foreign, pytest.mark.long]
 
 THEIRS: Final = ("CBG", "DBN", "HGI", "LCA")
 OURS: Final = ("LCH", "LSN", "SLA")

@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     from thidua.client.door_client import Publisher
     from thidua.contracts import EventData
 
-WHOLE: Final = [pytest.mark.desk, pytest.mark.whole]
-"""Marks tests that the short form of ``make test-desk`` leaves out."""
+WHOLE: Final = [pytest.mark.desk, pytest.mark.long]
+"""Marks tests that ``make test-browser`` leaves out."""
 _FIND: Final = """((words, from) => {
   const all = [...document.querySelectorAll(`${from} a, ${from} button, ${from} label, ${from} summary`)];
   const one = all.find((each) => each.checkVisibility() && each.textContent.trim().startsWith(words));
