@@ -36,7 +36,7 @@ async def lift(
     Lift the alarm of *archive* at a *moment*; what was lifted, by which *reason*, at which sealed position.
 
     Raises :class:`NotLiftedError` when there is none, no reason, or the fault still stands, and
-    ``SealedElsewhereError`` while a process writes the archive.
+    ``ArchiveLockedError`` while a process writes the archive.
     """
     if len(reason.strip()) < SHORTEST:
         raise NotLiftedError("cần nêu lý do", "a reason is needed")
