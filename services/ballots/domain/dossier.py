@@ -7,13 +7,13 @@ from datetime import date
 from services.ballots.domain.decisions import Dossier
 from services.ballots.domain.event_context import (
     EventContext,
-    check_deadline,
     check_past_date,
     missing_prerequisites_refusal,
 )
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.deadlines import late_fault
 from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -141,10 +141,9 @@ def judge_cluster_report_submitted(
     reported = context.decisions.reported
     if reported == data.ranking:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
-    deadline = (
-        context.regulation.deadlines.cluster_report if context.regulation is not None else None
-    )
-    return (check_deadline(deadline, context.day) if reported is None else None) or Recorded()
+    if reported is not None:
+        return Recorded()
+    return late_fault(context.regulation, "cluster_report", context.day) or Recorded()
 
 
 def _find_dossier(unit: str, context: EventContext) -> Dossier | Refused:
@@ -196,4 +195,4 @@ def _check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused
     if deadline is None:
         return None
     day = dossier.postmark if deadline.counts == "sent" else dossier.received_on
-    return check_deadline(deadline, day)
+    return late_fault(context.regulation, "dossier", day)

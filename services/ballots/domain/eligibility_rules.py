@@ -19,7 +19,7 @@ from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
 from thidua.deciding.own_events import fits_an_entry
-from thidua.deciding.registry import Frame, Registry
+from thidua.deciding.registry import Frame, Registry, regulation_of
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def _new_eligibility_events(
 ) -> Sequence[EventData]:
     """Compute eligibility under the given judge version and return its events, or none if the result is unchanged."""
     last = considered.determined
-    regulation = registry.regulations.get(frame.year)
+    regulation = regulation_of(registry, frame)
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
@@ -149,7 +149,7 @@ def _evaluate_rules(
     if required.ranking:
         yield _apply_exception(considered, unit, _ranking_finding(considered, unit))
     if required.not_suspended:
-        regulation = registry.regulations.get(frame.year)
+        regulation = regulation_of(registry, frame)
         strict = regulation is None or regulation.suspended == "not-considered"
         yield _apply_exception(
             considered, unit, _suspension_finding(considered, unit, strict=strict)

@@ -12,12 +12,19 @@ from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation
-from thidua.contracts.rulebook import Title
+from thidua.contracts.rulebook import TitleV3
 from thidua.deciding import Refused, View, stale_fault
 from thidua.deciding.frozen import replace
-from thidua.deciding.registry import Frame, Registry, acting_chair, heirs, local_day, more_deputies
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    acting_chair,
+    heirs,
+    local_day,
+    more_deputies,
+    regulation_of,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -57,9 +64,9 @@ class EventContext:
         return self.cycle.decisions
 
     @property
-    def regulation(self) -> u.RegulationIssuedV2 | None:
+    def regulation(self) -> u.RegulationIssuedV3 | None:
         """The authority's regulation for the year, if issued."""
-        return self.registry.regulations.get(self.frame.year)
+        return regulation_of(self.registry, self.frame)
 
     @property
     def organisation(self) -> Organisation:
@@ -67,7 +74,7 @@ class EventContext:
         return self.registry.organised(self.frame.cluster, self.frame.year)
 
     @property
-    def titles(self) -> Mapping[str, Title]:
+    def titles(self) -> Mapping[str, TitleV3]:
         """The year's titles by code."""
         regulation = self.regulation
         return {title.code: title for title in regulation.titles} if regulation is not None else {}
@@ -168,7 +175,7 @@ def office_occupancy(about: str, year: Frame, registry: Registry, day: date) -> 
     )
 
 
-def find_title(context: EventContext, code: str, *, state_level: bool = False) -> Title | Refused:
+def find_title(context: EventContext, code: str, *, state_level: bool = False) -> TitleV3 | Refused:
     """Return the year's title with the given code and level, or a refusal if there is none."""
     title = context.titles.get(code)
     if title is None or title.state_level is not state_level:
@@ -204,10 +211,3 @@ def missing_prerequisites_refusal(unit: str, title: str, *missing: str) -> Refus
     """Return the refusal for a decision whose prerequisites are missing from the log."""
     facts = {"unit": unit, "title": title, "missing": list(missing)}
     return Refused(Code.DECISION_UNFOUNDED, facts)
-
-
-def check_deadline(deadline: Deadline | None, day: date | None) -> Refused | None:
-    """Refuse an action dated after *deadline*, citing the deadline rule that was applied."""
-    if deadline is None or day is None or not deadline.days_late(day):
-        return None
-    return Refused(Code.DEADLINE_PASSED, deadline.passed(str(day)))

@@ -14,6 +14,7 @@ from services.ballots.page.setup import (
     VoteStatus,
 )
 from thidua.clock import local_day
+from thidua.deciding.registry import Frame, regulation_of
 from thidua.deciding.state import registry_of
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
@@ -129,7 +130,7 @@ def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str,
     if about in _OFFICE_LABELS:
         vietnamese, english = _OFFICE_LABELS[about]
         return registry.terms(cluster, int(year)).say(vietnamese), english
-    regulation = registry.regulations.get(int(year))
+    regulation = regulation_of(registry, Frame(subject))
     titles = regulation.titles if regulation else ()
     names = ((title.name_vi, title.name_en) for title in titles if title.code == about)
     return next(names, (about, about))

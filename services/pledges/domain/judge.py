@@ -27,8 +27,16 @@ from thidua.deciding import (
     state_fault,
 )
 from thidua.deciding.corrections import check_remedy
+from thidua.deciding.deadlines import late_fault
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.registry import Frame, Registry, acting_chair, local_day, roles_held
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    acting_chair,
+    local_day,
+    regulation_of,
+    roles_held,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -253,7 +261,7 @@ def _judge_submission(
     From judge version 2, the pledge may be submitted on the last day without every answer; the remaining
     members may still sign.
     """
-    regulation = registry.regulations.get(cycle.frame.year)
+    regulation = regulation_of(registry, cycle.frame)
     deadline = regulation.deadlines.pledge_sent if regulation is not None else None
     tomorrow = local_day(rx) + timedelta(days=1)
     waits = version == 1 or (deadline is not None and not deadline.days_late(tomorrow))
@@ -265,9 +273,7 @@ def _judge_submission(
         return Refused(
             Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": cycle.opened.version}
         )
-    if deadline is not None and deadline.days_late(local_day(rx)):
-        return Refused(Code.DEADLINE_PASSED, deadline.passed(str(local_day(rx))))
-    return Recorded()
+    return late_fault(regulation, "pledge_sent", local_day(rx)) or Recorded()
 
 
 def _judge_target_revision(

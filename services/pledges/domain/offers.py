@@ -10,7 +10,7 @@ from services.pledges.domain.state import cycle_with_targets
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
-from thidua.deciding.registry import acting_chair, local_day
+from thidua.deciding.registry import acting_chair, local_day, regulation_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -29,7 +29,7 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterat
     cycle = cycle_with_targets(view, subject)
     if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
         return
-    regulation = view.registry(subject).regulations.get(cycle.frame.year)
+    regulation = regulation_of(view.registry(subject), cycle.frame)
     until = None if regulation is None else regulation.deadlines.pledge_sent
     unit = source.removeprefix("/units/")
     yield from _answer_offers(cycle, unit, until)

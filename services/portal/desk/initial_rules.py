@@ -10,6 +10,7 @@ from services.portal.desk.form_validation import input_shapes
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
+from thidua.deciding.registry import regulation_of
 from thidua.deciding.working_days import is_weekend
 from thidua.law import in_force as law
 from thidua.text import display_date
@@ -79,7 +80,7 @@ def initial_rules(
             return _initial_calendar(task, year)
         case u.BaseSalarySet():
             return _initial_salary(task, registry.salary(local_day(now)), local_day(now))
-        case u.RegulationIssuedV2(year=year) as offered:
+        case u.RegulationIssuedV3(year=year) as offered:
             known = (year, year - 1) if template is None else ()
             before = next(
                 (candidate for candidate in known if candidate in registry.regulations), None
@@ -165,7 +166,7 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 
 def templates_for(task: Task) -> Mapping[str, Word]:
     """Return the names of the cluster templates that apply to a task's form, by code."""
-    if not isinstance(task.offer.data, u.RegulationIssuedV2 | u.ClusterOrganised):
+    if not isinstance(task.offer.data, u.RegulationIssuedV3 | u.ClusterOrganised):
         return {}
     return {
         code: Word(template.name_vi, template.name_en) for code, template in law.templates().items()
@@ -173,7 +174,7 @@ def templates_for(task: Task) -> Mapping[str, Word]:
 
 
 def _initial_regulation(
-    task: Task, offered: u.RegulationIssuedV2, before: int | None, today: date, template: str
+    task: Task, offered: u.RegulationIssuedV3, before: int | None, today: date, template: str
 ) -> InitialRules:
     year = offered.year
     if before is None:
@@ -235,7 +236,7 @@ def _statutory_notes(year: int) -> Mapping[str, Word]:
     return notes
 
 
-def _weekend_deadlines(regulation: u.RegulationIssuedV2) -> Iterator[Word]:
+def _weekend_deadlines(regulation: u.RegulationIssuedV3) -> Iterator[Word]:
     for _, deadline in regulation.deadlines:
         if deadline is not None and is_weekend(deadline.date):
             name = _WEEKDAYS[deadline.date.weekday() - 5]
@@ -267,7 +268,7 @@ def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) 
         data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
         return _initial_state(task, data, known, data.keys() - _YEARLY_FIELDS)
     registry = ledger.registry(frame.authority)
-    regulation = registry.regulations.get(frame.year)
+    regulation = regulation_of(registry, frame)
     organised = registry.organised(frame.cluster, frame.year)
     titles = regulation.titles if regulation else ()
     data = law.starting_point("rulebook", law.template_with([item.code for item in titles]))

@@ -167,8 +167,8 @@ def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows
     )
 
 
-@RULES.on(u.RegulationIssuedV2)
-def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV2, rows: Rows) -> None:
+@RULES.on(u.RegulationIssuedV3)
+def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: Rows) -> None:
     # Omit these fields when unset, because the first release published titles without them.
     unset_fields = {
         index: {name for name in ("kind_vi", "authority_vi") if getattr(title, name) is None}
@@ -250,10 +250,10 @@ class Rulebook:
     position: int
 
 
-def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV2 | None:
+def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV3 | None:
     """Return the authority's regulation for a year, or ``None`` if it has issued none."""
     row = read.one(regulations, authority=authority, year=year)
-    return None if row is None else u.RegulationIssuedV2.model_validate_json(row["body"])
+    return None if row is None else u.RegulationIssuedV3.model_validate_json(row["body"])
 
 
 def rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rulebook | None:

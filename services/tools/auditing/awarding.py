@@ -188,6 +188,6 @@ def _check_reward(
     )
 
 
-def _find_regulation(facts: CycleEvents) -> RecordedEvent[u.RegulationIssuedV2] | None:
+def _find_regulation(facts: CycleEvents) -> RecordedEvent[u.RegulationIssuedV3] | None:
     year = int(facts.cycle.rpartition("/")[2])
-    return facts.last(u.RegulationIssuedV2, lambda data: data.year == year)
+    return facts.last(u.RegulationIssuedV3, lambda data: data.year == year)

@@ -49,7 +49,7 @@ def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) ->
 
 def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
     year = int(facts.cycle.rpartition("/")[2])
-    rules = facts.last(u.RegulationIssuedV2, lambda data: data.year == year)
+    rules = facts.last(u.RegulationIssuedV3, lambda data: data.year == year)
     return {title.code: title for title in rules.data.titles} if rules is not None else {}
 
 

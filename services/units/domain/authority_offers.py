@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain.classes import class_offers
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Rule
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import regulation_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,4 +35,15 @@ def authority_offers(context: CycleContext) -> Iterator[Offer]:
     for unit in sorted(cycle.suspended):
         lifted = u.SuspensionLifted(unit=unit, reason=TEXT, basis=TEXT)
         yield Offer(lifted, subject, frozenset({"reason", "basis"}))
+    yield from _extension_offers(context)
     yield from class_offers(context, None)
+
+
+def _extension_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield a one-day extension of each deadline; the user chooses the deadline and the day."""
+    regulation = regulation_of(context.registry, context.frame)
+    for name, deadline in regulation.deadlines if regulation is not None else ():
+        if deadline is not None:
+            fields = {"deadline": name, "last_day": deadline.last_day + timedelta(days=1)}
+            extended = u.DeadlineExtended.model_validate({**fields, "reason": TEXT})
+            yield Offer(extended, context.frame.subject, frozenset({*fields, "reason", "basis"}))

@@ -8,15 +8,17 @@ from typing import Final
 from services.units.domain.event_context import (
     CycleContext,
     check_cycle_open,
-    check_deadline,
     check_membership,
     check_publisher,
     first_duplicate,
+    format_local_time,
     publisher_roles,
 )
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
+from thidua.deciding.deadlines import late_fault
+from thidua.deciding.registry import regulation_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -49,7 +51,7 @@ def participation_registered(data: u.ParticipationRegistered, context: CycleCont
     """Validate a member's registration for the year: once, and before the deadline unless it has an exception."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
-    regulation = context.registry.regulations.get(context.frame.year)
+    regulation = regulation_of(context.registry, context.frame)
     if regulation is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": str(context.frame.year)}
@@ -57,7 +59,8 @@ def participation_registered(data: u.ParticipationRegistered, context: CycleCont
     if data.unit in context.cycle.participations:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REGISTRATION_OF(data.unit)})
     excepted = (data.unit, "registration") in context.cycle.exceptions
-    if not excepted and (refusal := check_deadline(regulation.deadlines.registration, context.rx)):
+    received = format_local_time(context.rx)
+    if not excepted and (refusal := late_fault(regulation, "registration", context.day, received)):
         return refusal
     if twice := first_duplicate(tuple((aim.title, aim.who) for aim in data.aims)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_AIM, "given": " ".join(twice)})

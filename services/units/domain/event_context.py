@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeVar
 from services.units.domain.state import Cycle
 from thidua.clock import LOCAL
 from thidua.contracts import Event, EventData
-from thidua.contracts.base import Deadline, Role
+from thidua.contracts.base import Role
 from thidua.deciding import Refused, View, role_fault
 from thidua.deciding.registry import Frame, Registry, local_day, roles_held
 from thidua.refusals import Code
@@ -197,13 +197,6 @@ def check_participation(context: CycleContext, unit: str) -> Refused | None:
     return (
         None if context.cycle.is_considered(unit) else Refused(Code.NOT_REGISTERED, {"unit": unit})
     )
-
-
-def check_deadline(deadline: Deadline | None, rx: datetime) -> Refused | None:
-    """Refuse an event received after *deadline*; the refusal states the rule that was applied."""
-    if deadline is None or not deadline.days_late(local_day(rx)):
-        return None
-    return Refused(Code.DEADLINE_PASSED, deadline.passed(format_local_time(rx)))
 
 
 def format_local_time(moment: datetime) -> str:

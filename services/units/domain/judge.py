@@ -86,7 +86,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return regulation.calendar_published(data, context)
         case u.BaseSalarySet():
             return regulation.base_salary_set(data, context)
-        case u.RegulationIssuedV2():
+        case u.RegulationIssuedV3():
             return regulation.regulation_issued(data, context, view)
         case u.DossierRequirementsSet():
             return regulation.dossier_requirements_set(data, context)
@@ -138,6 +138,8 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return cycle_lifecycle.cycle_closed(context)
         case u.RulebookAdoptedV2():
             return rulebook.rulebook_adopted(data, context)
+        case u.DeadlineExtended():
+            return regulation.deadline_extended(data, context)
         case u.ExceptionGranted():
             return cycle_lifecycle.exception_granted(data, context)
         case u.UnitSuspended():

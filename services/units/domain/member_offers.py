@@ -10,6 +10,7 @@ from services.units.domain.scoring_table import ZERO, find_band
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
+from thidua.deciding.registry import regulation_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -39,7 +40,7 @@ def member_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
 
 
 def _registration_offer(context: CycleContext, unit: str) -> Offer:
-    regulation = context.registry.regulations.get(context.frame.year)
+    regulation = regulation_of(context.registry, context.frame)
     titles = () if regulation is None else regulation.titles
     aims = tuple(u.Aim(title=title.code) for title in titles[:1]) or (u.Aim(title="0"),)
     return Offer(
@@ -59,7 +60,7 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     sets a deadline for it.
     """
     for kind in _REPORT_KINDS:
-        deadline = report_deadline(context.registry, context.frame.year, kind)
+        deadline = report_deadline(context.registry, context.frame, kind)
         submitted = context.cycle.reported(unit, kind, context.version) is not None
         yield Offer(
             u.ReportSubmittedV2(unit=unit, kind=kind),
@@ -103,7 +104,7 @@ def _score_sheet_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
         u.ScoreSheetSubmittedV2(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
         context.frame.subject,
         frozenset({"marks"}),
-        report_deadline(context.registry, context.frame.year, "yearly"),
+        report_deadline(context.registry, context.frame, "yearly"),
         owed=_year_has_begun(context) and current_sheet is None,
     )
 

@@ -18,6 +18,7 @@ from thidua.contracts.rulebook import (
     VotingRules,
 )
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
+from thidua.deciding.registry import regulation_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -62,7 +63,7 @@ def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
 
 def _chair_offers(context: CycleContext) -> Iterator[Offer]:
     """Yield the chair's actions for the year; a prerequisite of a step with a deadline gets the same deadline."""
-    regulation = context.registry.regulations.get(context.frame.year)
+    regulation = regulation_of(context.registry, context.frame)
     pledge = None if regulation is None else regulation.deadlines.pledge_sent
     report = None if regulation is None else regulation.deadlines.cluster_report
     yield from _rulebook_offers(context, pledge)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
-from thidua.contracts.rulebook import Council, Deadlines, TitleV2, WorkingDays
+from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ _PLACEHOLDER_KEY: Final = {"alg": "EdDSA", "spki": "A" * 60, "proof": "A" * 60}
 _MINIMAL_REGULATION: Final = {
     "basis": TEXT,
     "deadlines": Deadlines(),
-    "titles": (TitleV2(code="1", name_vi=TEXT, name_en=TEXT, kind="title", multiple=Decimal(0)),),
+    "titles": (TitleV3(code="1", name_vi=TEXT, name_en=TEXT, kind="title", multiple=Decimal(0)),),
     "working_days": WorkingDays(
         return_within=0, complete_within=0, appraise_within=0, decide_within=0, notify_within=0
     ),
@@ -33,6 +33,7 @@ _MINIMAL_REGULATION: Final = {
     "acting": "elected",
     "suspended": "not-considered",
     "reward_step": 1,
+    "late": "record",
 }
 """Fields of the minimal valid regulation, used to prefill the form for an authority that has never had one."""
 
@@ -122,7 +123,7 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
     yield _form_offer(salary, context, owed=not registry.salaries)
 
 
-def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV2]:
+def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV3]:
     """Yield drafts of the regulation for *year*, based on the current one, last year's, or the minimal regulation."""
     regulations = context.registry.regulations
     if (current := regulations.get(year)) is not None:
@@ -136,7 +137,7 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
         }
         moved = before.deadlines.model_copy(update=deadlines)
         yield before.model_copy(update={"year": year, "deadlines": moved})
-    yield u.RegulationIssuedV2.model_validate({**_MINIMAL_REGULATION, "year": year})
+    yield u.RegulationIssuedV3.model_validate({**_MINIMAL_REGULATION, "year": year})
 
 
 def _dossier_requirement_offers(context: RegistryContext, year: int) -> Iterator[Offer]:

@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING
 
-from services.units.domain.event_context import RegistryContext, first_duplicate
+from services.units.domain.event_context import (
+    CycleContext,
+    RegistryContext,
+    check_publisher,
+    first_duplicate,
+)
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding.registry import Frame, regulation_of
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -51,7 +58,7 @@ def base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Judgemen
 
 
 def regulation_issued(
-    data: u.RegulationIssuedV2, context: RegistryContext, view: View[Cycle]
+    data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """Validate a year's regulation; once a ranking exists, the parts that it depends on cannot be amended."""
     before = context.registry.regulations.get(data.year)
@@ -73,6 +80,31 @@ def regulation_issued(
     return Recorded()
 
 
+def deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
+    """
+    Validate the extension of one deadline for one cycle; it never ends before the regulation's own last day.
+
+    Lateness points depend on the deadlines of reports, so those are fixed while scoring is closed.
+    """
+    if refusal := check_publisher(context, data):
+        return refusal
+    frame = context.frame
+    regulation = regulation_of(context.registry, Frame(frame.subject))
+    deadline = None if regulation is None else getattr(regulation.deadlines, data.deadline)
+    if deadline is None:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.DEADLINE, "given": data.deadline})
+    if data.last_day == frame.extensions.get(data.deadline, deadline.last_day):
+        return Refused(Code.ALREADY_DONE, {"what": data.word()})
+    latest = date(frame.year + 2, 12, 31)
+    if not deadline.last_day <= data.last_day <= latest:
+        is_early = data.last_day < deadline.last_day
+        expected = Fact.FROM_DAY(deadline.last_day) if is_early else Fact.UNTIL_DAY(latest)
+        return Refused(Code.DATE_INVALID, {"given": str(data.last_day), "expected": expected})
+    if context.cycle.scoring_closed and data.deadline in {"half_year_report", "yearly_report"}:
+        return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
+    return Recorded()
+
+
 def dossier_requirements_set(data: u.DossierRequirementsSet, context: RegistryContext) -> Judgement:
     """
     Validate the list of required dossier documents: each kind once, and only for titles in the year's regulation.
@@ -91,7 +123,7 @@ def dossier_requirements_set(data: u.DossierRequirementsSet, context: RegistryCo
     return Recorded()
 
 
-def _ranking_inputs(data: u.RegulationIssuedV2) -> tuple[object, ...]:
+def _ranking_inputs(data: u.RegulationIssuedV3) -> tuple[object, ...]:
     """Return the parts of a regulation on which the year's ranking, eligibility and ballots depend."""
     due = data.deadlines
     titles = tuple(
@@ -100,7 +132,7 @@ def _ranking_inputs(data: u.RegulationIssuedV2) -> tuple[object, ...]:
     return titles, data.suspended, due.registration, due.half_year_report, due.yearly_report
 
 
-def _find_regulation_error(data: u.RegulationIssuedV2) -> str | None:
+def _find_regulation_error(data: u.RegulationIssuedV3) -> str | None:
     codes = tuple(title.code for title in data.titles)
     if twice := first_duplicate(codes):
         return Fact.TITLE_STANDS_TWICE(twice)
@@ -116,7 +148,7 @@ def _find_regulation_error(data: u.RegulationIssuedV2) -> str | None:
     return _find_deadline_error(data)
 
 
-def _find_deadline_error(data: u.RegulationIssuedV2) -> str | None:
+def _find_deadline_error(data: u.RegulationIssuedV3) -> str | None:
     for name, deadline in data.deadlines:
         if deadline is None:
             continue

@@ -17,7 +17,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline, Evidence
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.registry import Registry
+from thidua.deciding.registry import Frame, Registry, regulation_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -84,15 +84,15 @@ def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
     arrived = context.cycle.reported(unit, ladder.report, context.version)
     if arrived is None:
         return ladder.beyond
-    deadline = report_deadline(context.registry, context.frame.year, ladder.report)
+    deadline = report_deadline(context.registry, context.frame, ladder.report)
     return points_for_delay(
         ladder, 0 if deadline is None else deadline.days_late(local_day(arrived))
     )
 
 
-def report_deadline(registry: Registry, year: int, kind: str) -> Deadline | None:
+def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | None:
     """Return the year's deadline for reports of *kind*, or ``None`` if the regulation sets none."""
-    regulation = registry.regulations.get(year)
+    regulation = regulation_of(registry, frame)
     deadlines = Deadlines() if regulation is None else regulation.deadlines
     return deadlines.yearly_report if kind == "yearly" else deadlines.half_year_report
 

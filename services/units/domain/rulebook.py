@@ -21,6 +21,7 @@ from thidua.contracts.rulebook import (
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
+from thidua.deciding.registry import regulation_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -188,7 +189,7 @@ def _find_voting_error(data: u.RulebookAdoptedV2, context: CycleContext) -> str 
         return Fact.QUORUM_OUT_OF_RANGE
     if twice := first_duplicate(tuple(question.about for question in voting.questions)):
         return Fact.QUESTION_STANDS_TWICE(twice)
-    regulation = context.registry.regulations.get(context.frame.year)
+    regulation = regulation_of(context.registry, context.frame)
     titles = {} if regulation is None else {title.code: title for title in regulation.titles}
     for question in voting.questions:
         if error := _find_question_error(question):
@@ -230,7 +231,7 @@ def _find_deadline_error(table: ScoringTable, context: CycleContext) -> str | No
         ladder = criterion.ladder
         if (
             ladder is not None
-            and report_deadline(context.registry, context.frame.year, ladder.report) is None
+            and report_deadline(context.registry, context.frame, ladder.report) is None
         ):
             return Fact.CRITERION_FAULT(code, Fact.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None

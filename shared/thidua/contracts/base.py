@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import re
 from collections.abc import Callable
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, lru_cache
@@ -190,6 +190,11 @@ class Deadline(Value):
         """Return the number of whole days by which *day* is late; 0 on or before the last valid day."""
         past = (day - self.date).days + (1 if self.kind == "before" else 0)
         return max(0, past)
+
+    @property
+    def last_day(self) -> Day:
+        """The last day that is on time."""
+        return self.date - timedelta(days=1) if self.kind == "before" else self.date
 
     def passed(self, received: str) -> dict[str, str]:
         """Return the details of a ``DEADLINE_PASSED`` refusal for an event that arrived at *received*."""

@@ -57,6 +57,25 @@ class TitleV2(Title):
     authority_vi: Name | None = None
 
 
+Holder = Literal["unit", "division", "individual"]
+"""The kind of recipient of a title: a member unit, a collective within a unit, or a person."""
+
+
+class TitleV3(TitleV2):
+    """
+    A title that states who may hold it and whether the council votes on it.
+
+    Empty ``holders`` means anybody. If ``council`` is false, the authority decides without a council vote.
+    """
+
+    holders: tuple[Holder, ...] = ()
+    council: bool = True
+
+    def may_be_held_by(self, holder: Holder) -> bool:
+        """Return whether a recipient of the kind *holder* may hold this title."""
+        return not self.holders or holder in self.holders
+
+
 class WorkingDays(Value):
     """The time limits for processing a dossier, in working days; the first day is not counted."""
 
@@ -85,6 +104,12 @@ class Deadlines(Value):
     yearly_report: Deadline | None = None
     cluster_report: Deadline | None = None
     dossier: Deadline | None = None
+
+
+DeadlineName = Literal[
+    "registration", "pledge_sent", "half_year_report", "yearly_report", "cluster_report", "dossier"
+]
+"""The name of one field of :class:`Deadlines`."""
 
 
 class Ladder(Value):

@@ -37,6 +37,7 @@ from thidua.contracts.classes import ClassesEvent
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import (
     Council,
+    DeadlineName,
     Deadlines,
     Requirements,
     Rule,
@@ -47,6 +48,7 @@ from thidua.contracts.rulebook import (
     TieStepV2,
     Title,
     TitleV2,
+    TitleV3,
     VotingRules,
     WorkingDays,
 )
@@ -216,6 +218,28 @@ class RegulationIssuedV2(RegulationIssued):
     def from_former(cls, data: EventData) -> EventData:
         """Convert a version 1 regulation, including its titles, to this version."""
         return cls._with_newer(data, "titles", TitleV2)
+
+
+class RegulationIssuedV3(RegulationIssuedV2):
+    """
+    The authority's rules for one year, for all its clusters or for a group of them.
+
+    ``late`` selects whether a submission after its deadline is refused or recorded and marked as late. A
+    regulation that lists ``clusters`` applies to them instead of the general one, and ``group`` is the name
+    under which it is amended or withdrawn. Each title may state who can hold it and whether the council votes.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.regulation-issued.v3"
+    SINCE: ClassVar[int] = 3
+    titles: Annotated[tuple[TitleV3, ...], Field(min_length=1)]
+    late: Literal["refuse", "record"] = "refuse"
+    group: Slug | None = None
+    clusters: tuple[Code, ...] = ()
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier regulation, including its titles, to this version."""
+        return cls._with_newer(data, "titles", TitleV3)
 
 
 class RequiredPaper(Value):
@@ -548,6 +572,22 @@ class RulebookAdoptedV2(RulebookAdopted):
     scoring: SerializeAsAny[ScoringTableV2]
     ties: tuple[SerializeAsAny[TieRuleV2], ...]
     by_hands: tuple[Slug, ...] = ()
+
+
+class DeadlineExtended(EventData):
+    """
+    The authority extends one deadline of the regulation for this cycle only; *last_day* is still on time.
+
+    A later extension replaces an earlier one. Naming the regulation's own last day cancels the extension.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.deadline-extended.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    deadline: DeadlineName
+    last_day: date
+    reason: Reason
+    basis: LegalBasis | None = None
 
 
 class ExceptionGranted(EventData):
@@ -925,7 +965,7 @@ UnitsRegistryEvent = (
     | AuthorityEstablished
     | CalendarPublishedV2
     | BaseSalarySet
-    | RegulationIssuedV2
+    | RegulationIssuedV3
     | DossierRequirementsSet
     | UnitRegisteredV2
     | UnitRenamedV2
@@ -949,6 +989,7 @@ UnitsCycleEvent = (
     CycleOpened
     | CycleClosed
     | RulebookAdoptedV2
+    | DeadlineExtended
     | ExceptionGranted
     | UnitSuspended
     | SuspensionLifted

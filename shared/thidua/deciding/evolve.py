@@ -20,6 +20,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.CycleOpened,
         u.CycleClosed,
+        u.DeadlineExtended,
         u.RulebookAdoptedV2,
         b.OfficerCarriedOver,
         b.ChairElected,
@@ -34,7 +35,7 @@ OF_REGISTRIES: Final[frozenset[type[EventData]]] = frozenset(
 BELIEVED: Final = OF_FRAMES | OF_REGISTRIES
 
 
-def evolve_frame(frame: Frame, event: Event) -> Frame:
+def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: PLR0911 - a flat dispatch
     """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
@@ -47,6 +48,8 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )
+        case u.DeadlineExtended(deadline=name, last_day=day):
+            return replace(frame, extensions={**frame.extensions, name: day})
         case b.OfficerCarriedOver(office=office, unit=unit):
             return with_officer(frame, office, Officer(unit, "carried-over", event.hash))
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
@@ -108,7 +111,10 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901
         case u.BaseSalarySet():
             salaries = {**dict(registry.salaries), data.valid_from: data.amount}
             return replace(registry, salaries=tuple(sorted(salaries.items())))
-        case u.RegulationIssuedV2():
+        case u.RegulationIssuedV3(group=str(group)):
+            groups = {**registry.group_regulations, (data.year, group): data}
+            return replace(registry, group_regulations=groups)
+        case u.RegulationIssuedV3():
             return replace(registry, regulations={**registry.regulations, data.year: data})
         case u.DossierRequirementsSet():
             return replace(registry, papers={**registry.papers, data.year: data})

@@ -101,7 +101,7 @@ def naming_officers(
     roles: list[str] = required if isinstance(required, list) else [str(required)]
     has_presiding = Role.PRESIDING in roles and presiding is not None
     chair = acting_chair(registry, frame, before, day, version)
-    deputy = acting_deputy(registry, frame, before, day)
+    deputy = acting_deputy(registry, frame, before, day, version)
     elected_chairs = {
         officer.unit for officer in (frame.chair, before.chair) if officer is not None
     }

@@ -194,6 +194,18 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Sự kiện nhập sai được đính chính hoặc rút lại bằng một sự kiện mới có nêu lý do; bản gốc vẫn được lưu.",
             "A mistaken event is corrected or withdrawn by a new event that gives the reason; the original is kept.",
         ),
+        Change(
+            "Thành viên của năm thi đua được xác định theo năm đó, kể cả khi cụm họp trước hoặc sau năm.",
+            "A year's members are those of that year, even when the cluster meets before or after it.",
+        ),
+        Change(
+            "Quy định thi đua nêu việc nộp muộn bị từ chối hay được ghi nhận, và có thể áp dụng riêng cho một nhóm cụm.",
+            "A regulation states whether late submissions are refused or recorded, and can apply to a group of clusters.",
+        ),
+        Change(
+            "Cơ quan chủ trì gia hạn được từng thời hạn cho riêng một cụm.",
+            "The authority can extend a deadline for one cluster.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

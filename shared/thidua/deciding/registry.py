@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from functools import lru_cache
 from typing import Final, Literal
 
@@ -30,10 +30,14 @@ __all__ = [
     "Unit",
     "acting_chair",
     "acting_deputy",
+    "active_members",
     "heirs",
     "local_day",
     "more_deputies",
+    "regulation_of",
     "roles_held",
+    "year_members",
+    "year_period",
 ]
 
 
@@ -79,6 +83,7 @@ class Membership:
         return self.valid_from <= day and (self.last_day is None or day <= self.last_day)
 
 
+_YEAR_MEMBERS_SINCE: Final = 3
 _PREPARE_KEY_EVENT_TYPES: Final = wire_names(u.KeyRotated)
 
 
@@ -111,6 +116,8 @@ class Registry:
     each year's required dossier documents, ``calendars`` its holidays and ``worked`` its working weekend
     days. ``organisations`` is keyed by cluster and first year of validity. ``judges`` holds each service's
     active judge version, and ``binding`` the services whose version applies from the very next entry.
+    ``regulations`` holds each year's general regulation and ``group_regulations`` those for groups of
+    clusters, by year and group; :func:`regulation_of` returns the one that applies to a cycle.
     """
 
     authority: str
@@ -123,7 +130,7 @@ class Registry:
     memberships: tuple[Membership, ...] = ()
     calendars: Mapping[int, frozenset[date]] = field(default_factory=dict)
     salaries: tuple[tuple[date, int], ...] = ()
-    regulations: Mapping[int, u.RegulationIssuedV2] = field(default_factory=dict)
+    regulations: Mapping[int, u.RegulationIssuedV3] = field(default_factory=dict)
     keys: Mapping[str, Key] = field(default_factory=dict)
     delegates: Mapping[tuple[str, str], str] = field(default_factory=dict)
     erased: frozenset[tuple[str, str]] = frozenset()
@@ -138,6 +145,7 @@ class Registry:
     binding: frozenset[str] = frozenset()
     papers: Mapping[int, u.DossierRequirementsSet] = field(default_factory=dict)
     organisations: Mapping[tuple[str, int], Organisation] = field(default_factory=dict)
+    group_regulations: Mapping[tuple[int, str], u.RegulationIssuedV3] = field(default_factory=dict)
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:
         """Return the sorted codes of a cluster's member units on *day*."""
@@ -197,7 +205,7 @@ class Frame:
     The state of a cycle that every service tracks: whether it is open, its rulebook and its officers.
 
     ``deputy`` is the most recently named deputy and ``further`` lists the earlier ones; :func:`more_deputies`
-    returns those still in office.
+    returns those still in office. ``extensions`` holds the last day of each extended deadline.
     """
 
     subject: str
@@ -208,6 +216,7 @@ class Frame:
     chair: Officer | None = None
     deputy: Officer | None = None
     further: tuple[Officer, ...] = ()
+    extensions: Mapping[str, date] = field(default_factory=dict)
 
     @property
     def closed(self) -> bool:
@@ -241,6 +250,50 @@ def _year_before(subject: str) -> str:
     return f"{cluster}/{int(year) - 1}"
 
 
+def year_period(registry: Registry, frame: Frame) -> tuple[date, date]:
+    """Return the first and the last day of a cycle's year, which begins in its cluster's first month."""
+    year = frame.year
+    month = registry.organised(frame.cluster, year).first_month
+    return date(year, month, 1), date(year + 1, month, 1) - timedelta(days=1)
+
+
+def year_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
+    """
+    Return the sorted codes of the members of *frame*'s cycle as seen on *day*: the units that are ranked.
+
+    From judge *version* 3, a day before or after the cycle's year counts as its first or last day. Earlier
+    versions use the cluster's members on *day* itself.
+    """
+    if version >= _YEAR_MEMBERS_SINCE:
+        first, last = year_period(registry, frame)
+        day = min(max(day, first), last)
+    return registry.members(frame.cluster, day)
+
+
+def active_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
+    """Return the :func:`year_members` that exist on *day*: the units that can act, hold office and be on a roll."""
+    members = year_members(registry, frame, day, version)
+    return tuple(unit for unit in members if registry.units[unit].exists(day))
+
+
+def regulation_of(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
+    """Return the regulation in force for a cycle: its group's or else the general one, with extended deadlines."""
+    year, cluster = frame.year, frame.cluster
+    regulation = registry.regulations.get(year)
+    for candidate in registry.group_regulations.values():
+        if candidate.year == year and cluster in candidate.clusters:
+            regulation = candidate
+    if regulation is None or not frame.extensions:
+        return regulation
+    extended = {
+        name: deadline.model_copy(update={"date": frame.extensions[name], "kind": "at-latest"})
+        for name, deadline in regulation.deadlines
+        if deadline is not None and frame.extensions.get(name, date.min) > deadline.last_day
+    }
+    deadlines = regulation.deadlines.model_copy(update=extended)
+    return regulation.model_copy(update={"deadlines": deadlines})
+
+
 def heirs(registry: Registry, unit: str, day: date) -> tuple[str, ...]:
     """
     Return the units responsible for *unit* on *day*: the unit itself while it exists, otherwise its successors.
@@ -265,13 +318,13 @@ def acting_chair(
     2, the deputy also acts when there is no chair, and if both are gone, the successor of one of them acts.
     """
     if version > 1:
-        return _acting_chair_v2(registry, frame, before, day)
+        return _acting_chair_v2(registry, frame, before, day, version)
     chair = frame.chair
     if chair is None or chair.status == "refused":
         outgoing = before.chair
         chair = outgoing if outgoing is not None and outgoing.status != "refused" else None
     elif chair.status == "elected" and before.chair is not None:
-        regulation = registry.regulations.get(frame.year)
+        regulation = regulation_of(registry, frame)
         if regulation is not None and regulation.acting == "outgoing":
             chair = before.chair
     if chair is not None and chair.unit in registry.members(frame.cluster, day):
@@ -279,9 +332,11 @@ def acting_chair(
     return acting_deputy(registry, frame, before, day) if chair is not None else None
 
 
-def _acting_chair_v2(registry: Registry, frame: Frame, before: Frame, day: date) -> str | None:
+def _acting_chair_v2(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int
+) -> str | None:
     """Return the first of chair and deputies that is a member on *day*, else the first sole successor that is a member."""
-    current_chair, regulation = frame.chair, registry.regulations.get(frame.year)
+    current_chair, regulation = frame.chair, regulation_of(registry, frame)
     chairs: tuple[Officer | None, ...] = (current_chair,)
     if current_chair is None or current_chair.status == "refused":
         chairs = (before.chair,)
@@ -296,8 +351,8 @@ def _acting_chair_v2(registry: Registry, frame: Frame, before: Frame, day: date)
         for officer in (*chairs, _current_deputy(frame, before))
         if officer is not None and officer.status != "refused"
     ]
-    officers += more_deputies(registry, _frame_for_deputies(frame, before), day)
-    members = registry.members(frame.cluster, day)
+    members = active_members(registry, frame, day, version)
+    officers += _further_deputies(registry, _frame_for_deputies(frame, before), members)
     for unit in officers:
         if unit in members:
             return unit
@@ -308,7 +363,9 @@ def _acting_chair_v2(registry: Registry, frame: Frame, before: Frame, day: date)
     return None
 
 
-def acting_deputy(registry: Registry, frame: Frame, before: Frame, day: date) -> str | None:
+def acting_deputy(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int = 1
+) -> str | None:
     """
     Return the unit that is deputy of *frame*'s cycle on *day*, or ``None`` if there is none.
 
@@ -318,14 +375,19 @@ def acting_deputy(registry: Registry, frame: Frame, before: Frame, day: date) ->
     deputy = _current_deputy(frame, before)
     if deputy is None or deputy.status == "refused":
         return None
-    return deputy.unit if deputy.unit in registry.members(frame.cluster, day) else None
+    return deputy.unit if deputy.unit in active_members(registry, frame, day, version) else None
 
 
-def more_deputies(registry: Registry, frame: Frame, day: date) -> tuple[str, ...]:
+def more_deputies(registry: Registry, frame: Frame, day: date, version: int = 1) -> tuple[str, ...]:
     """Return a cycle's deputies other than the most recently named one, for a cluster that has several."""
+    return _further_deputies(registry, frame, active_members(registry, frame, day, version))
+
+
+def _further_deputies(
+    registry: Registry, frame: Frame, members: tuple[str, ...]
+) -> tuple[str, ...]:
     if not frame.further:
         return ()
-    members = registry.members(frame.cluster, day)
     in_office = [
         officer.unit
         for officer in reversed(frame.further)
@@ -368,11 +430,12 @@ def roles_held(
     roles = {Role.OWNER}
     unit = source.removeprefix("/units/")
     if frame is not None and before is not None and source.startswith("/units/"):
-        if unit in registry.members(frame.cluster, day):
+        members = active_members(registry, frame, day, version)
+        if unit in members:
             roles.add(Role.MEMBER)
         if unit == acting_chair(registry, frame, before, day, version):
             roles.add(Role.CHAIR)
-        deputies = more_deputies(registry, _frame_for_deputies(frame, before), day)
-        if unit in (acting_deputy(registry, frame, before, day), *deputies):
+        deputies = _further_deputies(registry, _frame_for_deputies(frame, before), members)
+        if unit in (acting_deputy(registry, frame, before, day, version), *deputies):
             roles.add(Role.DEPUTY)
     return frozenset(roles)

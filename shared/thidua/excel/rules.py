@@ -223,7 +223,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
     regulations = [
         data
         for where, data in parsed_events
-        if isinstance(data, u.RegulationIssuedV2) and where == authority and data.year == int(year)
+        if isinstance(data, u.RegulationIssuedV3) and where == authority and data.year == int(year)
     ]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
@@ -243,7 +243,7 @@ def rules_of(
     subject: str,
     *,
     rulebook: u.RulebookAdoptedV2 | None,
-    regulation: u.RegulationIssuedV2 | None,
+    regulation: u.RegulationIssuedV3 | None,
     pledge: p.PledgeDraftedV2 | None,
     revised: dict[str, Decimal],
     units: tuple[Named, ...],

@@ -306,6 +306,7 @@ class Fact(Phrase):
     CRITERION_STANDS_TWICE = "criterion {criterion} stands twice", "tiêu chí {criterion} có hai lần", "criterion {criterion} is listed twice"
     CRITERION_IN_OTHER_GROUP = "criterion {criterion}: {group} is not its group", "tiêu chí {criterion}: {group} không phải là nhóm của tiêu chí này"
     CRITERION_FAULT = "criterion {criterion}: {fault}", "tiêu chí {criterion}: {fault}"
+    DEADLINE = "deadline of the regulation", "thời hạn trong quy định thi đua"
     NO_DEADLINE_FOR_REPORT = "the year has no deadline for the {word} report", "năm này chưa có hạn nộp báo cáo {word}"
     MAXIMUM_OFF_STEP = "maximum {n} is below zero or between the steps of {m}", "điểm tối đa {n} nhỏ hơn 0 hoặc không đúng bước {m}"
     POINTS_OFF_STEP = "{n} points are out of range or between the steps of {m}", "{n} điểm nằm ngoài khoảng cho phép hoặc không đúng bước {m}"

@@ -43,6 +43,18 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "division": ("Phòng, ban thuộc đơn vị", "A division of the unit"),
         "individual": ("Cá nhân", "A person"),
     },
+    "late": {
+        "refuse": ("từ chối", "refused"),
+        "record": ("vẫn nhận và ghi là nộp muộn", "recorded and marked as late"),
+    },
+    "deadline": {
+        "registration": ("đăng ký thi đua", "registration"),
+        "pledge_sent": ("gửi giao ước", "sending the pledge"),
+        "half_year_report": ("báo cáo sáu tháng", "half-year report"),
+        "yearly_report": ("báo cáo năm", "yearly report"),
+        "cluster_report": ("báo cáo của cụm", "the cluster's report"),
+        "dossier": ("hồ sơ khen thưởng", "dossier"),
+    },
     "limit kind": {
         "before": ("trước ngày này", "before this day"),
         "at-latest": ("đến hết ngày này", "until the end of this day"),

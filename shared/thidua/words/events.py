@@ -81,6 +81,11 @@ _ROWS: Final = {
         "{who} ban hành quy định thi đua năm {year}: {basis}",
         "{who} issued the emulation regulation of {year}: {basis}",
     ),
+    "units.deadline-extended": (
+        "gia hạn",
+        "{who} gia hạn “{deadline}” đến hết ngày {last_day}: {reason}",
+        "{who} extended the deadline “{deadline}” until {last_day}: {reason}",
+    ),
     "units.dossier-requirements-set": (
         "quy định thành phần hồ sơ",
         "{who} quy định thành phần hồ sơ đề nghị khen thưởng năm {year}: {basis}",

@@ -32,7 +32,7 @@ class Dutiful:
         self.now = local("2020-03-02 08:00")
         self.done: list[tuple[str, EventData]] = []
         self.answers: dict[type[EventData], dict[str, Any]] = {
-            u.RegulationIssuedV2: dict(year.regulation(**regulation)),
+            u.RegulationIssuedV3: dict(year.regulation(**regulation)),
             u.RulebookAdoptedV2: {**dict(year.rulebook()), "adopted_on": date(2020, 3, 1)},
         }
         self._founded()

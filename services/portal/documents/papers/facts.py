@@ -116,7 +116,7 @@ class DocumentData:
         return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
 
     @cached_property
-    def regulation(self) -> u.RegulationIssuedV2 | None:
+    def regulation(self) -> u.RegulationIssuedV3 | None:
         """The authority's regulation for the year."""
         return regulation(self.read, self.authority, self.year)
 

@@ -1,0 +1,35 @@
+"""The rule that every judge applies to an event that misses a deadline of the regulation."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from thidua.deciding.judge import Refused
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from datetime import date
+
+    from thidua.contracts.base import Deadline
+    from thidua.contracts.rulebook import DeadlineName
+    from thidua.contracts.units import RegulationIssuedV3
+
+
+def late_fault(
+    regulation: RegulationIssuedV3 | None,
+    name: DeadlineName,
+    day: date | None,
+    received: str | None = None,
+) -> Refused | None:
+    """
+    Return a refusal if *day* misses the deadline *name* and *regulation* refuses late events, else ``None``.
+
+    Pass the result of :func:`thidua.deciding.registry.regulation_of`, which includes extensions. *received* is
+    the arrival as the refusal prints it, and defaults to *day*.
+    """
+    if regulation is None or day is None or regulation.late == "record":
+        return None
+    deadline: Deadline | None = getattr(regulation.deadlines, name)
+    if deadline is None or not deadline.days_late(day):
+        return None
+    return Refused(Code.DEADLINE_PASSED, deadline.passed(received or str(day)))
