@@ -11,6 +11,6 @@ CYCLE_PAGES: Final = {
     "/bo-phieu": ("Bỏ phiếu", "Ballots"),
     "/khen-thuong": ("Khen thưởng", "Awards"),
     "/ho-so": ("Hồ sơ", "Dossiers"),
-    "/van-ban": ("Văn bản", "Papers"),
+    "/van-ban": ("Văn bản", "Documents"),
 }
 """The navigation links of a cycle's pages: Vietnamese and English labels by path suffix."""
