@@ -107,12 +107,15 @@ coverage: server
 check: $(STAMP)
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
+	@$(BIN)/djlint --check --quiet services/portal
 	@$(BIN)/mypy
 	@PYTHONPATH=.:shared $(BIN)/lint-imports
 
 fix: $(STAMP)
 	@$(BIN)/ruff check --fix-only .
 	@$(BIN)/ruff format .
+	@# djLint exits with 1 when it changes a file, so a second pass decides.
+	@$(BIN)/djlint --reformat --quiet services/portal || $(BIN)/djlint --check --quiet services/portal
 
 bench: $(STAMP) $(if $(findstring peers,$(ARGS)),message-db)
 	@$(BIN)/python -m tests.bench $(ARGS)

@@ -74,5 +74,6 @@ async def test_a_long_text_is_folded_to_two_lines_and_whole_in_the_file(
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         page = await client.get(f"/nam/{CYCLE}/don-vi/LCA")
-    assert '<details class="long"><summary class="told">Dòng một\nDòng hai' in page.text
+    assert '<details class="long">' in page.text
+    assert '<summary class="told">Dòng một\nDòng hai' in page.text
     assert Page.read(page.text).faults == []
