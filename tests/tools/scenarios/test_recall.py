@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
-from itertools import islice
 from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING, Any, Final
@@ -46,6 +46,8 @@ FIRST: Final = "BVHTTDL/BGPB/2020"
 BASIS: Final = "NQ 202/2025/QH15"
 LATE: Final = datetime(2024, 6, 1, tzinfo=UTC)
 BATCHES: Final = (1, 1, 2, 5, 12)
+END_OF_BATCH: Final = None
+SEEDS: Final = int(os.environ.get("THIDUA_RECALL_SEEDS", "2"))
 
 
 @dataclass
@@ -104,8 +106,19 @@ class Teller:
     told: list[Admission] = field(default_factory=list)
     _lines: list[Line] = field(default_factory=lambda: [*read_scenario(SEED).lines[60:]])
 
-    def tell(self) -> Iterator[Admission]:
-        """Every event, signed when its turn comes."""
+    def batches(self) -> Iterator[list[Admission]]:
+        """Yield the story in batches of random size; each is signed after the last one was judged."""
+        batch, size = [], self.chance.choice(BATCHES)
+        for event in self._tell():
+            if event is not END_OF_BATCH:
+                batch.append(event)
+            if batch and (event is END_OF_BATCH or len(batch) == size):
+                yield batch
+                batch, size = [], self.chance.choice(BATCHES)
+        if batch:
+            yield batch
+
+    def _tell(self) -> Iterator[Admission | None]:
         founding = self.whole.founding
         first = founding.authority
         self._speaks(f"/authorities/{first}", founding.root_kid, founding.root)
@@ -120,10 +133,12 @@ class Teller:
                 moment = to_ms(line.arrival)
                 yield self.say(line.publisher, line.type, line.subject, line.data, moment)
                 if line.type == u.UnitRegistered.TYPE:
-                    yield self._key(authority, str(line.data["unit"]), moment)
+                    yield from self._key(authority, str(line.data["unit"]), moment)
                 if self.chance.random() < 0.3:
                     yield self._noise(moment)
             if authority == first:
+                # An earlier event of the batch that stays out of the log would break the key's chain.
+                yield END_OF_BATCH
                 moment += 86_400_000 * 90
                 merged = {"units": ["LSN"], "into": "LCH", "on": "2021-02-01", "basis": BASIS}
                 yield self.say(first, u.UnitMerged.TYPE, first, merged, moment)
@@ -162,12 +177,14 @@ class Teller:
         subject = self.chance.choice((FIRST, line.subject))
         return self.say(code, line.type, subject, line.data, rx)
 
-    def _established(self, authority: str, first: str, rx: int) -> Iterator[Admission]:
+    def _established(self, authority: str, first: str, rx: int) -> Iterator[Admission | None]:
         data = {"authority": authority, "name_vi": "Bộ Thử nghiệm"}
         yield self.say(first, u.AuthorityEstablished.TYPE, first, data, rx)
-        yield self._key(first, authority, rx, f"/authorities/{authority}")
+        yield from self._key(first, authority, rx, f"/authorities/{authority}")
 
-    def _key(self, authority: str, code: str, rx: int, source: str = "") -> Admission:
+    def _key(
+        self, authority: str, code: str, rx: int, source: str = ""
+    ) -> Iterator[Admission | None]:
         key, kid = SigningKey.generate(Algorithm.EDDSA), f"{code}/1"
         source = source or f"/units/{code}"
         self._speaks(source, kid, key)
@@ -178,7 +195,10 @@ class Teller:
             "spki": key.verifying_key.spki,
             "proof": possession_proof(key, self.whole.founding.origin, kid),
         }
-        return self.say(authority, u.KeyRegistered.TYPE, authority, data, rx)
+        yield END_OF_BATCH
+        yield self.say(authority, u.KeyRegistered.TYPE, authority, data, rx)
+        # The door admits no event under a key whose registration has not been judged yet.
+        yield END_OF_BATCH
 
     def _speaks(self, source: str, kid: str, key: SigningKey) -> None:
         code = source.rpartition("/")[2]
@@ -221,7 +241,7 @@ async def forget_notes(client: Any, names: Names) -> None:
             await client.delete(*keys)
 
 
-@pytest.mark.parametrize("seed", [1, 2])
+@pytest.mark.parametrize("seed", range(1, SEEDS + 1))
 async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_kept_them(
     seed: int, client: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -242,8 +262,7 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
 
     teller = Teller(chance, whole)
     teller.settle()
-    story = teller.tell()
-    while batch := list(islice(story, chance.choice(BATCHES))):
+    for batch in teller.batches():
         before = len(kept.entries)
         await whole.take(batch)
         await part.take(batch)
@@ -261,9 +280,15 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
         # Also a service that only follows what others record.
         assert max(len(one.knowledge.ids) for one in part.judging.values()) < 2 * recall.LATEST
 
-    # The last word in a closed year waits until the archive answers.
+    # An event under a closed year outdates the index's note that it is closed. A service then loads
+    # that year at its next start and renews the note, so only the start after that leaves it out.
+    await part.start()
+    await part.take([])
+
+    # An event for a closed year waits until the archive answers.
     await client.xtrim(read.names.log, minid=f"{len(kept.entries)}-0", approximate=False)
     await part.start()
+    assert all(FIRST not in service.knowledge.fold.active() for service in part.judging.values())
     late = teller.say(founding.authority, u.CycleClosed.TYPE, FIRST, {}, to_ms(LATE))
     await whole.take([late])
     tiles.is_away, read._held = True, (-1, [])
