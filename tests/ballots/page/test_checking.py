@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.modules import page_modules
@@ -21,28 +22,27 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 
 
-def voted(browser: Browser, house: Desk, folder: Path, unit: str = "LCA") -> str:
+def voted(page: Page, house: Desk, folder: Path, unit: str = "LCA") -> str:
     """Cast the unit's vote: its tracker, as it would be noted down."""
-    choose(browser, house, "q0-0")
-    give(browser, house, folder, unit)
-    cast(browser)
-    return browser.text("tracker")
+    choose(page, house, "q0-0")
+    give(page, house, folder, unit)
+    cast(page)
+    return page.locator("#tracker").inner_text()
 
 
-def look(browser: Browser, house: Desk, typed: str) -> None:
+def look(page: Page, house: Desk, typed: str) -> None:
     """Come back in a new tab and look for a tracker."""
-    browser.open(house.url)
-    browser.shows("choose")
-    browser.click("voted")
-    browser.shows("check")
-    browser.click("sought")
-    browser.type(typed)
-    browser.click("look-send")
+    page.goto(house.url)
+    expect(page.locator("#choose")).to_be_visible()
+    page.locator("#voted").click()
+    expect(page.locator("#check")).to_be_visible()
+    page.locator("#sought").fill(typed)
+    page.locator("#look-send").click()
 
 
 def said(house: Desk) -> list[TrackerChecked]:
@@ -50,121 +50,120 @@ def said(house: Desk) -> list[TrackerChecked]:
 
 
 def test_who_has_just_voted_finds_the_vote_and_confirms_it_with_one_press(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(clean, house, tmp_path)
-        clean.click("look-up")
-        clean.shows("found")
-        assert clean.focus == "found-title"
-        assert "Phiếu có trong hòm và được tính" in clean.text("found-title")
-        assert "Sở VHTTDL Lào Cai (LCA), lần bỏ phiếu 1" in clean.text("found")
-        assert not clean.sees("check-key")
-        clean.click("affirm-send")
-        clean.shows("done")
-        assert clean.focus == "done-title"
-        assert "Đã ghi xác nhận" in clean.text("done-title")
+        tracker = voted(page, house, tmp_path)
+        page.locator("#look-up").click()
+        expect(page.locator("#found")).to_be_visible()
+        expect(page.locator("#found-title")).to_be_focused()
+        assert "Phiếu có trong hòm và được tính" in page.locator("#found-title").inner_text()
+        assert "Sở VHTTDL Lào Cai (LCA), lần bỏ phiếu 1" in page.locator("#found").inner_text()
+        expect(page.locator("#check-key")).to_be_hidden()
+        page.locator("#affirm-send").click()
+        expect(page.locator("#done")).to_be_visible()
+        expect(page.locator("#done-title")).to_be_focused()
+        assert "Đã ghi xác nhận" in page.locator("#done-title").inner_text()
         assert said(house) == [TrackerChecked(ballot="co-thi-dua", tracker=tracker)]
         pem = key_file(house, "LCA", tmp_path).read_text().splitlines()[1:-1]
         sent = b"\n".join(house.bodies) + "\n".join(house.requests).encode()
         assert not any(line.encode() in sent for line in pem)
         assert (
-            clean.run("localStorage.length + sessionStorage.length + document.cookie.length") == 0
+            page.evaluate("localStorage.length + sessionStorage.length + document.cookie.length")
+            == 0
         )
 
 
 def test_who_comes_back_after_the_closing_confirms_by_keyboard_with_tracker_and_key(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(clean, house, tmp_path, "HGI")
+        tracker = voted(page, house, tmp_path, "HGI")
         house.setup["state"] = "closed"
-        clean.open(house.url)
-        clean.shows("check")
-        assert "Hòm phiếu đã đóng" in clean.text("refused")
-        assert not clean.sees("check-back")
-        clean.press("Tab")
-        assert clean.focus == "sought"
-        clean.type(f" {tracker[:20]} {tracker[20:]}\n")
-        clean.press("Enter")
-        clean.shows("found")
-        assert clean.focus == "found-title"
-        clean.press("Tab")
-        assert clean.focus == "check-key"
-        clean.choose_file("check-key", key_file(house, "HGI", tmp_path))
-        clean.press("Tab")
-        assert clean.focus == "affirm-send"
-        clean.press("Enter")
-        clean.shows("done")
-        assert UNITS["HGI"] in clean.text("receipt")
+        page.goto(house.url)
+        expect(page.locator("#check")).to_be_visible()
+        assert "Hòm phiếu đã đóng" in page.locator("#refused").inner_text()
+        expect(page.locator("#check-back")).to_be_hidden()
+        page.keyboard.press("Tab")
+        expect(page.locator("#sought")).to_be_focused()
+        page.keyboard.insert_text(f" {tracker[:20]} {tracker[20:]}\n")
+        page.keyboard.press("Enter")
+        expect(page.locator("#found")).to_be_visible()
+        expect(page.locator("#found-title")).to_be_focused()
+        page.keyboard.press("Tab")
+        expect(page.locator("#check-key")).to_be_focused()
+        page.locator("#check-key").set_input_files(key_file(house, "HGI", tmp_path))
+        page.keyboard.press("Tab")
+        expect(page.locator("#affirm-send")).to_be_focused()
+        page.keyboard.press("Enter")
+        expect(page.locator("#done")).to_be_visible()
+        assert UNITS["HGI"] in page.locator("#receipt").inner_text()
         assert said(house) == [TrackerChecked(ballot="co-thi-dua", tracker=tracker)]
-        assert clean.run("document.getElementById('check-key').value") == ""
+        assert page.locator("#check-key").input_value() == ""
 
 
 def test_a_tracker_that_is_not_in_the_box_is_said_with_whom_to_tell_and_what_to_show(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(clean, house, tmp_path)
-        link = clean.run("document.querySelector('#receipt a[download]').href")
+        tracker = voted(page, house, tmp_path)
+        link = page.evaluate("document.querySelector('#receipt a[download]').href")
         assert link.endswith("?signed=true")
         house.box.clear()
-        look(clean, house, tracker)
-        clean.shows("missing")
-        assert clean.focus == "missing-title"
-        told = clean.text("missing")
+        look(page, house, tracker)
+        expect(page.locator("#missing")).to_be_visible()
+        expect(page.locator("#missing-title")).to_be_focused()
+        told = page.locator("#missing").inner_text()
         for word in ("KHÔNG có phiếu nào", "vị trí 1", "Ban kiểm phiếu", "biên nhận có chữ ký"):
             assert word in told
         assert "Hòm còn mở: đơn vị bỏ lại được" in told
         command = "thidua ballot check BVHTTDL/BGPB/2026 co-thi-dua --receipt bien-nhan.jws"
         assert command in told
-        assert not clean.sees("found")
+        expect(page.locator("#found")).to_be_hidden()
         house.setup["state"] = "closed"
-        clean.open(house.url)
-        clean.shows("check")
-        clean.click("sought")
-        clean.type(tracker)
-        clean.press("Enter")
-        clean.shows("missing")
-        assert "Hòm còn mở" not in clean.text("missing")
+        page.goto(house.url)
+        expect(page.locator("#check")).to_be_visible()
+        page.locator("#sought").fill(tracker)
+        page.keyboard.press("Enter")
+        expect(page.locator("#missing")).to_be_visible()
+        assert "Hòm còn mở" not in page.locator("#missing").inner_text()
         assert said(house) == []
 
 
 @pytest.mark.parametrize("typed", ["", "A" * 42, "A" * 44, "A" * 42 + "-", "mã của tôi"])
-def test_what_is_no_tracker_is_said_at_the_field_and_not_looked_for(
-    clean: Browser, typed: str
-) -> None:
+def test_what_is_no_tracker_is_said_at_the_field_and_not_looked_for(page: Page, typed: str) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        look(clean, house, typed)
-        clean.until("document.getElementById('sought-wrong').textContent")
-        assert "43 ký tự" in clean.text("sought-wrong")
-        assert clean.focus == "sought"
+        look(page, house, typed)
+        expect(page.locator("#sought-wrong")).not_to_be_empty()
+        assert "43 ký tự" in page.locator("#sought-wrong").inner_text()
+        expect(page.locator("#sought")).to_be_focused()
         assert not [one for one in house.requests if "hom.json" in one]
 
 
-def test_a_vote_confirmed_before_is_not_confirmed_again(clean: Browser, tmp_path: Path) -> None:
+def test_a_vote_confirmed_before_is_not_confirmed_again(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(clean, house, tmp_path)
+        tracker = voted(page, house, tmp_path)
         house.box[tracker] = replace(house.box[tracker], checked=True)
-        look(clean, house, tracker)
-        clean.shows("found")
-        assert "đã xác nhận phiếu này; không cần làm gì thêm" in clean.text("found")
-        assert not clean.sees("affirm-send")
+        look(page, house, tracker)
+        expect(page.locator("#found")).to_be_visible()
+        assert "đã xác nhận phiếu này; không cần làm gì thêm" in page.locator("#found").inner_text()
+        expect(page.locator("#affirm-send")).to_be_hidden()
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_vote_confirmed_meanwhile_elsewhere_is_said_as_done_and_not_as_a_fault(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(browser, house, tmp_path)
-        browser.click("look-up")
-        browser.shows("found")
+        tracker = voted(page, house, tmp_path)
+        page.locator("#look-up").click()
+        expect(page.locator("#found")).to_be_visible()
         house.box[tracker] = replace(house.box[tracker], checked=True)
-        browser.click("affirm-send")
-        browser.until("!document.getElementById('affirm').checkVisibility()")
-        assert "đã xác nhận phiếu này; không cần làm gì thêm" in browser.text("found")
-        assert browser.focus == "found-title"
-        assert not browser.sees("refused")
+        page.locator("#affirm-send").click()
+        expect(page.locator("#affirm")).to_be_hidden()
+        assert "đã xác nhận phiếu này; không cần làm gì thêm" in page.locator("#found").inner_text()
+        expect(page.locator("#found-title")).to_be_focused()
+        expect(page.locator("#refused")).to_be_hidden()
         assert said(house) == []
 
 
@@ -173,150 +172,148 @@ def test_a_vote_confirmed_meanwhile_elsewhere_is_said_as_done_and_not_as_a_fault
     [("replaced", "Nếu đơn vị không bỏ lại thì báo ngay"), ("void", "cuộc bỏ phiếu đã hủy")],
 )
 def test_only_a_vote_that_counts_is_confirmed(
-    clean: Browser, tmp_path: Path, state: Any, words: str
+    page: Page, tmp_path: Path, state: Any, words: str
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(clean, house, tmp_path)
+        tracker = voted(page, house, tmp_path)
         house.box[tracker] = replace(house.box[tracker], state=state)
-        look(clean, house, tracker)
-        clean.shows("found")
-        assert words in clean.text("found")
-        assert not clean.sees("affirm-send")
+        look(page, house, tracker)
+        expect(page.locator("#found")).to_be_visible()
+        assert words in page.locator("#found").inner_text()
+        expect(page.locator("#affirm-send")).to_be_hidden()
 
 
-def test_a_vote_is_confirmed_with_its_own_units_key_alone(clean: Browser, tmp_path: Path) -> None:
+def test_a_vote_is_confirmed_with_its_own_units_key_alone(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        look(clean, house, voted(clean, house, tmp_path))
-        clean.shows("found")
-        clean.click("affirm-send")
-        clean.until("document.getElementById('check-key-wrong').textContent")
-        assert "chọn tệp khóa" in clean.text("check-key-wrong")
-        clean.choose_file("check-key", key_file(house, "HGI", tmp_path))
-        clean.click("affirm-send")
-        clean.until("document.getElementById('check-key-wrong').textContent.includes('chỉ đơn vị')")
-        assert clean.focus == "check-key"
+        look(page, house, voted(page, house, tmp_path))
+        expect(page.locator("#found")).to_be_visible()
+        page.locator("#affirm-send").click()
+        expect(page.locator("#check-key-wrong")).not_to_be_empty()
+        assert "chọn tệp khóa" in page.locator("#check-key-wrong").inner_text()
+        page.locator("#check-key").set_input_files(key_file(house, "HGI", tmp_path))
+        page.locator("#affirm-send").click()
+        expect(page.locator("#check-key-wrong")).to_contain_text("chỉ đơn vị")
+        expect(page.locator("#check-key")).to_be_focused()
         assert said(house) == []
-        clean.choose_file("check-key", key_file(house, "LCA", tmp_path))
-        clean.click("affirm-send")
-        clean.shows("done")
+        page.locator("#check-key").set_input_files(key_file(house, "LCA", tmp_path))
+        page.locator("#affirm-send").click()
+        expect(page.locator("#done")).to_be_visible()
         assert len(said(house)) == 1
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_confirmation_whose_answer_was_lost_is_sent_again_and_stands_once(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        voted(browser, house, tmp_path)
-        browser.click("look-up")
-        browser.shows("found")
+        voted(page, house, tmp_path)
+        page.locator("#look-up").click()
+        expect(page.locator("#found")).to_be_visible()
         lost = house.lose_the_next_answer()
-        browser.click("affirm-send")
-        browser.shows("refused")
-        assert "xác nhận không thành hai lần" in browser.text("refused")
-        browser.click("affirm-send")
-        browser.shows("done")
+        page.locator("#affirm-send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert "xác nhận không thành hai lần" in page.locator("#refused").inner_text()
+        page.locator("#affirm-send").click()
+        expect(page.locator("#done")).to_be_visible()
         assert len(said(house)) == 1
         assert house.bodies.count(lost[0]) == 1
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_refusal_of_a_confirmation_is_shown_in_the_services_own_words(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        voted(browser, house, tmp_path)
-        browser.click("look-up")
-        browser.shows("found")
+        voted(page, house, tmp_path)
+        page.locator("#look-up").click()
+        expect(page.locator("#found")).to_be_visible()
         refusal = problem(Code.DEADLINE_PASSED, {"deadline": "2026-01-01T00:00:00.000Z"})
         house.turn = lambda path, _body: (
             (422, {**refusal, "outcome": "refused"}) if path == "/v1/events" else None
         )
-        browser.click("affirm-send")
-        browser.shows("refused")
-        assert refusal["title_vi"] in browser.text("refused")
-        assert not browser.sees("done")
+        page.locator("#affirm-send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert refusal["title_vi"] in page.locator("#refused").inner_text()
+        expect(page.locator("#done")).to_be_hidden()
 
 
 def test_a_service_that_has_not_read_as_far_as_the_receipt_is_waited_for(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        voted(clean, house, tmp_path)
+        voted(page, house, tmp_path)
         house.read_to = 0
-        clean.click("look-up")
-        clean.until("document.getElementById('status').textContent.includes('Đang tìm')")
-        assert not clean.sees("missing")
+        page.locator("#look-up").click()
+        expect(page.locator("#status")).to_contain_text("Đang tìm")
+        expect(page.locator("#missing")).to_be_hidden()
         house.read_to = None
-        clean.shows("found")
+        expect(page.locator("#found")).to_be_visible()
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_service_that_is_away_is_said_and_says_nothing_of_the_box(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        tracker = voted(browser, house, tmp_path)
+        tracker = voted(page, house, tmp_path)
         house.missing.add("/bo-phieu/hom.json")
         house.turn = lambda path, _body: (503, {}) if path.endswith("hom.json") else None
-        look(browser, house, tracker)
-        browser.shows("refused")
-        assert "Chưa có trả lời" in browser.text("refused")
-        assert not browser.sees("missing")
+        look(page, house, tracker)
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Chưa có trả lời" in page.locator("#refused").inner_text()
+        expect(page.locator("#missing")).to_be_hidden()
         house.missing.clear()
-        browser.click("look-send")
-        browser.shows("found")
-        assert not browser.sees("refused")
+        page.locator("#look-send").click()
+        expect(page.locator("#found")).to_be_visible()
+        expect(page.locator("#refused")).to_be_hidden()
 
 
 def test_an_answer_that_fits_not_the_tracker_is_refused_and_nothing_is_confirmed(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        first, second = (voted(clean, house, tmp_path) for _ in range(2))
+        first, second = (voted(page, house, tmp_path) for _ in range(2))
         house.box[first] = house.box[second]
-        look(clean, house, first)
-        clean.shows("refused")
-        assert "không khớp mã tra cứu" in clean.text("refused")
-        assert clean.text("refused").splitlines()[-1].startswith("box/vote/text: ")
-        assert not any(clean.sees(part) for part in ("found", "missing", "affirm-send"))
+        look(page, house, first)
+        expect(page.locator("#refused")).to_be_visible()
+        assert "không khớp mã tra cứu" in page.locator("#refused").inner_text()
+        assert page.locator("#refused").inner_text().splitlines()[-1].startswith("box/vote/text: ")
+        assert not any(
+            page.locator(f"#{part}").is_visible() for part in ("found", "missing", "affirm-send")
+        )
 
 
 def test_who_typed_another_tracker_no_longer_sees_what_was_found(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        look(clean, house, voted(clean, house, tmp_path))
-        clean.shows("found")
-        clean.click("sought")
-        clean.type("A")
-        assert not clean.sees("found")
-        clean.click("check-back")
-        clean.shows("choose")
+        look(page, house, voted(page, house, tmp_path))
+        expect(page.locator("#found")).to_be_visible()
+        page.locator("#sought").fill("A")
+        expect(page.locator("#found")).to_be_hidden()
+        page.locator("#check-back").click()
+        expect(page.locator("#choose")).to_be_visible()
 
 
 @pytest.mark.parametrize("width", [320, 900])
 def test_what_is_found_and_what_is_not_is_named_legible_and_fits_a_narrow_window(
-    clean: Browser, tmp_path: Path, width: int
+    page: Page, tmp_path: Path, width: int
 ) -> None:
-    clean.call(
-        "Emulation.setDeviceMetricsOverride",
-        width=width, height=900, deviceScaleFactor=1, mobile=False,
-    )  # fmt: skip
-    try:
-        with desk(on_each(NAMES[:1])) as house:
-            tracker = voted(clean, house, tmp_path)
-            clean.until("document.querySelector('.qr').complete")
-            legible(clean, tmp_path / "5-da-bo.png")
-            look(clean, house, tracker)
-            clean.shows("found")
-            legible(clean, tmp_path / "6-co-trong-hom.png")
-            clean.choose_file("check-key", key_file(house, "LCA", tmp_path))
-            clean.click("affirm-send")
-            clean.shows("done")
-            legible(clean, tmp_path / "7-da-xac-nhan.png")
-            look(clean, house, "A" * 43)
-            clean.shows("missing")
-            legible(clean, tmp_path / "8-khong-co.png")
-    finally:
-        clean.call("Emulation.clearDeviceMetricsOverride")
+    page.set_viewport_size({"width": width, "height": 900})
+    with desk(on_each(NAMES[:1])) as house:
+        tracker = voted(page, house, tmp_path)
+        expect(page.locator(".qr").first).to_have_js_property("complete", True)
+        legible(page, tmp_path / "5-da-bo.png")
+        look(page, house, tracker)
+        expect(page.locator("#found")).to_be_visible()
+        legible(page, tmp_path / "6-co-trong-hom.png")
+        page.locator("#check-key").set_input_files(key_file(house, "LCA", tmp_path))
+        page.locator("#affirm-send").click()
+        expect(page.locator("#done")).to_be_visible()
+        legible(page, tmp_path / "7-da-xac-nhan.png")
+        look(page, house, "A" * 43)
+        expect(page.locator("#missing")).to_be_visible()
+        legible(page, tmp_path / "8-khong-co.png")
 
 
 @pytest.fixture(scope="module")

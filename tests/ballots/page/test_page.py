@@ -7,6 +7,7 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.test_script import CHANGES
@@ -24,7 +25,7 @@ from thidua.voting.questions import approve, at_most, chair_and_deputy, on_each
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 
@@ -38,27 +39,26 @@ def key_file(house: Desk, unit: str, folder: Path) -> Path:
     return path
 
 
-def choose(browser: Browser, house: Desk, *marked: str) -> None:
+def choose(page: Page, house: Desk, *marked: str) -> None:
     """Open the page, mark options and go on to the second screen."""
-    browser.open(house.url)
-    browser.shows("choose")
+    page.goto(house.url)
+    expect(page.locator("#choose")).to_be_visible()
     for option in marked:
-        browser.click(option)
-    browser.click_submit("questions")
-    browser.shows("confirm")
+        page.locator(f"#{option}").click()
+    page.locator("#questions [type=submit]").first.click()
+    expect(page.locator("#confirm")).to_be_visible()
 
 
-def give(browser: Browser, house: Desk, folder: Path, unit: str = "LCA") -> None:
+def give(page: Page, house: Desk, folder: Path, unit: str = "LCA") -> None:
     """Type the unit's code and choose its key; the vote is then encrypted."""
-    browser.click("code")
-    browser.type(house.held.texts[list(UNITS).index(unit)])
-    browser.shows("ready")
-    browser.choose_file("key", key_file(house, unit, folder))
+    page.locator("#code").fill(house.held.texts[list(UNITS).index(unit)])
+    expect(page.locator("#ready")).to_be_visible()
+    page.locator("#key").set_input_files(key_file(house, unit, folder))
 
 
-def cast(browser: Browser) -> None:
-    browser.click("send")
-    browser.shows("done")
+def cast(page: Page) -> None:
+    page.locator("#send").click()
+    expect(page.locator("#done")).to_be_visible()
 
 
 FORMS: Final[dict[str, tuple[Any, list[str], tuple[tuple[int, ...], ...]]]] = {
@@ -84,76 +84,75 @@ FORMS: Final[dict[str, tuple[Any, list[str], tuple[tuple[int, ...], ...]]]] = {
 
 @pytest.mark.parametrize("form", FORMS)
 def test_a_vote_cast_in_the_browser_is_counted_as_it_was_marked(
-    clean: Browser, tmp_path: Path, form: str
+    page: Page, tmp_path: Path, form: str
 ) -> None:
     questions, marked, meant = FORMS[form]
     with desk(questions) as house:
-        choose(clean, house, *marked)
-        give(clean, house, tmp_path)
-        cast(clean)
+        choose(page, house, *marked)
+        give(page, house, tmp_path)
+        cast(page)
         [ballot] = house.held.ballots
-        assert clean.text("tracker") == ballot.tracker
-        assert "Phiếu của đơn vị đã vào hòm" in clean.text("done-title")
+        assert page.locator("#tracker").inner_text() == ballot.tracker
+        assert "Phiếu của đơn vị đã vào hòm" in page.locator("#done-title").inner_text()
         house.held.close()
         house.held.decrypt(1)
         assert house.held.publish() == meant
 
 
 def test_nothing_serious_on_any_step_of_the_vote_keeps_people_out(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:2])) as house:
-        clean.open(house.url)
-        clean.shows("choose")
-        assert barriers(clean) == []
-        choose(clean, house, "q0-1", "q1-blank")
-        assert barriers(clean) == []
-        give(clean, house, tmp_path)
-        cast(clean)
-        assert barriers(clean) == []
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
+        assert barriers(page) == []
+        choose(page, house, "q0-1", "q1-blank")
+        assert barriers(page) == []
+        give(page, house, tmp_path)
+        cast(page)
+        assert barriers(page) == []
 
 
 @pytest.mark.parametrize("unit", UNITS)
 def test_a_unit_votes_with_whatever_kind_of_key_it_has(
-    clean: Browser, tmp_path: Path, unit: str
+    page: Page, tmp_path: Path, unit: str
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-1")
-        give(clean, house, tmp_path, unit)
-        cast(clean)
-        assert UNITS[unit] in clean.text("receipt")
+        choose(page, house, "q0-1")
+        give(page, house, tmp_path, unit)
+        cast(page)
+        assert UNITS[unit] in page.locator("#receipt").inner_text()
         assert house.setup["roll"][list(UNITS).index(unit)]["votes"] == 1
 
 
-def test_every_es256_signature_of_the_page_has_the_small_s(clean: Browser, tmp_path: Path) -> None:
+def test_every_es256_signature_of_the_page_has_the_small_s(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
         for _ in range(6):
-            choose(clean, house, "q0-0")
-            give(clean, house, tmp_path)
-            cast(clean)
+            choose(page, house, "q0-0")
+            give(page, house, tmp_path)
+            cast(page)
         assert [event.sequence for event in house.events] == [1, 2, 3, 4, 5, 6]
         assert len({event.tracker for event in house.events}) == 6
 
 
 def test_who_has_voted_is_told_that_the_new_vote_replaces_the_old_one(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
         house.setup["roll"][0]["votes"] = 1
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        assert "sẽ thay phiếu đó" in clean.text("status")
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        assert "sẽ thay phiếu đó" in page.locator("#status").inner_text()
 
 
-def test_where_the_first_vote_counts_no_second_one_is_made(clean: Browser) -> None:
+def test_where_the_first_vote_counts_no_second_one_is_made(page: Page) -> None:
     with desk(on_each(NAMES[:1]), repeat="first", bound={"x_revote": "first"}) as house:
         house.setup["roll"][0]["votes"] = 1
-        choose(clean, house, "q0-0")
-        clean.click("code")
-        clean.type(house.held.texts[0])
-        clean.until("document.getElementById('code-wrong').textContent")
-        assert "không được thay" in clean.text("code-wrong")
-        assert not clean.sees("ready")
+        choose(page, house, "q0-0")
+        page.locator("#code").fill(house.held.texts[0])
+        expect(page.locator("#code-wrong")).not_to_be_empty()
+        assert "không được thay" in page.locator("#code-wrong").inner_text()
+        expect(page.locator("#ready")).to_be_hidden()
 
 
 @pytest.mark.parametrize(
@@ -166,27 +165,32 @@ def test_where_the_first_vote_counts_no_second_one_is_made(clean: Browser) -> No
     ],
 )
 def test_the_rule_is_told_before_the_choice_and_whether_staying_away_counts_as_no(
-    clean: Browser, changed: dict[str, Any], said: str, absent: bool
+    page: Page, changed: dict[str, Any], said: str, absent: bool
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
         document = json.loads(house.setup["election"])
         text = written({**document, "x_rule": {**document["x_rule"], **changed}})
         house.setup.update(election=text, fingerprint=short_hash(text))
-        clean.open(house.url)
-        clean.shows("choose")
-        assert said in clean.text("notes")
-        assert ("không bỏ phiếu tính như không đồng ý" in clean.text("notes")) is absent
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
+        assert said in page.locator("#notes").inner_text()
+        assert (
+            "không bỏ phiếu tính như không đồng ý" in page.locator("#notes").inner_text()
+        ) is absent
 
 
-def test_nothing_secret_leaves_the_browser(clean: Browser, tmp_path: Path) -> None:
+def test_nothing_secret_leaves_the_browser(page: Page, tmp_path: Path) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
-        choose(clean, house, "q0-1")
-        give(clean, house, tmp_path)
-        clean.click("challenge")
-        clean.until("document.getElementById('opened').checkVisibility()")
-        opened, seed = clean.text("opened-tracker"), clean.text("opened-seed")
-        clean.shows("ready")
-        cast(clean)
+        choose(page, house, "q0-1")
+        give(page, house, tmp_path)
+        page.locator("#challenge").click()
+        expect(page.locator("#opened")).to_be_visible()
+        opened, seed = (
+            page.locator("#opened-tracker").inner_text(),
+            page.locator("#opened-seed").inner_text(),
+        )
+        expect(page.locator("#ready")).to_be_visible()
+        cast(page)
         sent = "\n".join(house.requests).encode() + b"\n".join(house.bodies)
         pem = key_file(house, "LCA", tmp_path).read_text()
         code = house.held.texts[0]
@@ -194,34 +198,37 @@ def test_nothing_secret_leaves_the_browser(clean: Browser, tmp_path: Path) -> No
         for secret in [*secrets, *pem.splitlines()[1:-1]]:
             assert secret.encode() not in sent
         assert (
-            clean.run(
+            page.evaluate(
                 "document.getElementById('code').value + document.getElementById('key').value"
             )
             == ""
         )
         assert (
-            clean.run("localStorage.length + sessionStorage.length + document.cookie.length") == 0
+            page.evaluate("localStorage.length + sessionStorage.length + document.cookie.length")
+            == 0
         )
 
 
 def test_a_challenged_vote_opens_to_what_was_marked_and_is_never_cast(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
-        choose(clean, house, "q0-1", "q0-2")
-        give(clean, house, tmp_path)
-        shown = clean.text("prepared")
-        clean.click("challenge")
-        clean.shows("opened")
-        clean.shows("ready")
-        file = json.loads(clean.download("opened-file", tmp_path / "kept").read_text("utf-8"))
+        choose(page, house, "q0-1", "q0-2")
+        give(page, house, tmp_path)
+        shown = page.locator("#prepared").inner_text()
+        page.locator("#challenge").click()
+        expect(page.locator("#opened")).to_be_visible()
+        expect(page.locator("#ready")).to_be_visible()
+        with page.expect_download() as download:
+            page.locator("#opened-file").click()
+        file = json.loads(download.value.path().read_text("utf-8"))
         assert file["election"] == house.held.election.text
         assert file["choices"] == [[0, 1, 1, 0]]
         check_challenge(
             house.held.election, file["ballot"], file["choices"], bytes.fromhex(file["seed"])
         )
-        assert clean.text("opened-tracker") == short_hash(file["ballot"]) == shown
-        cast(clean)
+        assert page.locator("#opened-tracker").inner_text() == short_hash(file["ballot"]) == shown
+        cast(page)
         [event] = house.events
         assert event.tracker != shown
         assert event.vote != file["ballot"]
@@ -229,35 +236,35 @@ def test_a_challenged_vote_opens_to_what_was_marked_and_is_never_cast(
 
 @pytest.mark.parametrize("marked", [[], ["q0-0"], ["q1-0"]])
 def test_an_unanswered_question_is_named_and_nothing_is_encrypted(
-    clean: Browser, marked: list[str]
+    page: Page, marked: list[str]
 ) -> None:
     with desk(on_each(NAMES[:2])) as house:
-        clean.open(house.url)
-        clean.shows("choose")
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
         for option in marked:
-            clean.click(option)
-        clean.click_submit("questions")
-        clean.shows("wrong")
+            page.locator(f"#{option}").click()
+        page.locator("#questions [type=submit]").first.click()
+        expect(page.locator("#wrong")).to_be_visible()
         missing = [name for at, name in enumerate(NAMES[:2]) if f"q{at}-0" not in marked]
         assert (
-            clean.run("[...document.querySelectorAll('#wrong a')].map(a => a.textContent)")
+            page.evaluate("[...document.querySelectorAll('#wrong a')].map(a => a.textContent)")
             == missing
         )
-        assert clean.focus == "wrong"
-        assert not clean.sees("confirm")
+        expect(page.locator("#wrong")).to_be_focused()
+        expect(page.locator("#confirm")).to_be_hidden()
 
 
-def test_more_names_than_allowed_are_refused_on_the_page(clean: Browser) -> None:
+def test_more_names_than_allowed_are_refused_on_the_page(page: Page) -> None:
     with desk([at_most("Cờ?", NAMES, 2)]) as house:
-        clean.open(house.url)
-        clean.shows("choose")
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
         for number in range(3):
-            clean.click(f"q0-{number}")
-        clean.click_submit("questions")
-        clean.shows("wrong")
-        clean.click("q0-1")
-        clean.click_submit("questions")
-        clean.shows("confirm")
+            page.locator(f"#q0-{number}").click()
+        page.locator("#questions [type=submit]").first.click()
+        expect(page.locator("#wrong")).to_be_visible()
+        page.locator("#q0-1").click()
+        page.locator("#questions [type=submit]").first.click()
+        expect(page.locator("#confirm")).to_be_visible()
 
 
 TWO_GROUPS: Final = ((2, 1), (3, 2))
@@ -283,194 +290,206 @@ SETUPS: Final[dict[str, tuple[dict[str, Any], str]]] = {
 }  # fmt: skip
 
 
-def refused(browser: Browser, house: Desk, path: str) -> None:
-    browser.open(house.url)
-    browser.shows("refused")
-    assert browser.text("refused").splitlines()[-1].startswith(f"{path}: ")
-    assert not any(browser.sees(screen) for screen in ("choose", "confirm", "register", "done"))
-    assert browser.focus == "refused"
+def refused(page: Page, house: Desk, path: str) -> None:
+    page.goto(house.url)
+    expect(page.locator("#refused")).to_be_visible()
+    assert page.locator("#refused").inner_text().splitlines()[-1].startswith(f"{path}: ")
+    assert not any(
+        page.locator(f"#{screen}").is_visible()
+        for screen in ("choose", "confirm", "register", "done")
+    )
+    expect(page.locator("#refused")).to_be_focused()
     assert not [one for one in house.requests if "worker.js" in one or "/v1/" in one]
 
 
 @pytest.mark.parametrize("change", SETUPS)
 def test_a_malformed_setup_is_refused_by_its_place_and_nothing_is_encrypted(
-    clean: Browser, change: str
+    page: Page, change: str
 ) -> None:
     changed, path = SETUPS[change]
     with desk([approve("Cờ?", NAMES)]) as house:
         house.setup.update(changed)
-        refused(clean, house, path)
+        refused(page, house, path)
 
 
 @pytest.mark.parametrize(
     "change", ["another group", "a key outside the subgroup", "a key of 1", "an unknown member"]
 )
 def test_an_election_in_another_group_or_with_a_foreign_key_is_refused(
-    clean: Browser, change: str
+    page: Page, change: str
 ) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
         text = written({**json.loads(house.setup["election"]), **CHANGES[change]})
         house.setup.update(election=text, fingerprint=short_hash(text))
         member = next(iter(CHANGES[change]))
-        refused(clean, house, "election" if member == "weight" else f"election/{member}")
+        refused(page, house, "election" if member == "weight" else f"election/{member}")
 
 
-def test_an_election_whose_key_its_trustees_do_not_hold_is_refused_in_words(clean: Browser) -> None:
+def test_an_election_whose_key_its_trustees_do_not_hold_is_refused_in_words(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)], shape=TWO_GROUPS) as house:
         _, others = appoint(TWO_GROUPS, chance(8))
         house.setup["trustees"] = others.text
-        refused(clean, house, "setup/trustees")
-        assert "không phải khóa chung của những người giữ khóa" in clean.text("refused")
+        refused(page, house, "setup/trustees")
+        assert (
+            "không phải khóa chung của những người giữ khóa"
+            in page.locator("#refused").inner_text()
+        )
 
 
-def test_who_can_open_the_count_is_told_before_the_choice(clean: Browser) -> None:
+def test_who_can_open_the_count_is_told_before_the_choice(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)], shape=TWO_GROUPS) as house:
-        clean.open(house.url)
-        clean.shows("choose")
-        assert "đủ người giữ khóa của mọi nhóm: 1/2, 2/3." in clean.text("notes")
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
+        assert "đủ người giữ khóa của mọi nhóm: 1/2, 2/3." in page.locator("#notes").inner_text()
 
 
-def test_a_roll_other_than_the_elections_is_refused(clean: Browser) -> None:
+def test_a_roll_other_than_the_elections_is_refused(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
         house.setup["roll"].append(
             {"unit": "SLA", "name": "Sơn La", "credential": None, "votes": 0}
         )
-        refused(clean, house, "setup/roll")
+        refused(page, house, "setup/roll")
 
 
 def test_without_a_ballot_in_the_address_the_running_ones_are_listed(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
         everywhere = house.url.partition("?")[0]
-        clean.open(everywhere)
-        clean.shows("list")
-        assert "Hiện không có cuộc bỏ phiếu kín nào" in clean.text("none")
+        page.goto(everywhere)
+        expect(page.locator("#list")).to_be_visible()
+        assert "Hiện không có cuộc bỏ phiếu kín nào" in page.locator("#none").inner_text()
         names = ("subject", "ballot", "matter", "state")
         house.running.append({name: house.setup[name] for name in names})
-        clean.open(everywhere)
-        clean.shows("list")
-        assert "đang nhận phiếu" in clean.text("running")
-        legible(clean, tmp_path / "0-cac-cuoc.png")
-        clean.run("document.querySelector('#running a').click()")
-        clean.shows("choose")
+        page.goto(everywhere)
+        expect(page.locator("#list")).to_be_visible()
+        assert "đang nhận phiếu" in page.locator("#running").inner_text()
+        legible(page, tmp_path / "0-cac-cuoc.png")
+        page.locator("#running a").first.click()
+        expect(page.locator("#choose")).to_be_visible()
         house.running[0]["state"] = "counting"
-        clean.open(everywhere)
-        clean.shows("refused")
-        assert clean.text("refused").splitlines()[-1].startswith("list/running/0/state: ")
+        page.goto(everywhere)
+        expect(page.locator("#refused")).to_be_visible()
+        assert (
+            page.locator("#refused")
+            .inner_text()
+            .splitlines()[-1]
+            .startswith("list/running/0/state: ")
+        )
 
 
-def test_a_ballot_that_is_not_there_is_said_in_words(browser: Browser) -> None:
+@pytest.mark.usefixtures("allow_errors")
+def test_a_ballot_that_is_not_there_is_said_in_words(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)]) as house:
         house.setup = None  # type: ignore[assignment]
-        browser.open(house.url)
-        browser.shows("refused")
-        assert "Không lấy được cuộc bỏ phiếu này" in browser.text("refused")
+        page.goto(house.url)
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Không lấy được cuộc bỏ phiếu này" in page.locator("#refused").inner_text()
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_worker_that_cannot_be_had_is_said_and_no_vote_is_made(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
         house.missing.add("/bo-phieu/ballot.js")
-        choose(browser, house, "q0-0")
-        browser.click("code")
-        browser.type(house.held.texts[0])
-        browser.shows("refused")
-        assert "Trang gặp sự cố" in browser.text("refused")
-        assert not browser.sees("ready")
+        choose(page, house, "q0-0")
+        page.locator("#code").fill(house.held.texts[0])
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Trang gặp sự cố" in page.locator("#refused").inner_text()
+        expect(page.locator("#ready")).to_be_hidden()
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_service_that_is_away_when_the_vote_is_cast_is_said_and_the_same_press_helps_later(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(browser, house, "q0-0")
-        give(browser, house, tmp_path)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
         house.missing.add("/bo-phieu/cuoc.json")
         house.turn = lambda path, _body: (502, None) if path.endswith("cuoc.json") else None
-        browser.click("send")
-        browser.shows("refused")
-        assert "chưa trả lời" in browser.text("refused")
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert "chưa trả lời" in page.locator("#refused").inner_text()
         house.missing.clear()
-        cast(browser)
+        cast(page)
         assert len(house.events) == 1
 
 
-def test_a_list_on_a_matter_is_headed_by_its_name_and_not_by_its_code(clean: Browser) -> None:
+def test_a_list_on_a_matter_is_headed_by_its_name_and_not_by_its_code(page: Page) -> None:
     with desk([approve("flag", NAMES)]) as house:
-        choose(clean, house, "q0-0")
-        assert "Cờ thi đua của Bộ" in clean.text("chosen")
-        assert "flag" not in clean.text("chosen")
+        choose(page, house, "q0-0")
+        assert "Cờ thi đua của Bộ" in page.locator("#chosen").inner_text()
+        assert "flag" not in page.locator("#chosen").inner_text()
 
 
-def test_a_closed_box_takes_no_choice(clean: Browser) -> None:
+def test_a_closed_box_takes_no_choice(page: Page) -> None:
     with desk([approve("Cờ?", NAMES)], state="closed") as house:
-        clean.open(house.url)
-        clean.shows("refused")
-        assert "Hòm phiếu đã đóng" in clean.text("refused")
-        assert not clean.sees("choose")
+        page.goto(house.url)
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Hòm phiếu đã đóng" in page.locator("#refused").inner_text()
+        expect(page.locator("#choose")).to_be_hidden()
 
 
-def test_a_box_that_closes_meanwhile_gets_no_vote(clean: Browser, tmp_path: Path) -> None:
+def test_a_box_that_closes_meanwhile_gets_no_vote(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
         house.setup["state"] = "closed"
-        clean.click("send")
-        clean.shows("refused")
-        assert "Hòm phiếu đã đóng" in clean.text("refused")
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Hòm phiếu đã đóng" in page.locator("#refused").inner_text()
         assert house.bodies == []
 
 
-def test_an_election_exchanged_meanwhile_gets_no_vote(clean: Browser, tmp_path: Path) -> None:
+def test_an_election_exchanged_meanwhile_gets_no_vote(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house, desk(on_each(NAMES[:2])) as other:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
         house.setup = other.setup
-        clean.click("send")
-        clean.shows("refused")
-        assert clean.text("refused").splitlines()[-1].startswith("setup/fingerprint: ")
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert (
+            page.locator("#refused").inner_text().splitlines()[-1].startswith("setup/fingerprint: ")
+        )
         assert house.bodies == []
 
 
 @pytest.mark.parametrize("letter", [0, 8, 18])
-def test_a_mistyped_code_is_said_at_the_field_and_encrypts_nothing(
-    clean: Browser, letter: int
-) -> None:
+def test_a_mistyped_code_is_said_at_the_field_and_encrypts_nothing(page: Page, letter: int) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
+        choose(page, house, "q0-0")
         code = house.held.texts[0]
-        clean.click("code")
-        clean.type(code[:letter] + ("3" if code[letter] != "3" else "4") + code[letter + 1 :])
-        clean.until("document.getElementById('code-wrong').textContent")
-        assert "gõ chưa đúng" in clean.text("code-wrong")
-        assert not clean.sees("ready")
-        clean.click("send")
-        assert clean.focus == "code"
+        page.locator("#code").fill(
+            code[:letter] + ("3" if code[letter] != "3" else "4") + code[letter + 1 :]
+        )
+        expect(page.locator("#code-wrong")).not_to_be_empty()
+        assert "gõ chưa đúng" in page.locator("#code-wrong").inner_text()
+        expect(page.locator("#ready")).to_be_hidden()
+        page.locator("#send").click()
+        expect(page.locator("#code")).to_be_focused()
         assert house.bodies == []
 
 
-def test_a_code_is_taken_with_spaces_or_without_dashes(clean: Browser) -> None:
+def test_a_code_is_taken_with_spaces_or_without_dashes(page: Page) -> None:
     with desk(on_each(NAMES[:1])) as house:
         for joint in ("", " ", "-"):
-            choose(clean, house, "q0-0")
-            clean.click("code")
-            clean.type(house.held.texts[0].replace("-", joint))
-            clean.shows("ready")
+            choose(page, house, "q0-0")
+            page.locator("#code").fill(house.held.texts[0].replace("-", joint))
+            expect(page.locator("#ready")).to_be_visible()
 
 
-def test_a_code_of_another_election_is_refused(clean: Browser) -> None:
+def test_a_code_of_another_election_is_refused(page: Page) -> None:
     with desk(on_each(NAMES[:1])) as house:
         house.setup["roll"][0]["credential"] = house.setup["roll"][1]["credential"][::-1].lstrip(
             "0"
         )
-        choose(clean, house, "q0-0")
-        clean.click("code")
-        clean.type(house.held.texts[0])
-        clean.until("document.getElementById('code-wrong').textContent")
-        assert "không có trong danh sách" in clean.text("code-wrong")
-        assert not clean.sees("ready")
+        choose(page, house, "q0-0")
+        page.locator("#code").fill(house.held.texts[0])
+        expect(page.locator("#code-wrong")).not_to_be_empty()
+        assert "không có trong danh sách" in page.locator("#code-wrong").inner_text()
+        expect(page.locator("#ready")).to_be_hidden()
 
 
 def _encrypted(_house: Desk) -> bytes:
@@ -493,48 +512,48 @@ KEYS: Final[dict[str, Any]] = {
 
 @pytest.mark.parametrize("which", KEYS)
 def test_a_key_file_that_does_not_fit_is_said_at_the_field_and_nothing_is_sent(
-    clean: Browser, tmp_path: Path, which: str
+    page: Page, tmp_path: Path, which: str
 ) -> None:
     make, said = KEYS[which]
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
         path = tmp_path / "other.pem"
         path.write_bytes(make(house))
-        clean.choose_file("key", path)
+        page.locator("#key").set_input_files(path)
         if make is _encrypted:
             # The field for its passphrase moves the button down.
-            clean.shows("key-words")
-        clean.click("send")
-        clean.until("document.getElementById('key-wrong').textContent")
-        assert said in clean.text("key-wrong")
-        assert clean.focus == "key"
+            expect(page.locator("#key-words")).to_be_visible()
+        page.locator("#send").click()
+        expect(page.locator("#key-wrong")).not_to_be_empty()
+        assert said in page.locator("#key-wrong").inner_text()
+        expect(page.locator("#key")).to_be_focused()
         assert house.bodies == []
 
 
-def test_a_unit_votes_with_a_key_under_a_passphrase(clean: Browser, tmp_path: Path) -> None:
+def test_a_unit_votes_with_a_key_under_a_passphrase(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
         path = tmp_path / "sealed.pem"
         path.write_bytes(sealed(house.keys["LCA/ban-phieu"], "bốn từ dễ nhớ"))
-        clean.choose_file("key", path)
-        clean.shows("key-words")
-        clean.click("key-words")
-        clean.type("ba từ dễ nhớ")
-        clean.click("send")
-        clean.until("document.getElementById('key-wrong').textContent")
-        assert "Sai câu mật khẩu" in clean.text("key-wrong")
-        assert (clean.focus, house.events) == ("key-words", [])
-        clean.run("document.getElementById('key-words').value = ''")
-        clean.type("bốn từ dễ nhớ")
-        cast(clean)
+        page.locator("#key").set_input_files(path)
+        expect(page.locator("#key-words")).to_be_visible()
+        page.locator("#key-words").fill("ba từ dễ nhớ")
+        page.locator("#send").click()
+        expect(page.locator("#key-wrong")).not_to_be_empty()
+        assert "Sai câu mật khẩu" in page.locator("#key-wrong").inner_text()
+        expect(page.locator("#key-words")).to_be_focused()
+        assert house.events == []
+        page.locator("#key-words").clear()
+        page.keyboard.insert_text("bốn từ dễ nhớ")
+        cast(page)
         assert len(house.events) == 1
 
 
-def test_a_key_that_is_open_in_this_browser_needs_no_file(clean: Browser) -> None:
+def test_a_key_that_is_open_in_this_browser_needs_no_file(page: Page) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        clean.open(house.url)
+        page.goto(house.url)
         key = house.keys["LCA/ban-phieu"]
         known = {"kid": "LCA/ban-phieu", "source": "/units/LCA", "alg": "ES256", "use": "sign"}
         given = [
@@ -543,31 +562,29 @@ def test_a_key_that_is_open_in_this_browser_needs_no_file(clean: Browser) -> Non
             "bốn từ dễ nhớ",
             [{**known, "spki": key.verifying_key.spki}],
         ]
-        clean.run(
+        page.evaluate(
             f"import('/bo-phieu/keys.js').then((keys) => keys.openKeyFile(...{json.dumps(given)})).then(() => 0)"
         )
-        choose(clean, house, "q0-0")
-        clean.until(
-            "document.querySelector('#confirm [role=status]').textContent.includes('LCA/ban-phieu')"
-        )
-        clean.click("code")
-        clean.type(house.held.texts[0])
-        clean.shows("ready")
-        cast(clean)
+        choose(page, house, "q0-0")
+        expect(page.locator("#confirm [role=status]").first).to_contain_text("LCA/ban-phieu")
+        page.locator("#code").fill(house.held.texts[0])
+        expect(page.locator("#ready")).to_be_visible()
+        cast(page)
         assert len(house.events) == 1
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_vote_whose_answer_was_lost_is_sent_again_and_counts_once(
-    browser: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
         lost = house.lose_the_next_answer()
-        choose(browser, house, "q0-0")
-        give(browser, house, tmp_path)
-        browser.click("send")
-        browser.shows("refused")
-        assert "không thành hai phiếu" in browser.text("refused")
-        cast(browser)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert "không thành hai phiếu" in page.locator("#refused").inner_text()
+        cast(page)
         assert len(house.events) == 1
         assert house.bodies.count(lost[0]) == 1
 
@@ -576,12 +593,12 @@ def test_a_vote_whose_answer_was_lost_is_sent_again_and_counts_once(
     ("told", "code"), [((4, "A" * 43), "CHAIN_EXPECTED"), ((0, None), "CHAIN_FORK")]
 )
 def test_an_event_of_the_same_key_in_between_only_signs_the_vote_anew(
-    clean: Browser, tmp_path: Path, told: tuple[int, str | None], code: str
+    page: Page, errors: list[str], tmp_path: Path, told: tuple[int, str | None], code: str
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        cast(clean)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        cast(page)
         answered: list[Any] = []
 
         def behind(path: str, body: bytes) -> tuple[int, dict[str, Any]] | None:
@@ -594,37 +611,36 @@ def test_an_event_of_the_same_key_in_between_only_signs_the_vote_anew(
             return None
 
         house.turn = behind
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        clean.faults.clear()
-        clean.click("send")
-        clean.shows("done")
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        errors.clear()
+        page.locator("#send").click()
+        expect(page.locator("#done")).to_be_visible()
         # That the first was not taken is an HTTP error, which Chromium notes by itself.
-        assert all("409" in fault for fault in clean.faults)
-        clean.faults.clear()
+        assert all("409" in fault for fault in errors)
+        errors.clear()
         assert answered[1][1]["code"] == code
         assert len(house.events) == 2
 
 
-def test_a_refusal_of_the_service_is_shown_in_its_own_words(
-    browser: Browser, tmp_path: Path
-) -> None:
+@pytest.mark.usefixtures("allow_errors")
+def test_a_refusal_of_the_service_is_shown_in_its_own_words(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
         refusal = problem(Code.DEADLINE_PASSED, {"deadline": "2026-01-01T00:00:00.000Z"})
         house.turn = lambda path, _body: (
             (422, {**refusal, "outcome": "refused"}) if path == "/v1/events" else None
         )
-        choose(browser, house, "q0-0")
-        give(browser, house, tmp_path)
-        browser.click("send")
-        browser.shows("refused")
-        assert refusal["title_vi"] in browser.text("refused")
-        assert "DEADLINE_PASSED" in browser.text("refused")
-        assert not browser.sees("done")
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert refusal["title_vi"] in page.locator("#refused").inner_text()
+        assert "DEADLINE_PASSED" in page.locator("#refused").inner_text()
+        expect(page.locator("#done")).to_be_hidden()
 
 
 def test_a_receipt_that_names_another_tracker_is_said_and_is_no_success(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk(on_each(NAMES[:1])) as house:
 
@@ -635,16 +651,16 @@ def test_a_receipt_that_names_another_tracker_is_said_and_is_no_success(
             return status, {**receipt, "tracker": "A" * 43}
 
         house.turn = other
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        clean.click("send")
-        clean.shows("refused")
-        assert "Biên nhận không mang mã tra cứu" in clean.text("refused")
-        assert house.events[0].tracker in clean.text("refused")
-        assert not clean.sees("done")
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        page.locator("#send").click()
+        expect(page.locator("#refused")).to_be_visible()
+        assert "Biên nhận không mang mã tra cứu" in page.locator("#refused").inner_text()
+        assert house.events[0].tracker in page.locator("#refused").inner_text()
+        expect(page.locator("#done")).to_be_hidden()
 
 
-def test_a_vote_that_is_still_being_judged_is_waited_for(clean: Browser, tmp_path: Path) -> None:
+def test_a_vote_that_is_still_being_judged_is_waited_for(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
         told: dict[str, dict[str, Any]] = {}
 
@@ -656,86 +672,88 @@ def test_a_vote_that_is_still_being_judged_is_waited_for(clean: Browser, tmp_pat
             return (200, told[path]) if path in told else None
 
         house.turn = slow
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        cast(clean)
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        cast(page)
         assert len(house.events) == 1
 
 
-def test_a_name_that_looks_like_a_program_is_shown_and_never_run(clean: Browser) -> None:
+def test_a_name_that_looks_like_a_program_is_shown_and_never_run(page: Page) -> None:
     name = "<img src=x onerror=document.title='run'><script>document.title='run'</script>"
     with desk([approve(name, [name, "B"])]) as house:
-        choose(clean, house, "q0-0")
-        assert name in clean.text("chosen")
-        assert "run" not in str(clean.run("document.title"))
+        choose(page, house, "q0-0")
+        assert name in page.locator("#chosen").inner_text()
+        assert "run" not in str(page.title())
 
 
-def test_without_a_secure_connection_nothing_is_asked_for(browser: Browser) -> None:
+@pytest.mark.usefixtures("allow_errors")
+def test_without_a_secure_connection_nothing_is_asked_for(page: Page) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        browser.open(house.url.replace("127.0.0.1", "so.example.vn"))
-        browser.shows("refused")
-        assert "https" in browser.text("refused")
-        assert not any(browser.sees(screen) for screen in ("choose", "confirm"))
+        page.goto(house.url.replace("127.0.0.1", "so.example.vn"))
+        expect(page.locator("#refused")).to_be_visible()
+        assert "https" in page.locator("#refused").inner_text()
+        assert not any(page.locator(f"#{screen}").is_visible() for screen in ("choose", "confirm"))
 
 
-def test_a_unit_makes_and_registers_its_code_before_the_opening(
-    clean: Browser, tmp_path: Path
-) -> None:
+def test_a_unit_makes_and_registers_its_code_before_the_opening(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1]), state="registering") as house:
-        clean.open(house.url)
-        clean.shows("register")
-        clean.choose_file("enrol-key", key_file(house, "HGI", tmp_path))
-        clean.click("enrol-send")
-        clean.shows("made")
-        code = clean.text("made-code")
-        assert "mã mới này thay mã đó" in clean.text("made")
-        clean.click("enrol-send")
+        page.goto(house.url)
+        expect(page.locator("#register")).to_be_visible()
+        page.locator("#enrol-key").set_input_files(key_file(house, "HGI", tmp_path))
+        page.locator("#enrol-send").click()
+        expect(page.locator("#made")).to_be_visible()
+        code = page.locator("#made-code").inner_text()
+        assert "mã mới này thay mã đó" in page.locator("#made").inner_text()
+        page.locator("#enrol-send").click()
         assert house.events == []
-        clean.click("kept")
-        cast_registration(clean)
+        page.locator("#kept").click()
+        cast_registration(page)
         [event] = house.events
         group, uuid = house.held.election.group, house.held.election.uuid
         assert event.credential == str(open_credential(group, uuid, code).public)
-        assert code not in clean.text("receipt") + clean.text("made-code")
+        assert (
+            code
+            not in page.locator("#receipt").inner_text() + page.locator("#made-code").inner_text()
+        )
         assert code.encode() not in b"".join(house.bodies)
 
 
-def cast_registration(browser: Browser) -> None:
-    browser.click("enrol-send")
-    browser.shows("done")
+def cast_registration(page: Page) -> None:
+    page.locator("#enrol-send").click()
+    expect(page.locator("#done")).to_be_visible()
 
 
 def test_a_vote_is_cast_by_keyboard_alone_in_the_order_that_is_read(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with desk([*on_each(NAMES[:1]), approve("Cờ?", NAMES)]) as house:
-        clean.open(house.url)
-        clean.shows("choose")
-        assert clean.focus == "choose-title"
-        clean.press("Tab")
-        assert clean.focus == "q0-0"
-        clean.press("ArrowDown")
-        assert clean.run("document.getElementById('q0-1').checked")
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
+        expect(page.locator("#choose-title")).to_be_focused()
+        page.keyboard.press("Tab")
+        expect(page.locator("#q0-0")).to_be_focused()
+        page.keyboard.press("ArrowDown")
+        assert page.locator("#q0-1").is_checked()
         for number in range(4):
-            clean.press("Tab")
-            assert clean.focus == f"q1-{number}"
-        clean.press("Space")
-        clean.press("Tab")
-        clean.press("Enter")
-        clean.shows("confirm")
-        assert clean.focus == "confirm-title"
-        clean.press("Tab")
-        assert clean.focus == "code"
-        clean.type(house.held.texts[0])
-        clean.shows("ready")
-        clean.press("Tab")
-        assert clean.focus == "key"
-        clean.choose_file("key", key_file(house, "LCA", tmp_path))
-        clean.press("Tab")
-        assert clean.focus == "send"
-        clean.press("Enter")
-        clean.shows("done")
-        assert clean.focus == "done-title"
+            page.keyboard.press("Tab")
+            expect(page.locator(f"#q1-{number}")).to_be_focused()
+        page.keyboard.press("Space")
+        page.keyboard.press("Tab")
+        page.keyboard.press("Enter")
+        expect(page.locator("#confirm")).to_be_visible()
+        expect(page.locator("#confirm-title")).to_be_focused()
+        page.keyboard.press("Tab")
+        expect(page.locator("#code")).to_be_focused()
+        page.keyboard.insert_text(house.held.texts[0])
+        expect(page.locator("#ready")).to_be_visible()
+        page.keyboard.press("Tab")
+        expect(page.locator("#key")).to_be_focused()
+        page.locator("#key").set_input_files(key_file(house, "LCA", tmp_path))
+        page.keyboard.press("Tab")
+        expect(page.locator("#send")).to_be_focused()
+        page.keyboard.press("Enter")
+        expect(page.locator("#done")).to_be_visible()
+        expect(page.locator("#done-title")).to_be_focused()
         house.held.close()
         house.held.decrypt(1)
         assert house.held.publish() == ((0, 0, 1), (0, 0, 0, 1))
@@ -743,46 +761,42 @@ def test_a_vote_is_cast_by_keyboard_alone_in_the_order_that_is_read(
 
 @pytest.mark.parametrize("width", [320, 900])
 def test_every_screen_is_named_legible_and_fits_a_narrow_window(
-    clean: Browser, tmp_path: Path, width: int
+    page: Page, tmp_path: Path, width: int
 ) -> None:
-    clean.call(
-        "Emulation.setDeviceMetricsOverride",
-        width=width, height=900, deviceScaleFactor=1, mobile=False,
-    )  # fmt: skip
-    try:
-        with desk([*on_each(NAMES[:2]), at_most("Cờ thi đua của Bộ?", NAMES, 2)]) as house:
-            clean.open(house.url)
-            clean.shows("choose")
-            clean.click_submit("questions")
-            clean.shows("wrong")
-            legible(clean, tmp_path / "1-chua-chon.png")
-            choose(clean, house, "q0-0", "q1-blank", "q2-1")
-            give(clean, house, tmp_path)
-            clean.click("challenge")
-            clean.shows("opened")
-            clean.shows("ready")
-            legible(clean, tmp_path / "2-xac-nhan.png")
-            cast(clean)
-            clean.until("document.querySelector('.qr').complete")
-            legible(clean, tmp_path / "3-da-bo.png")
-            house.setup["state"] = "registering"
-            clean.open(house.url)
-            clean.shows("register")
-            clean.choose_file("enrol-key", key_file(house, "LCA", tmp_path))
-            clean.click("enrol-send")
-            clean.shows("made")
-            legible(clean, tmp_path / "4-lap-ma.png")
-    finally:
-        clean.call("Emulation.clearDeviceMetricsOverride")
+    page.set_viewport_size({"width": width, "height": 900})
+    with desk([*on_each(NAMES[:2]), at_most("Cờ thi đua của Bộ?", NAMES, 2)]) as house:
+        page.goto(house.url)
+        expect(page.locator("#choose")).to_be_visible()
+        page.locator("#questions [type=submit]").first.click()
+        expect(page.locator("#wrong")).to_be_visible()
+        legible(page, tmp_path / "1-chua-chon.png")
+        choose(page, house, "q0-0", "q1-blank", "q2-1")
+        give(page, house, tmp_path)
+        page.locator("#challenge").click()
+        expect(page.locator("#opened")).to_be_visible()
+        expect(page.locator("#ready")).to_be_visible()
+        legible(page, tmp_path / "2-xac-nhan.png")
+        cast(page)
+        expect(page.locator(".qr").first).to_have_js_property("complete", True)
+        legible(page, tmp_path / "3-da-bo.png")
+        house.setup["state"] = "registering"
+        page.goto(house.url)
+        expect(page.locator("#register")).to_be_visible()
+        page.locator("#enrol-key").set_input_files(key_file(house, "LCA", tmp_path))
+        page.locator("#enrol-send").click()
+        expect(page.locator("#made")).to_be_visible()
+        legible(page, tmp_path / "4-lap-ma.png")
 
 
-def test_what_happens_is_said_to_who_cannot_see_it(clean: Browser, tmp_path: Path) -> None:
+def test_what_happens_is_said_to_who_cannot_see_it(page: Page, tmp_path: Path) -> None:
     with desk(on_each(NAMES[:1])) as house:
-        choose(clean, house, "q0-0")
-        give(clean, house, tmp_path)
-        roles = clean.run("[...document.querySelectorAll('[role]')].map(n => n.id + ' ' + n.role)")
+        choose(page, house, "q0-0")
+        give(page, house, tmp_path)
+        roles = page.evaluate(
+            "[...document.querySelectorAll('[role]')].map(n => n.id + ' ' + n.role)"
+        )
         assert "status status" in roles
         assert {"refused alert", "wrong alert", "code-wrong alert", "key-wrong alert"} <= set(roles)
-        assert "đã mã hóa" in clean.text("status")
-        assert re.match("Bước 2/2: Xác nhận", str(clean.run("document.title")))
-        assert clean.run("document.documentElement.lang") == "vi"
+        assert "đã mã hóa" in page.locator("#status").inner_text()
+        assert re.match("Bước 2/2: Xác nhận", str(page.title()))
+        assert page.evaluate("document.documentElement.lang") == "vi"

@@ -10,13 +10,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 import pytest
+from playwright.sync_api import Page, expect
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import Custody, Voters
 from tests.ballots.secret.phieu_kin import draft
 from tests.conftest import SEED
-from tests.shared.browser.chromium import Browser
+from tests.shared.browser.actions import screenshot
+from tests.shared.browser.threads import browser_sandbox
 from thidua.client.door_client import DoorClient
 from thidua.client.receipts import parse_receipt
 from thidua.contracts import ballots as b
@@ -81,7 +83,7 @@ def conference(tmp_path_factory: pytest.TempPathFactory) -> Any:
     whole = read_scenario(SEED)
     until = next(at for at, line in enumerate(whole.lines) if line.type == OPENED)
     scenario = replace(whole, lines=whole.lines[:until], numbers=whole.numbers[:until])
-    with sandbox(scenario, tmp_path_factory.mktemp("page"), port=0) as box:
+    with browser_sandbox(scenario, tmp_path_factory.mktemp("page")) as box:
         door = DoorClient(box.system.url("door"))
         player = box.player(door)
         player.play()
@@ -90,7 +92,7 @@ def conference(tmp_path_factory: pytest.TempPathFactory) -> Any:
 
 
 def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
-    conference: Conference, tmp_path: Path
+    conference: Conference, page: Page, tmp_path: Path
 ) -> None:
     say = conference.say
     drafted = draft(conference="tong-ket-2020")
@@ -103,28 +105,26 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     key = tmp_path / "LCA.pem"
     key.write_bytes(conference.player._publishers["LCA"].key.to_pem())
 
-    with Browser(tmp_path) as browser:
-        code = registered(browser, conference, key)
-        voters = Voters(NAME, drafted.uuid, randbelow)
-        for unit in BY_HAND:
-            say(unit, voters.register(unit))
-        for seat in trustees.seats:
-            passed = trustees.drill(NAME, election.uuid, election.fingerprint, seat.owner)
-            say(seat.source.rsplit("/", 1)[-1], passed)
-        opening = {
-            "ballot": NAME,
-            "conference": "tong-ket-2020",
-            "about": "co-bo",
-            "for_year": None,
-        }
-        opening |= {"mode": "secret", "nominees": drafted.nominees, "closes": CLOSES}
-        say("LCH", b.BallotOpened.model_validate(opening))
-        for unit, choice in BY_HAND.items():
-            say(unit, voters.vote(unit, election, [choice]))
-        first = cast(browser, conference, code, key, ["q0-blank"])
-        second = cast(browser, conference, code, key, ["q0-0", "q0-1", "q0-2"])
-        confirmed(browser, conference, key, second, tmp_path)
-        assert browser.faults == []
+    code = registered(page, conference, key)
+    voters = Voters(NAME, drafted.uuid, randbelow)
+    for unit in BY_HAND:
+        say(unit, voters.register(unit))
+    for seat in trustees.seats:
+        passed = trustees.drill(NAME, election.uuid, election.fingerprint, seat.owner)
+        say(seat.source.rsplit("/", 1)[-1], passed)
+    opening = {
+        "ballot": NAME,
+        "conference": "tong-ket-2020",
+        "about": "co-bo",
+        "for_year": None,
+    }
+    opening |= {"mode": "secret", "nominees": drafted.nominees, "closes": CLOSES}
+    say("LCH", b.BallotOpened.model_validate(opening))
+    for unit, choice in BY_HAND.items():
+        say(unit, voters.vote(unit, election, [choice]))
+    first = cast(page, conference, code, key, ["q0-blank"])
+    second = cast(page, conference, code, key, ["q0-0", "q0-1", "q0-2"])
+    confirmed(page, conference, key, second, tmp_path)
 
     mine = [event for event in conference.events(s.SecretVoteCast) if event.unit == "LCA"]
     assert [event.data.tracker for event in mine] == [first, second]
@@ -149,71 +149,67 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     )
 
 
-def registered(browser: Browser, conference: Conference, key: Path) -> str:
-    browser.open(conference.page.partition("?")[0])
-    browser.shows("list")
-    browser.run("document.querySelector('#running a').click()")
-    browser.shows("register")
-    assert browser.sees("sandbox")
-    assert "Cờ thi đua" in browser.text("name")
-    browser.choose_file("enrol-key", key)
-    browser.click("enrol-send")
-    browser.shows("made")
-    code = browser.text("made-code")
-    assert "mã mới này thay mã đó" not in browser.text("made")
-    browser.click("kept")
-    browser.click("enrol-send")
-    browser.shows("done")
+def registered(page: Page, conference: Conference, key: Path) -> str:
+    page.goto(conference.page.partition("?")[0])
+    expect(page.locator("#list")).to_be_visible()
+    page.locator("#running a").first.click()
+    expect(page.locator("#register")).to_be_visible()
+    expect(page.locator("#sandbox")).to_be_visible()
+    assert "Cờ thi đua" in page.locator("#name").inner_text()
+    page.locator("#enrol-key").set_input_files(key)
+    page.locator("#enrol-send").click()
+    expect(page.locator("#made")).to_be_visible()
+    code = page.locator("#made-code").inner_text()
+    assert "mã mới này thay mã đó" not in page.locator("#made").inner_text()
+    page.locator("#kept").click()
+    page.locator("#enrol-send").click()
+    expect(page.locator("#done")).to_be_visible()
     assert [event.unit for event in conference.events(s.CredentialRegistered)] == ["LCA"]
     return code
 
 
-def cast(browser: Browser, conference: Conference, code: str, key: Path, marked: list[str]) -> str:
-    browser.open(conference.page)
-    browser.shows("choose")
+def cast(page: Page, conference: Conference, code: str, key: Path, marked: list[str]) -> str:
+    page.goto(conference.page)
+    expect(page.locator("#choose")).to_be_visible()
     for option in marked:
-        browser.click(option)
-    browser.click_submit("questions")
-    browser.shows("confirm")
-    browser.click("code")
-    browser.type(code)
-    browser.shows("ready")
-    browser.choose_file("key", key)
-    browser.click("send")
-    browser.shows("done")
-    link = browser.run("document.querySelector('#receipt a').href")
+        page.locator(f"#{option}").click()
+    page.locator("#questions [type=submit]").first.click()
+    expect(page.locator("#confirm")).to_be_visible()
+    page.locator("#code").fill(code)
+    expect(page.locator("#ready")).to_be_visible()
+    page.locator("#key").set_input_files(key)
+    page.locator("#send").click()
+    expect(page.locator("#done")).to_be_visible()
+    link = page.evaluate("document.querySelector('#receipt a').href")
     # The pages follow the log; the door has answered before.
     wait_until(lambda: "đã ghi nhận" in httpx.get(link).text, "the receipt's page knows the vote")
-    link = browser.run("document.querySelector('#receipt a[download]').href")
+    link = page.evaluate("document.querySelector('#receipt a[download]').href")
     signed = parse_receipt(httpx.get(link).text)
-    assert signed.receipt.tracker == browser.text("tracker")
-    return browser.text("tracker")
+    assert signed.receipt.tracker == page.locator("#tracker").inner_text()
+    return page.locator("#tracker").inner_text()
 
 
-def found(browser: Browser, conference: Conference, tracker: str) -> None:
+def found(page: Page, conference: Conference, tracker: str) -> None:
     """Come back and look for the vote."""
-    browser.open(conference.page)
-    browser.shows("choose")
-    browser.click("voted")
-    browser.click("sought")
-    browser.type(tracker)
-    browser.click("look-send")
-    browser.shows("found")
+    page.goto(conference.page)
+    expect(page.locator("#choose")).to_be_visible()
+    page.locator("#voted").click()
+    page.locator("#sought").fill(tracker)
+    page.locator("#look-send").click()
+    expect(page.locator("#found")).to_be_visible()
 
 
-def confirmed(
-    browser: Browser, conference: Conference, key: Path, tracker: str, folder: Path
-) -> None:
+def confirmed(page: Page, conference: Conference, key: Path, tracker: str, folder: Path) -> None:
     """Come back with tracker and key, look for the vote and say that it was found; the second time it is known."""
-    found(browser, conference, tracker)
-    assert "được tính" in browser.text("found-title")
-    browser.choose_file("check-key", key)
-    browser.click("affirm-send")
-    browser.shows("done")
-    assert "Đã ghi xác nhận" in browser.text("done-title")
-    browser.picture(folder / "da-xac-nhan.png")
-    found(browser, conference, tracker)
-    assert "không cần làm gì thêm" in browser.text("found")
+    found(page, conference, tracker)
+    assert "được tính" in page.locator("#found-title").inner_text()
+    page.locator("#check-key").set_input_files(key)
+    page.locator("#affirm-send").click()
+    expect(page.locator("#done")).to_be_visible()
+    assert "Đã ghi xác nhận" in page.locator("#done-title").inner_text()
+    screenshot(page, folder / "da-xac-nhan.png")
+    found(page, conference, tracker)
+    assert "không cần làm gì thêm" in page.locator("#found").inner_text()
 
 
 def shown_as_checked(conference: Conference, figure: str) -> None:

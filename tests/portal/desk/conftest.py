@@ -1,5 +1,5 @@
-"""One Chromium for the tests of a module."""
+"""The browser fixtures."""
 
-from tests.shared.browser.chromium import one_browser, without_faults
+from tests.shared.browser.fixtures import allow_errors, browser, errors, new_page, page
 
-__all__ = ["one_browser", "without_faults"]
+__all__ = ["allow_errors", "browser", "errors", "new_page", "page"]

@@ -41,8 +41,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line, Scenario
-    from tests.shared.browser.chromium import Browser
     from thidua.contracts import EventData
     from thidua.deciding.genesis import Founding
 
@@ -128,11 +129,11 @@ class OpenDesk(Served):
         """Where a page is."""
         return f"http://{LOOPBACK}:{self.port}{path}"
 
-    def sit_down(self, browser: Browser) -> None:
+    def sit_down(self, page: Page) -> None:
         """Open the authority's desk with the root key open in *browser*."""
-        browser.open(self.url(f"/ban-lam-viec/{AUTHORITY}"))
+        page.goto(self.url(f"/ban-lam-viec/{AUTHORITY}"))
         root, source = self.founding.root, f"/authorities/{AUTHORITY}"
-        open_key(browser, root.verifying_key.spki, root, self.founding.root_kid, source)
+        open_key(page, root.verifying_key.spki, root, self.founding.root_kid, source)
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
         """The door's routes, and the site's for everything else."""

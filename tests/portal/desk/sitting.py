@@ -12,13 +12,14 @@ from cryptography.hazmat.primitives.serialization import (
 )
 
 if TYPE_CHECKING:
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
+
     from thidua.signing import SigningKey
 
 PASSPHRASE: Final = "mot cum tu du dai"
 
 
-def open_key(browser: Browser, root: str, signer: SigningKey, kid: str, source: str) -> None:
+def open_key(page: Page, root: str, signer: SigningKey, kid: str, source: str) -> None:
     """Open the key of *source* on the desk's page that *browser* shows; *root* is the log's root key, which it is filed under."""
     key = load_pem_private_key(signer.to_pem(), None)
     sealed = key.private_bytes(
@@ -26,7 +27,7 @@ def open_key(browser: Browser, root: str, signer: SigningKey, kid: str, source: 
     )
     public = signer.verifying_key
     known = {"kid": kid, "source": source, "alg": public.alg.value, "spki": public.spki}
-    browser.run(
+    page.evaluate(
         "import('/ban-lam-viec/tep/keys.js').then((keys) => "
         f"keys.openKeyFile({root!r}, {sealed.decode()!r}, {PASSPHRASE!r}, [{known!r}]).then(() => true))"
     )

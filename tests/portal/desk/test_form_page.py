@@ -2,46 +2,38 @@
 
 from __future__ import annotations
 
-import re
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
-import httpx
 import pytest
+from playwright.sync_api import expect
 
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+from tests.shared.browser.actions import follow
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 
-MORE: Final = "document.querySelector(\"button[name=sua][value='titles']\")"
-
 
 def test_lines_that_were_added_to_a_table_stand_there_when_the_form_is_opened_again(
-    clean: Browser, tmp_path: Path
+    page: Page, tmp_path: Path
 ) -> None:
     with OpenDesk(tmp_path) as desk:
-        home = f"/ban-lam-viec/{AUTHORITY}"
-        form = re.search(rf"{home}/regulation-issued\.\w+", httpx.get(desk.url(home)).text)
-        assert form is not None
-        clean.open(desk.url(form[0]))
-        before = clean.run("document.querySelectorAll('[name$=name_vi]').length")
-        clean.run(f"{MORE}.id = 'more'")
-        clean.click("more")
-        clean.until(
-            f"document.readyState === 'complete' && document.querySelectorAll('[name$=name_vi]').length > {before}"
-        )
-        clean.run("[...document.querySelectorAll('[name$=name_vi]')].at(-1).id = 'last'")
-        clean.click("last")
-        clean.type("Giấy khen")
-        clean.until("document.getElementById('told')?.textContent.includes('Đã lưu nháp')")
+        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
+        form = page.locator("a[href*='/regulation-issued.']").first.get_attribute("href")
+        page.goto(desk.url(form))
+        names = page.locator("[name$=name_vi]")
+        before = names.count()
+        follow(page.locator("button[name=sua][value=titles]"))
+        added = names.count() - 1
+        assert added >= before
+        names.nth(added).fill("Giấy khen")
+        expect(page.locator("#told")).to_contain_text("Đã lưu nháp")
 
-        clean.open(desk.url(form[0]))
+        page.goto(desk.url(form))
 
-        clean.until(
-            "[...document.querySelectorAll('[name$=name_vi]')].some((one) => one.value === 'Giấy khen')"
-        )
-        clean.until("document.getElementById('told')?.textContent.includes('Đã lấy lại bản nháp')")
+        expect(names.nth(added)).to_have_value("Giấy khen")
+        expect(page.locator("#told")).to_contain_text("Đã lấy lại bản nháp")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.portal.desk.open_desk import OpenDesk
 from tests.portal.desk.test_bad_days import WORDS, pledge_is_open, said, sits_down
@@ -13,7 +14,7 @@ from thidua.contracts import pledges as p
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 
@@ -29,59 +30,59 @@ HERE: Final = """(() => {
 })()"""
 
 
-def goes_to(browser: Browser, words: str) -> None:
+def goes_to(page: Page, words: str) -> None:
     """Once it is seen, press Tab until the focus is on what is called so; each place on the way shows that it has the focus."""
-    browser.until(f"document.body.innerText.includes({words!r})")
+    expect(page.locator("body")).to_contain_text(words, use_inner_text=True)
     passed = []
     for _ in range(MOST):
-        browser.press("Tab")
-        here = browser.run(HERE)
+        page.keyboard.press("Tab")
+        here = page.evaluate(HERE)
         passed.append(here["words"])
-        assert here["seen"], (here, browser.run("document.activeElement.outerHTML"))
+        assert here["seen"], (here, page.evaluate("document.activeElement.outerHTML"))
         if here["words"].startswith(words):
             return
     raise AssertionError((words, passed))
 
 
-def leaves_by(browser: Browser, words: str) -> None:
+def leaves_by(page: Page, words: str) -> None:
     """Go to a link or a button, and press Enter for the page it leads to."""
-    goes_to(browser, words)
-    browser.run("window.stays = true")
-    browser.press("Enter")
-    browser.until("window.stays === undefined && document.readyState === 'complete'")
+    goes_to(page, words)
+    with page.expect_event("load"):
+        page.keyboard.press("Enter")
 
 
-def opens_key(browser: Browser) -> None:
+def opens_key(page: Page) -> None:
     """Type the passphrase; the focus stays by the key."""
-    goes_to(browser, "Câu mật khẩu")
-    browser.type(WORDS)
-    browser.press("Enter")
-    browser.until("!document.getElementById('sign').disabled")
-    assert not browser.run(HERE)["lost"]
+    goes_to(page, "Câu mật khẩu")
+    page.keyboard.insert_text(WORDS)
+    page.keyboard.press("Enter")
+    expect(page.locator("#sign")).to_be_enabled()
+    assert not page.evaluate(HERE)["lost"]
 
 
-def test_the_pledge_is_signed_by_keyboard_alone(browser: Browser, tmp_path: Path) -> None:
+@pytest.mark.usefixtures("allow_errors")
+def test_the_pledge_is_signed_by_keyboard_alone(page: Page, tmp_path: Path) -> None:
     with OpenDesk(tmp_path, pledge_is_open) as desk:
-        sits_down(browser, desk, "LCA")
-        leaves_by(browser, "Ký giao ước")
-        leaves_by(browser, "Kiểm tra và xem lại")
-        assert browser.focus == "wrong"
-        goes_to(browser, "Chức vụ")
-        browser.press("Enter")
-        browser.type("Giám đốc")
-        leaves_by(browser, "Kiểm tra và xem lại")
-        goes_to(browser, "Tệp khóa")
+        sits_down(page, desk, "LCA")
+        leaves_by(page, "Ký giao ước")
+        leaves_by(page, "Kiểm tra và xem lại")
+        expect(page.locator("#wrong")).to_be_focused()
+        goes_to(page, "Chức vụ")
+        page.keyboard.press("Enter")
+        page.keyboard.insert_text("Giám đốc")
+        leaves_by(page, "Kiểm tra và xem lại")
+        goes_to(page, "Tệp khóa")
         # The dialog that Enter opens here is the browser's own.
-        browser.choose_file("file-key", desk.keys / "LCA.pem")
-        opens_key(browser)
-        goes_to(browser, "Đóng khóa")
-        browser.press("Space")
-        browser.until("document.getElementById('sign').disabled")
-        assert not browser.run(HERE)["lost"]
-        opens_key(browser)
-        goes_to(browser, "Ký và nộp")
-        browser.press("Space")
-        browser.until("document.getElementById('outcome').textContent.includes('Đã ghi')")
-        assert browser.focus == "outcome"
-        leaves_by(browser, "Về bàn làm việc")
+        page.locator("#file-key").set_input_files(desk.keys / "LCA.pem")
+        opens_key(page)
+        goes_to(page, "Đóng khóa")
+        page.keyboard.press("Space")
+        expect(page.locator("#sign")).to_be_disabled()
+        assert not page.evaluate(HERE)["lost"]
+        opens_key(page)
+        goes_to(page, "Ký và nộp")
+        page.keyboard.press("Space")
+        expect(page.locator("#outcome")).to_contain_text("Đã ghi")
+        expect(page.locator("#outcome")).to_be_focused()
+        leaves_by(page, "Về bàn làm việc")
         assert len(said(desk, p.PledgeSigned, "LCA")) == 1

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 import pytest
+from playwright.sync_api import expect
 
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 from tests.portal.desk.test_browser import click_on
@@ -18,8 +19,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.page
 
@@ -102,56 +104,52 @@ SMALL: Final = """((least) => {
 
 
 @contextmanager
-def screen(browser: Browser, size: tuple[int, int]) -> Iterator[None]:
+def screen(page: Page, size: tuple[int, int]) -> Iterator[None]:
     """Look at pages on a screen of this width and height."""
-    width, height = size
-    browser.call(
-        "Emulation.setDeviceMetricsOverride",
-        width=width, height=height, deviceScaleFactor=1, mobile=False,
-    )  # fmt: skip
+    before = page.viewport_size
+    page.set_viewport_size({"width": size[0], "height": size[1]})
     try:
         yield
     finally:
-        browser.call("Emulation.clearDeviceMetricsOverride")
+        page.set_viewport_size(before)
 
 
 @dataclass
 class Visitor:
     """Somebody who opens one screen after the other, and keeps what was found on each."""
 
-    browser: Browser
+    page: Page
     desk: OpenDesk
     found: dict[str, list[str]] = field(default_factory=dict)
 
     def looks(self, name: str) -> None:
         """Judge what the browser shows now, on a phone too."""
-        with screen(self.browser, PHONE):
-            faults = self.browser.run(UNFIT)
-        if faults := [*faults, *barriers(self.browser)]:
+        with screen(self.page, PHONE):
+            faults = self.page.evaluate(UNFIT)
+        if faults := [*faults, *barriers(self.page)]:
             self.found[name] = faults
 
     def looks_from_afar(self, path: str) -> None:
         """Judge a conference as those see it who sit far from its projector."""
-        with screen(self.browser, PROJECTOR):
-            self.browser.open(self.desk.url(path))
-            if faults := self.browser.run(f"{SMALL}({READ_FROM_AFAR})"):
+        with screen(self.page, PROJECTOR):
+            self.page.goto(self.desk.url(path))
+            if faults := self.page.evaluate(f"{SMALL}({READ_FROM_AFAR})"):
                 self.found[f"{path} from afar"] = faults
 
     def opens(self, path: str) -> None:
         """Open a page and judge it."""
-        self.browser.open(self.desk.url(path))
-        status = self.browser.run("performance.getEntriesByType('navigation')[0].responseStatus")
+        self.page.goto(self.desk.url(path))
+        status = self.page.evaluate("performance.getEntriesByType('navigation')[0].responseStatus")
         assert status == 200, (path, status)
         self.looks(path)
 
     def reviews(self) -> None:
         """Send the pledge's form in, first without what it asks for."""
-        click_on(self.browser, "Kiểm tra và xem lại")
+        click_on(self.page, "Kiểm tra và xem lại")
         self.looks("a form with a fault")
-        self.browser.click("o-signer_role")
-        self.browser.type("Giám đốc")
-        click_on(self.browser, "Kiểm tra và xem lại")
-        assert self.browser.sees("sign")
+        self.page.locator("#o-signer_role").fill("Giám đốc")
+        click_on(self.page, "Kiểm tra và xem lại")
+        expect(self.page.locator("#sign")).to_be_visible()
         self.looks("the review before signing")
 
     def form_of(self, line: Line, kind: str) -> str:
@@ -162,11 +160,10 @@ class Visitor:
         return str(links[0])
 
 
-def test_nothing_serious_on_any_kind_of_screen_keeps_people_out(
-    browser: Browser, tmp_path: Path
-) -> None:
+@pytest.mark.usefixtures("allow_errors")
+def test_nothing_serious_on_any_kind_of_screen_keeps_people_out(page: Page, tmp_path: Path) -> None:
     with OpenDesk(tmp_path, says(FORMS[0])) as desk:
-        visitor = Visitor(browser, desk)
+        visitor = Visitor(page, desk)
         for kind in FORMS:
             # Nobody reports a single target in the seed year; it may be done while reports are due.
             line = desk.play_on(

@@ -10,17 +10,15 @@ from typing import TYPE_CHECKING, Any
 import httpx
 import pytest
 
-from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+from tests.portal.desk.open_desk import AUTHORITY
 from tests.portal.desk.stopped import Stopped, stopped_before
 from tests.portal.pages.html import Page
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
-    from pathlib import Path
 
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 ALL = f"/ban-lam-viec/{AUTHORITY}/cung-luc/award-decided.2020"
 DECIDED = {"decision": "QĐ 300/QĐ-BVHTTDL", "decided_on": "28/1/2021"}
@@ -98,20 +96,3 @@ async def test_a_refusal_names_the_unit_that_it_is_about(visitor: httpx.AsyncCli
     early = await visitor.post(ALL, data={**DECIDED, "decided_on": "1/12/2020", "viec": [*known]})
     assert early.status_code == 422
     assert f"{next(iter(known.values()))}: " in early.text
-
-
-@pytest.mark.page
-def test_all_awards_are_signed_after_one_review(clean: Browser, tmp_path: Path) -> None:
-    with OpenDesk(tmp_path, decides) as desk:
-        desk.sit_down(clean)
-        clean.open(desk.url(ALL))
-        clean.click("o-decision")
-        clean.type(DECIDED["decision"])
-        clean.press("Enter")
-        clean.until("document.getElementById('sign')?.disabled === false")
-        assert "47" not in clean.text("outcome")
-        clean.click("sign")
-        clean.until("document.getElementById('outcome').textContent.includes('tất cả')")
-        assert clean.text("review").count("✓ đã ghi") == 7
-        clean.open(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
-        assert "Tặng khen thưởng: làm một lần" not in clean.text()

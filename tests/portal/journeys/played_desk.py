@@ -8,11 +8,14 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
 import pytest
+from playwright.sync_api import expect
 
 from services.ballots.app import voting_page
 from services.portal.desk.pages import ROOT
 from tests.portal.desk.open_desk import OpenDesk
 from tests.portal.desk.sitting import open_key
+from tests.portal.journeys.person import wait_for_outcome
+from tests.shared.browser.actions import follow
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2
 from thidua.deciding.log_index import recorded_event
@@ -24,20 +27,14 @@ if TYPE_CHECKING:
     from pathlib import Path
     from types import TracebackType
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line, Scenario
-    from tests.shared.browser.chromium import Browser
     from thidua.client.door_client import Publisher
     from thidua.contracts import EventData
 
 WHOLE: Final = [pytest.mark.desk, pytest.mark.long]
 """Marks tests that ``make test-browser`` leaves out."""
-_FIND: Final = """((words, from) => {
-  const all = [...document.querySelectorAll(`${from} a, ${from} button, ${from} label, ${from} summary`)];
-  const one = all.find((each) => each.checkVisibility() && each.textContent.trim().startsWith(words));
-  if (!one) return null;
-  one.id ||= `found-${[...document.querySelectorAll("*")].indexOf(one)}`;
-  return one.id;
-})"""
 
 
 def with_rules(year: Scenario, **changed: object) -> Scenario:
@@ -72,8 +69,7 @@ class PlayedDesk(OpenDesk):
     ) -> None:
         """Close every page first: a conference's asks for what is new as long as it is open."""
         for one in self.seated:
-            one.browser.profile(one.code)
-            one.browser.open("about:blank")
+            one.page.goto("about:blank")
         super().__exit__(kind, error, trace)
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
@@ -126,7 +122,7 @@ class Seated:
     """Somebody who sits in a conference with the page open, and goes on from it by what can be read there."""
 
     desk: PlayedDesk
-    browser: Browser
+    page: Page
     code: str
     clicks: int = field(default=0)
 
@@ -137,10 +133,10 @@ class Seated:
     def sits_at(self, path: str) -> None:
         """Open a page in a browser of one's own, with one's key open."""
         self.desk.seated.append(self)
-        self.browser.profile(self.code)
-        self.browser.open(self.desk.url(path))
+
+        self.page.goto(self.desk.url(path))
         signer, root = self.desk.publishers[self.code], self.desk.founding.root
-        open_key(self.browser, root.verifying_key.spki, signer.key, signer.kid, signer.source)
+        open_key(self.page, root.verifying_key.spki, signer.key, signer.kid, signer.source)
 
     @property
     def key_file(self) -> Path:
@@ -149,39 +145,33 @@ class Seated:
 
     def click(self, words: str, at: str = "main", *, leaves: bool = True) -> None:
         """Click what begins with *words*, after opening what it is folded away in."""
-        self.browser.profile(self.code)
-        find = f"{_FIND}({words!r}, {at!r})"
-        if self.browser.run(find) is None:
-            self.browser.run(
-                f"document.querySelectorAll('{at} details').forEach((one) => {{ one.open = true; }})"
+        start = re.compile(rf"^\s*{re.escape(words)}")
+        region = self.page.locator(at)
+        controls = region.locator("a, button, label, summary")
+        control = controls.filter(has_text=start, visible=True).first
+        if not control.is_visible():
+            region.locator("details").evaluate_all(
+                "all => all.forEach((fold) => { fold.open = true; })"
             )
             self.clicks += 1
-            # A page that others change too shows what comes next a moment later.
-            self.browser.until(f"{find} !== null")
-        id_ = self.browser.run(find)
         self.clicks += 1
         if leaves:
-            self.browser.leave_by(id_)
+            follow(control)
         else:
-            self.browser.click(id_)
+            control.click()
 
     def types(self, field_: str, text: str) -> None:
         """Write into a field."""
-        self.browser.click(f"o-{field_}")
-        self.browser.run(f"document.getElementById('o-{field_}').select()")
-        self.browser.type(text)
+        self.page.locator(f"#o-{field_}").fill(text)
 
     def ticks(self, name: str, value: str) -> None:
         """Tick a box, or choose one of several answers."""
-        box = f'document.querySelector(\'main input[name="{name}"][value="{value}"]\')'
-        self.browser.run(f"{box}.id ||= 'ticked-' + {value!r} + {name.replace('/', '-')!r}")
-        self.browser.click(str(self.browser.run(f"{box}.id")))
+        self.page.locator(f'main input[name="{name}"][value="{value}"]').first.click()
         self.clicks += 1
 
     def looks(self) -> None:
         """Turn to one's own page, as it is now."""
-        self.browser.profile(self.code)
-        self.browser.open(self.browser.run("location.href"))
+        self.page.goto(self.page.url)
 
     def goes_on(self, words: str) -> None:
         """Sign what needs nothing to be filled in."""
@@ -192,23 +182,22 @@ class Seated:
         """Check, sign, and go back to the conference, or to one's desk."""
         if checks:
             self.click("Kiểm tra và xem lại")
-        self.browser.until(
-            "document.getElementById('sign')?.disabled === false || document.getElementById('wrong')"
-        )
-        assert self.browser.sees("sign"), self.browser.text()
+        expect(self.page.locator("#sign:enabled, #wrong").first).to_be_attached()
+        assert self.page.locator("#sign").is_visible(), self.page.locator("#noi-dung").inner_text()
         self.click("Ký và nộp", leaves=False)
-        self.browser.until("/Đã ghi|wrong/.test(outcome.textContent + outcome.className)")
-        assert "Đã ghi" in self.browser.text("outcome"), self.browser.text()
+        wait_for_outcome(self.page)
+        assert "Đã ghi" in self.page.locator("#outcome").inner_text(), self.page.locator(
+            "#noi-dung"
+        ).inner_text()
         self.click(back)
 
     @property
     def first(self) -> str:
         """What one's page leads to first."""
         self.looks()
-        return self.browser.text("first")
+        return self.page.locator("#first").inner_text()
 
     @property
     def stage(self) -> str:
         """What is read large."""
-        self.browser.profile(self.code)
-        return re.sub(r"\s+", " ", self.browser.text("stage"))
+        return re.sub(r"\s+", " ", self.page.locator("#stage").inner_text())

@@ -8,6 +8,7 @@ from secrets import randbelow
 from typing import TYPE_CHECKING, Final
 
 import pytest
+from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.voters import Custody
@@ -23,8 +24,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
@@ -91,7 +93,7 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     # A form tells the time in minutes.
     desk.comes(MORNING + timedelta(minutes=1))
     chair.sit_down()
-    assert "Người giữ khóa đã xong: 5/5" in chair.browser.text()
+    assert "Người giữ khóa đã xong: 5/5" in chair.page.locator("#noi-dung").inner_text()
     chair.click("Mở bỏ phiếu: Cờ thi đua, phiếu kín")
     chair.signs()
     for unit, chosen in VOTES.items():
@@ -115,7 +117,10 @@ def prepares(chair: Seated) -> None:
     """Draft it with what stands in the form, and see what the trustees have to do."""
     chair.click("Chuẩn bị phiếu kín: Cờ thi đua")
     chair.signs()
-    assert "thidua trustee init BNV/KHOI-3/2023 phieu-1 --office khoa-1" in chair.browser.text()
+    assert (
+        "thidua trustee init BNV/KHOI-3/2023 phieu-1 --office khoa-1"
+        in chair.page.locator("#noi-dung").inner_text()
+    )
 
 
 def opens(chair: Seated, mode: str) -> None:
@@ -128,15 +133,15 @@ def registers(voter: Seated) -> str:
     """Follow the conference's link to the voting page and register; the code that it shows is kept."""
     voter.looks()
     voter.click("đăng ký để bỏ phiếu")
-    page = voter.browser
-    page.shows("register")
-    page.choose_file("enrol-key", voter.key_file)
-    page.click("enrol-send")
-    page.shows("made")
-    code = page.text("made-code")
-    page.click("kept")
-    page.click("enrol-send")
-    page.shows("done")
+    page = voter.page
+    expect(page.locator("#register")).to_be_visible()
+    page.locator("#enrol-key").set_input_files(voter.key_file)
+    page.locator("#enrol-send").click()
+    expect(page.locator("#made")).to_be_visible()
+    code = page.locator("#made-code").inner_text()
+    page.locator("#kept").click()
+    page.locator("#enrol-send").click()
+    expect(page.locator("#done")).to_be_visible()
     return code
 
 
@@ -145,26 +150,27 @@ def casts(voter: Seated, code: str, chosen: list[str]) -> None:
     voter.sit_down()
     assert voter.first.startswith("Bỏ phiếu kín")
     voter.click("Bỏ phiếu kín")
-    page = voter.browser
-    page.shows("choose")
+    page = voter.page
+    expect(page.locator("#choose")).to_be_visible()
     for option in chosen:
-        page.click(option)
-    page.click_submit("questions")
-    page.shows("confirm")
-    page.click("code")
-    page.type(code)
-    page.shows("ready")
-    page.choose_file("key", voter.key_file)
-    page.click("send")
-    page.shows("done")
+        page.locator(f"#{option}").click()
+    page.locator("#questions [type=submit]").first.click()
+    expect(page.locator("#confirm")).to_be_visible()
+    page.locator("#code").fill(code)
+    expect(page.locator("#ready")).to_be_visible()
+    page.locator("#key").set_input_files(voter.key_file)
+    page.locator("#send").click()
+    expect(page.locator("#done")).to_be_visible()
 
 
 @pytest.mark.parametrize("vote", [on_paper, by_call, in_secret])
 def test_a_ballot_ends_the_same_however_it_is_held(
-    clean: Browser, tmp_path: Path, vote: Callable[[PlayedDesk, dict[str, Seated]], None]
+    new_page: Callable[[], Page],
+    tmp_path: Path,
+    vote: Callable[[PlayedDesk, dict[str, Seated]], None],
 ) -> None:
     with PlayedDesk(tmp_path, read_scenario(THREE), first_ballot) as desk:
-        people = {unit: Seated(desk, clean, unit) for unit in UNITS}
+        people = {unit: Seated(desk, new_page(), unit) for unit in UNITS}
         for one in people.values():
             one.sit_down()
         vote(desk, people)

@@ -7,6 +7,8 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from playwright.sync_api import expect
+
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
@@ -14,8 +16,11 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line, Scenario
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
@@ -46,12 +51,12 @@ def opening(line: Line) -> bool:
 
 
 def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     with PlayedDesk(tmp_path, by_half(), opening) as desk:
-        other, deputy = (Seated(desk, clean, code) for code in ("TNN", "LCI"))
+        other, deputy = (Seated(desk, new_page(), code) for code in ("TNN", "LCI"))
         other.sit_down()
-        assert "Hiện không có Cụm phó" in clean.text()
+        assert "Hiện không có Cụm phó" in other.page.locator("#noi-dung").inner_text()
 
         desk.decides(DEPUTY, desk.cycle, MORNING)
         deputy.sit_down()
@@ -84,7 +89,7 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
             hour += timedelta(minutes=10)
             desk.decides(u.ClockAdvanced(to=hour), desk.authority, hour)
             # The page tells by itself what has happened.
-            clean.until("document.getElementById('stage').innerText.includes('Kết quả')")
+            expect(other.page.locator("#stage")).to_contain_text("Kết quả", use_inner_text=True)
             deputy.looks()
 
         assert "hội nghị quyết định" in deputy.stage
@@ -95,4 +100,4 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
         assert "✓ Thái Nguyên" in deputy.stage
         deputy.goes_on("Bế mạc")
         assert "đã bế mạc" in deputy.stage
-        assert "còn biên bản" in clean.text()
+        assert "còn biên bản" in deputy.page.locator("#noi-dung").inner_text()

@@ -13,23 +13,24 @@ from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = WHOLE
 
 
-def flags(chair: Seated, member: Seated, visitor: Visitor) -> None:
+def flags(chair: Seated, member: Seated, visitor: Visitor, errors: list[str]) -> None:
     """Names are chosen: one hand too many is named, and a member moves another."""
     chair.click("Ghi biểu quyết giơ tay")
-    assert "Cao Bằng" not in chair.browser.text("o-voters")
+    assert "Cao Bằng" not in chair.page.locator("#o-voters").inner_text()
     for nominee in ("LCA", "LCH", "LSN"):
         chair.click("Tất cả tán thành", f"#o-yes-{nominee}", leaves=False)
     chair.ticks("yes/SLA", "HGI")
     chair.click("Kiểm tra và xem lại")
-    assert "Hà Giang: Được chọn tối đa 3" in chair.browser.text("wrong")
-    assert "422" in chair.browser.faults.pop()
+    assert "Hà Giang: Được chọn tối đa 3" in chair.page.locator("#wrong").inner_text()
+    assert "422" in errors.pop()
     visitor.looks("one hand too many")
     chair.ticks("yes/LSN", "HGI")
     chair.click("Kiểm tra và xem lại")
@@ -39,15 +40,16 @@ def flags(chair: Seated, member: Seated, visitor: Visitor) -> None:
     assert "6/7 đơn vị tham gia" in chair.stage
 
     member.sit_down()
-    assert "tán thành Lào Cai, Lai Châu, Lạng Sơn." in member.browser.text("hand")
-    visitor.looks("a member's own hand")
+    assert "tán thành Lào Cai, Lai Châu, Lạng Sơn." in member.page.locator("#hand").inner_text()
+    beside_member = Visitor(member.page, member.desk, visitor.found)
+    beside_member.looks("a member's own hand")
     member.click("Chưa đúng")
     member.ticks("marks/LCH", "yes")
     member.ticks("marks/SLA", "yes")
     member.types("reason", "Thư ký ghi nhầm")
     member.signs()
     assert "Chưa kể 1 đơn vị" in member.stage
-    visitor.looks_from_afar(f"/ban-lam-viec/{member.code}/hoi-nghi/{member.desk.cycle}")
+    beside_member.looks_from_afar(f"/ban-lam-viec/{member.code}/hoi-nghi/{member.desk.cycle}")
 
 
 def certificates(chair: Seated, visitor: Visitor) -> None:
@@ -73,19 +75,19 @@ def opens(chair: Seated, title: str) -> None:
 
 
 def test_the_secretary_records_hands_and_mistakes_are_mended_before_the_outcome(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], errors: list[str], tmp_path: Path
 ) -> None:
     year = with_rules(read_scenario(SEED), by_hands=["co-bo", "bang-khen-bo"])
     with PlayedDesk(tmp_path, year, says("ballot-opened")) as desk:
-        chair, member = (Seated(desk, clean, code) for code in ("LCH", "SLA"))
-        visitor = Visitor(clean, desk)
+        chair, member = (Seated(desk, new_page(), code) for code in ("LCH", "SLA"))
+        visitor = Visitor(chair.page, desk)
         chair.sit_down()
         chair.click("Điểm danh")
         chair.ticks("absent", "CBG")
         chair.signs()
 
         opens(chair, "Cờ")
-        flags(chair, member, visitor)
+        flags(chair, member, visitor, errors)
         desk.comes(datetime(2020, 11, 21, 9, 20, tzinfo=LOCAL))
         opens(chair, "Bằng khen")
         certificates(chair, visitor)

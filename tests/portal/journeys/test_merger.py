@@ -14,10 +14,12 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
@@ -42,13 +44,15 @@ def first_check(line: Line) -> bool:
 
 
 def test_the_heir_of_a_member_of_the_counting_board_hands_out_its_slips(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     with PlayedDesk(tmp_path, read_scenario(SEED), slips_are_issued) as desk:
         merges(desk, "SLA", "LSN", datetime(2020, 11, 21, 9, 1, tzinfo=LOCAL))
-        heir = Seated(desk, clean, "LSN")
+        heir = Seated(desk, new_page(), "LSN")
         heir.sit_down()
-        assert "Sơn La (nay là Lạng Sơn) (trưởng ban)" in clean.text()
+        assert (
+            "Sơn La (nay là Lạng Sơn) (trưởng ban)" in heir.page.locator("#noi-dung").inner_text()
+        )
         heir.click(heir.first)
         heir.signs()
         [slips] = desk.said(b.SlipsIssued)
@@ -56,11 +60,11 @@ def test_the_heir_of_a_member_of_the_counting_board_hands_out_its_slips(
 
 
 def test_a_team_that_merged_away_is_planned_anew_and_its_heir_checks(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     with PlayedDesk(tmp_path, read_scenario(THREE), first_check) as desk:
         merges(desk, "SOB", "SOC", datetime(2023, 11, 20, 9, tzinfo=LOCAL))
-        chair, heir = (Seated(desk, clean, unit) for unit in ("SOA", "SOC"))
+        chair, heir = (Seated(desk, new_page(), unit) for unit in ("SOA", "SOC"))
         chair.sits_at(f"{ROOT}/SOA")
         chair.click("Kế hoạch chấm điểm chéo")
         chair.signs(back=DESK)

@@ -11,10 +11,12 @@ from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
@@ -26,21 +28,21 @@ def returned(line: Line) -> bool:
 
 
 def test_a_dossier_is_returned_completed_and_decided_with_all_others(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     year = read_scenario(SEED)
     kinds = [line.type for line in year.lines]
     begun, decided = kinds.index(b.DossierReturned.TYPE), kinds.index(b.AwardDecided.TYPE)
     with PlayedDesk(tmp_path, year, returned) as desk:
         desk.comes(year.lines[begun].time)
-        officer = Seated(desk, clean, desk.authority)
+        officer = Seated(desk, new_page(), desk.authority)
         officer.sits_at(f"{ROOT}/{officer.code}")
         officer.click("Hồ sơ và khen thưởng")
         officer.click("Trả hồ sơ", LANG_SON)
         officer.types("missing", "Biên bản Hội đồng TĐKT của Sở")
         officer.types("reason", "Thiếu biên bản")
         officer.signs(back="Về hồ sơ và khen thưởng")
-        assert "Thiếu biên bản" in clean.text()
+        assert "Thiếu biên bản" in officer.page.locator("#noi-dung").inner_text()
 
         desk.tell(year.lines[begun + 1 : decided])
         officer.looks()
@@ -48,4 +50,4 @@ def test_a_dossier_is_returned_completed_and_decided_with_all_others(
         officer.types("decision", "QĐ 34/QĐ-BVHTTDL")
         officer.signs(back="Về bàn làm việc")
         assert len(desk.said(b.AwardDecided)) == 7
-        assert "Thông báo kết quả" in clean.text()
+        assert "Thông báo kết quả" in officer.page.locator("#noi-dung").inner_text()

@@ -14,10 +14,12 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
+    from playwright.sync_api import Page
+
     from services.tools.scenarios.format import Line
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = WHOLE
 
@@ -65,7 +67,7 @@ def set_up(authority: Seated) -> None:
     """The authority takes over last year's regulation, and opens the year."""
     authority.sits_at(f"{ROOT}/{authority.code}")
     authority.click("Quy định thi đua")
-    assert "Giữ như năm 2023" in authority.browser.text()
+    assert "Giữ như năm 2023" in authority.page.locator("#noi-dung").inner_text()
     for field, figure in {"basis": "Quy chế thử năm 2024", **FIGURES}.items():
         authority.types(field, figure)
     authority.signs(back=DESK)
@@ -99,12 +101,12 @@ def vote(desk: PlayedDesk, deputy: Seated, other: Seated, until: datetime) -> No
 
 
 def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_tie(
-    clean: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     first = read_scenario(THREE)
     with PlayedDesk(tmp_path, first, next_regulation) as desk:
         authority, other, chair, deputy = (
-            Seated(desk, clean, code) for code in ("BNV", "SOA", "SOB", "SOC")
+            Seated(desk, new_page(), code) for code in ("BNV", "SOA", "SOB", "SOC")
         )
         set_up(authority)
         desk.play_rest(said=2)

@@ -20,9 +20,9 @@ from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import UNIT_REGISTERED
-from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
 from tests.portal.journeys.person import Person
+from tests.shared.browser.threads import browser_sandbox
 from tests.tools.scenarios.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
@@ -31,15 +31,16 @@ from thidua.deciding.offers import said
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
     from pathlib import Path
+
+    from playwright.sync_api import Page
 
     from services.portal.desk.field_specs import FieldSpec
     from services.portal.desk.tasks import Task
     from services.tools.scenarios.format import Line
     from services.tools.scenarios.player import Player
     from services.tools.scenarios.sandbox import Sandbox
-    from tests.shared.browser.chromium import Browser
 
 pytestmark = pytest.mark.desk
 
@@ -56,8 +57,10 @@ CLOCK: Final = "thidua.units.clock-advanced.v1"
 class Year:
     """A scenario of which some lines are said at the desk."""
 
-    def __init__(self, box: Sandbox, player: Player, browser: Browser, files: Path) -> None:
-        self.box, self.player, self.browser, self.files = box, player, browser, files
+    def __init__(
+        self, box: Sandbox, player: Player, new_page: Callable[[], Page], files: Path
+    ) -> None:
+        self.box, self.player, self.new_page, self.files = box, player, new_page, files
         self.ledger = LiveLedger(SealedLog(box.system.folder / "archive"))
         self.authority = box.scenario.setup.authority.code
         self.people: dict[str, Person] = {}
@@ -89,7 +92,7 @@ class Year:
             key = self.box.system.folder / "keys" / f"{line.publisher}.pem"
             if line.publisher == self.authority:
                 key.write_bytes(self.player.root.to_pem())
-            person = Person(self.browser, self.box.site, line.publisher, key, self.files)
+            person = Person(self.new_page(), self.box.site, line.publisher, key, self.files)
             self.people[line.publisher] = person
         person.says(line, task, input_shapes(task))
         if line.type in UNIT_REGISTERED:
@@ -165,15 +168,15 @@ def _made(shapes: Iterable[FieldSpec]) -> Iterator[tuple[str, str]]:
 
 
 def test_the_seed_year_with_a_browser_on_each_desk_ends_as_it_did(
-    browser: Browser, tmp_path: Path
+    new_page: Callable[[], Page], tmp_path: Path
 ) -> None:
     wanted = EIGHT if os.environ.get("THIDUA_DESK") == "short" else None
     scenario = read_scenario(SEED)
     kinds = {line.type.split(".")[2] for line in scenario.lines if not line.expect}
 
-    with sandbox(scenario, tmp_path / "box", port=0) as box:
+    with browser_sandbox(scenario, tmp_path / "box") as box:
         door = DoorClient(box.system.url("door"))
-        year = Year(box, box.player(door), browser, tmp_path)
+        year = Year(box, box.player(door), new_page, tmp_path)
         year.play(wanted)
         outcome = box.outcome()
         door.close()
@@ -183,4 +186,3 @@ def test_the_seed_year_with_a_browser_on_each_desk_ends_as_it_did(
     assert outcome["verified"]
     assert outcome["fingerprints_equal"]
     assert year.spoken.keys() == (wanted or kinds)
-    assert browser.faults == []

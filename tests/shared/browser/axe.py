@@ -6,7 +6,7 @@ from importlib.resources import files
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 RUN: Final = """for (const fold of document.querySelectorAll("details")) fold.open = true;
 axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => violations
@@ -14,9 +14,9 @@ axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => viol
   .map(({ id, nodes }) => `${id}: ${nodes.slice(0, 3).map(({ target }) => target.join(" ")).join("; ")}`))"""
 
 
-def barriers(browser: Browser) -> list[str]:
+def barriers(page: Page) -> list[str]:
     """What axe-core finds serious or critical in the page, by its rule and where; what is folded away is opened for it."""
     script = files("axe_core_python").joinpath("axe.min.js").read_text(encoding="utf-8")
-    browser.run(f"{script}; 0")
-    found: list[str] = browser.run(RUN)
+    page.evaluate(f"{script}; 0")
+    found: list[str] = page.evaluate(RUN)
     return found

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from tests.shared.browser.actions import screenshot
+
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 READABLE: Final = """(() => {
   const light = (colour) => {
@@ -41,10 +43,10 @@ SMALL: Final = """[...document.querySelectorAll('button, input, a[href]')].filte
 }).map((node) => node.id)"""
 
 
-def legible(browser: Browser, picture: Path) -> None:
+def legible(page: Page, picture: Path) -> None:
     """Every control has a name, every text stands out, every target can be hit; a picture is kept to be looked at."""
-    browser.picture(picture)
-    nodes = browser.call("Accessibility.getFullAXTree")["nodes"]
+    screenshot(page, picture)
+    nodes = page.context.new_cdp_session(page).send("Accessibility.getFullAXTree")["nodes"]
     for node in nodes:
         role = node.get("role", {}).get("value")
         if not node.get("ignored") and role in {
@@ -56,7 +58,7 @@ def legible(browser: Browser, picture: Path) -> None:
             "group",
         }:
             assert node["name"]["value"].strip(), (role, node)
-    assert browser.run(READABLE) == []
-    assert browser.run(SMALL) == []
-    assert browser.run("document.querySelectorAll('h1').length") == 1
-    assert browser.run("document.documentElement.scrollWidth <= innerWidth")
+    assert page.evaluate(READABLE) == []
+    assert page.evaluate(SMALL) == []
+    assert page.locator("h1").count() == 1
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")

@@ -9,7 +9,7 @@ import pytest
 from tests.shared.browser.axe import barriers
 
 if TYPE_CHECKING:
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 
@@ -26,7 +26,6 @@ LABELLED: Final = '<label for="o">Chức vụ</label><input id="o">'
         ('<details><summary>Thêm</summary><input id="o"></details>', ["label: #o"]),
     ],
 )
-def test_a_field_without_a_label_is_found(browser: Browser, content: str, found: list[str]) -> None:
-    browser.open("about:blank")
-    browser.run(PAGE.format(content))
-    assert barriers(browser) == found
+def test_a_field_without_a_label_is_found(page: Page, content: str, found: list[str]) -> None:
+    page.evaluate(PAGE.format(content))
+    assert barriers(page) == found

@@ -10,23 +10,24 @@ from tests.shared.browser.test_sending import KID, ROOT, WORDS, door, open_key, 
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
+
     from tests.shared.browser.door import Door
 
 __all__ = ["door", "page"]
 
-pytestmark = pytest.mark.page
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 STATE = "const { open, kept } = await keys.keyState(root); return [open?.kid ?? null, kept.length];"
 
 
-def state(page: Browser) -> tuple[str | None, int]:
+def state(page: Page) -> tuple[str | None, int]:
     """Which key is open, and how many copies are kept."""
     kid, kept = script(page, STATE, root=ROOT)
     return kid, kept
 
 
-def opened_with(page: Browser, words: str) -> str | None:
+def opened_with(page: Page, words: str) -> str | None:
     """What comes of opening the kept copy with a passphrase."""
     body = "try { return (await keys.openStoredKey(root, { kid, passphrase }))?.kid ?? null; } catch (error) { return error.path; }"
     kid: str | None = script(page, body, root=ROOT, kid=KID, passphrase=words)
@@ -34,15 +35,15 @@ def opened_with(page: Browser, words: str) -> str | None:
 
 
 def test_a_key_stays_open_from_page_to_page_and_no_script_takes_it_out(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
-    page.open(door.url)
+    page.goto(door.url)
     assert state(page) == (KID, 1)
     body = "const { key } = await keys.openStoredKey(root); return crypto.subtle.exportKey('pkcs8', key).catch((error) => error.name);"
     assert script(page, body, root=ROOT) == "InvalidAccessError"
 
 
-def test_a_closed_key_is_opened_by_its_passphrase_alone(page: Browser) -> None:
+def test_a_closed_key_is_opened_by_its_passphrase_alone(page: Page) -> None:
     script(page, "await keys.closeKey(root); return 0;", root=ROOT)
     assert state(page) == (None, 1)
     assert opened_with(page, "ba từ") == "passphrase"
@@ -51,31 +52,27 @@ def test_a_closed_key_is_opened_by_its_passphrase_alone(page: Browser) -> None:
     assert state(page) == (KID, 1)
 
 
-def test_a_key_that_nobody_uses_closes_by_itself(page: Browser) -> None:
+def test_a_key_that_nobody_uses_closes_by_itself(page: Page) -> None:
     body = "const open = await store.kept('open', root); await store.keep('open', { ...open, used: Date.now() - keys.IDLE_MS - 1000 }); return 0;"
     script(page, body, root=ROOT)
     assert state(page) == (None, 1)
 
 
-def test_a_key_closes_with_the_last_tab(page: Browser, door: Door) -> None:
-    page.tab(1)
-    page.open(door.url)
-    assert state(page) == (KID, 1)
-    page.run("sessionStorage.clear()")
-    page.open("about:blank")
-    page.tab(0)
-    page.run("sessionStorage.clear()")
-    page.open("about:blank")
+def test_a_key_closes_with_the_last_tab(page: Page, door: Door) -> None:
+    other = page.context.new_page()
+    other.goto(door.url)
+    assert state(other) == (KID, 1)
+    other.close()
+    page.evaluate("sessionStorage.clear()")
+    page.goto("about:blank")
     # A page without scripts: it sees when the browser has let the old ones go.
-    page.open(door.url)
+    page.goto(door.url)
     held = "navigator.locks.query().then(({ held }) => held.length)"
-    wait_until(lambda: page.run(held) == 0, "the pages before are gone")
+    wait_until(lambda: page.evaluate(held) == 0, "the pages before are gone")
     assert state(page) == (None, 1)
 
 
-def test_after_the_storage_was_cleared_the_file_opens_the_key_again(
-    page: Browser, door: Door
-) -> None:
+def test_after_the_storage_was_cleared_the_file_opens_the_key_again(page: Page, door: Door) -> None:
     script(
         page,
         "for (const name of ['keys', 'open']) for (const one of await store.everything(name)) await store.remove(name, name === 'open' ? one.root : [one.root, one.kid]); return 0;",
@@ -85,20 +82,19 @@ def test_after_the_storage_was_cleared_the_file_opens_the_key_again(
     assert open_key(page, door) == KID
 
 
-def test_a_forgotten_key_leaves_nothing_in_the_browser(page: Browser) -> None:
+def test_a_forgotten_key_leaves_nothing_in_the_browser(page: Page) -> None:
     script(page, "await keys.forgetKey(root, kid); return 0;", root=ROOT, kid=KID)
     assert state(page) == (None, 0)
 
 
-def test_every_tab_hears_that_a_key_was_closed(page: Browser, door: Door) -> None:
+def test_every_tab_hears_that_a_key_was_closed(page: Page, door: Door) -> None:
     script(
         page,
         "keys.watchKey(root, ({ open }) => { window.seen = open?.kid ?? 'closed'; }); return 0;",
         root=ROOT,
     )
-    page.until(f"window.seen === '{KID}'")
-    page.tab(1)
-    page.open(door.url)
-    script(page, "await keys.closeKey(root); return 0;", root=ROOT)
-    page.tab(0)
-    page.until("window.seen === 'closed'")
+    page.wait_for_function(f"() => window.seen === '{KID}'")
+    other = page.context.new_page()
+    other.goto(door.url)
+    script(other, "await keys.closeKey(root); return 0;", root=ROOT)
+    page.wait_for_function("() => window.seen === 'closed'")

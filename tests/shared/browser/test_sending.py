@@ -16,9 +16,9 @@ from thidua.signing import Algorithm, SigningKey
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from tests.shared.browser.chromium import Browser
+    from playwright.sync_api import Page
 
-pytestmark = pytest.mark.page
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 ORIGIN: Final = "so.example.vn/p0"
 ROOT: Final = "khoa-goc"
@@ -34,22 +34,21 @@ def door() -> Iterator[Door]:
 
 
 @pytest.fixture
-def page(browser: Browser, door: Door) -> Browser:
+def page(page: Page, door: Door) -> Page:
     """A page at the door with the key open."""
-    browser.tab(0)
-    browser.open(door.url)
-    open_key(browser, door)
-    return browser
+    page.goto(door.url)
+    open_key(page, door)
+    return page
 
 
-def script(page: Browser, body: str, **given: Any) -> Any:
+def script(page: Page, body: str, **given: Any) -> Any:
     """What *body* returns, with the modules and the names in *given* at hand."""
     names = "".join(f"const {name} = {json.dumps(value)};" for name, value in given.items())
     loaded = "const [keys, sending, store] = await Promise.all(['/keys.js', '/sending.js', '/store.js'].map((one) => import(one)));"
-    return page.run(f"(async () => {{ {loaded} {names} {body} }})()")
+    return page.evaluate(f"(async () => {{ {loaded} {names} {body} }})()")
 
 
-def open_key(page: Browser, door: Door) -> Any:
+def open_key(page: Page, door: Door) -> Any:
     [(kid, key)] = door.chains.keys.items()
     spki = key.verifying_key.spki
     known = {"kid": kid, "source": "/units/LCA", "alg": "ES256", "spki": spki, "use": "sign"}
@@ -77,11 +76,11 @@ SETTLE: Final = (
 )
 
 
-def sign(page: Browser, said: dict[str, Any]) -> Any:
+def sign(page: Page, said: dict[str, Any]) -> Any:
     return script(page, SIGN, root=ROOT, origin=ORIGIN, event=said)
 
 
-def settle(page: Browser) -> Any:
+def settle(page: Page) -> Any:
     return script(page, SETTLE, root=ROOT, origin=ORIGIN)
 
 
@@ -89,7 +88,7 @@ def ids(door: Door) -> list[str]:
     return [envelope.id for envelope in door.chains.events]
 
 
-def test_an_event_is_signed_sent_and_has_its_receipt(page: Browser, door: Door) -> None:
+def test_an_event_is_signed_sent_and_has_its_receipt(page: Page, door: Door) -> None:
     assert sign(page, event("e-1"))["receipt"]["position"] == 1
     assert sign(page, event("e-1"))["receipt"]["position"] == 1
     assert sign(page, event("e-2"))["receipt"]["position"] == 2
@@ -97,7 +96,7 @@ def test_an_event_is_signed_sent_and_has_its_receipt(page: Browser, door: Door) 
 
 
 def test_an_event_whose_answer_was_lost_is_found_after_the_page_was_closed(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
     def losing(path: str, body: bytes) -> Any:
         if path != "/v1/events":
@@ -109,7 +108,7 @@ def test_an_event_whose_answer_was_lost_is_found_after_the_page_was_closed(
     told = sign(page, event("e-1"))
     assert (told["name"], told["code"]) == ("Unanswered", "ANSWER_PENDING")
     assert "Đừng nhập lại" in told["fix"]
-    page.open(door.url)
+    page.goto(door.url)
     door.turn = None
     [found] = settle(page)
 
@@ -119,7 +118,7 @@ def test_an_event_whose_answer_was_lost_is_found_after_the_page_was_closed(
 
 
 def test_while_the_door_cannot_store_anything_the_same_bytes_wait_and_go_first(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
     busy = problem(Code.BUSY, {"seconds": 2})
     door.turn = lambda path, _: (503, busy) if path == "/v1/events" else None
@@ -133,7 +132,7 @@ def test_while_the_door_cannot_store_anything_the_same_bytes_wait_and_go_first(
 
 
 def test_a_page_that_stays_open_sends_again_by_itself_once_the_line_is_back(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
     door.turn = lambda path, _: (502, None) if path == "/v1/events" else None
     sign(page, event("e-1"))
@@ -142,47 +141,43 @@ def test_a_page_that_stays_open_sends_again_by_itself_once_the_line_is_back(
         "await sending.watchPending({ door: '', origin }, open, (all) => window.told.push(...all)); return 0;"
     )
     script(page, watching, root=ROOT, origin=ORIGIN)
-    assert page.run("told.map((one) => one.waiting)") == [True]
+    assert page.evaluate("told.map((one) => one.waiting)") == [True]
     door.turn = None
-    page.run("dispatchEvent(new Event('online'))")
-    page.until("told.at(-1).receipt?.position === 1")
+    page.evaluate("dispatchEvent(new Event('online'))")
+    page.wait_for_function("() => told.at(-1).receipt?.position === 1")
     assert ids(door) == ["e-1"]
 
 
-def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(
-    page: Browser, door: Door
-) -> None:
-    page.run("const now = Date.now; Date.now = () => now() - 3 * 86_400_000; 0")
+def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(page: Page, door: Door) -> None:
+    page.evaluate("const now = Date.now; Date.now = () => now() - 3 * 86_400_000; 0")
     open_key(page, door)
     sign(page, event("e-1"))
     [recorded] = door.chains.events
     assert abs(recorded.time - datetime.now(UTC)) < timedelta(minutes=5)
 
 
-def test_without_a_line_nothing_is_signed_and_that_is_said(page: Browser, door: Door) -> None:
+def test_without_a_line_nothing_is_signed_and_that_is_said(page: Page, door: Door) -> None:
     door.turn = lambda *_: (502, None)
     told = sign(page, event("e-1"))
     assert (told["name"], told["code"], door.bodies) == ("Unanswered", "DOOR_AWAY", [])
 
 
-def test_two_tabs_with_one_key_take_turns(page: Browser, door: Door) -> None:
+def test_two_tabs_with_one_key_take_turns(page: Page, door: Door) -> None:
     many = "window.done = Promise.all(events.map((event) => sending.signAndSend({ door: '', origin, event }, signer)));"
     opened = "const signer = await keys.openStoredKey(root);"
-    for tab in (0, 1):
-        page.tab(tab)
-        page.open(door.url)
-        events = [event(f"t{tab}-{number}") for number in range(6)]
-        script(page, f"{opened} {many} return 0;", root=ROOT, origin=ORIGIN, events=events)
-    for tab in (0, 1):
-        page.tab(tab)
-        assert page.run("done.then((all) => all.length)") == 6
-    page.tab(0)
+    tabs = (page, page.context.new_page())
+    for index, tab in enumerate(tabs):
+        tab.goto(door.url)
+        events = [event(f"t{index}-{number}") for number in range(6)]
+        script(tab, f"{opened} {many} return 0;", root=ROOT, origin=ORIGIN, events=events)
+    for tab in tabs:
+        assert tab.evaluate("done.then((all) => all.length)") == 6
     assert sorted(ids(door)) == sorted(f"t{tab}-{number}" for tab in (0, 1) for number in range(6))
 
 
 @pytest.mark.parametrize("stale", [{"seq": 0, "hash": None}, {"seq": 7, "hash": "A" * 43}])
 def test_a_number_that_another_machine_used_is_signed_anew_under_the_same_id(
-    page: Browser, door: Door, stale: dict[str, Any]
+    page: Page, door: Door, stale: dict[str, Any]
 ) -> None:
     sign(page, event("e-1"))
     heads = iter([stale])
@@ -198,7 +193,7 @@ def test_a_number_that_another_machine_used_is_signed_anew_under_the_same_id(
 
 
 def test_an_overtaken_event_waits_for_its_key_and_is_then_signed_again(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
     door.turn = lambda path, _: (503, None) if path == "/v1/events" else None
     sign(page, event("e-1"))
@@ -227,7 +222,7 @@ def test_an_overtaken_event_waits_for_its_key_and_is_then_signed_again(
 
 
 def test_a_form_changed_after_signing_is_not_taken_for_what_was_recorded(
-    page: Browser, door: Door
+    page: Page, door: Door
 ) -> None:
     sign(page, event("e-1"))
     told = sign(page, event("e-1", role_vi="Phó Giám đốc"))
@@ -235,7 +230,7 @@ def test_a_form_changed_after_signing_is_not_taken_for_what_was_recorded(
     assert ids(door) == ["e-1"]
 
 
-def test_a_refused_event_is_mended_and_sent_again_under_its_id(page: Browser, door: Door) -> None:
+def test_a_refused_event_is_mended_and_sent_again_under_its_id(page: Page, door: Door) -> None:
     refusal = problem(Code.DEADLINE_PASSED, {"deadline": "2026-01-01T00:00:00.000Z"})
     door.chains.refuse = lambda _kid, data: refusal if data.role_vi == "Giám đốc" else None
     assert sign(page, event("e-1"))["code"] == "DEADLINE_PASSED"

@@ -1,0 +1,34 @@
+"""Runs code that calls ``asyncio.run`` while Playwright occupies the test thread's event loop."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from typing import TYPE_CHECKING
+
+from services.tools.scenarios.sandbox import Sandbox, sandbox
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from services.tools.scenarios.format import Scenario
+
+
+def in_thread(function, *arguments):
+    """Call *function* in another thread and return its result."""
+    with ThreadPoolExecutor(1) as pool:
+        return pool.submit(function, *arguments).result()
+
+
+class _ThreadedSandbox(Sandbox):
+    def entries(self):
+        return in_thread(super().entries)
+
+
+@contextmanager
+def browser_sandbox(scenario: Scenario, folder: Path) -> Iterator[Sandbox]:
+    """Run a sandbox, served at one address, that a browser test can use."""
+    with ThreadPoolExecutor(1) as pool, ExitStack() as stack:
+        box = pool.submit(stack.enter_context, sandbox(scenario, folder, port=0)).result()
+        yield _ThreadedSandbox(box.scenario, box.system, box.founding, box.site)
