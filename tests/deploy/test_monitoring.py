@@ -110,7 +110,7 @@ def test_an_alarm_has_a_name_of_its_own_an_urgency_and_words() -> None:
 
 
 def test_the_manual_says_what_to_do_about_every_alarm_and_of_none_that_is_gone() -> None:
-    table = MANUAL.partition("| alarm |")[2].partition("\n## ")[0]
+    table = MANUAL.partition("| Alert |")[2].partition("\n## ")[0]
     assert re.findall(r"^\| `([A-Za-z]+)` \|", table, re.MULTILINE) == [
         rule["alert"] for rule in RULES
     ]

@@ -49,7 +49,7 @@ def prove_upgrade(stack: Stack, steps: Steps) -> None:
         words.append(_status(stack))
     with steps.step("the manual: and back") as words:
         before = _entries(stack)
-        _type(stack, back.replace("OLD-TAG", FIRST))
+        _type(stack, back.replace("RELEASE-COMMIT", FIRST))
         require(_entries(stack) == before, "the log has changed")
         _say(stack, "DVC")
         words.append(_status(stack))
