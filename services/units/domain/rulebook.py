@@ -26,9 +26,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 _FULL_PERCENT: Final = Decimal(100)
-_MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000)}
+_MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000), 3: Decimal(50_000)}
 """Maximum total of a scoring table by judge version; with bonus points it must still fit the points type."""
-MAX_GROUPS: Final = {1: 12, 2: 16}
+MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
