@@ -85,7 +85,10 @@ def test_v10_a_corrected_score_makes_ranking_and_eligibility_2_and_the_conferenc
         reason="Sai số liệu khách du lịch",
         reference="BB 07/BB-CTĐ",
     )
+    reopening = u.CycleEventWithdrawn(event="scoring-closed", reason="Số liệu cần tính lại")
+    together.accepts("2020-11-21 09:30", year.MINISTRY, reopening)
     together.accepts("2020-11-21 09:30", year.CHAIR, corrected)
+    together.accepts("2020-11-21 09:30", year.CHAIR, u.ScoringClosed())
     assert [one.version for one in together.told(u.RankingConsolidated)] == [1, 2]
     assert [one.ranking for one in together.told(b.EligibilityDetermined)] == [1, 2]
     outdated = together.says("2020-11-21 09:40", year.CHAIR, call("co-bo", "LCA"))
@@ -464,7 +467,10 @@ def test_invariant_9_the_year_is_told_again_as_it_was_known_before_a_correction(
         reason="Sai số liệu khách du lịch",
         reference="BB 07/BB-CTĐ",
     )
+    reopening = u.CycleEventWithdrawn(event="scoring-closed", reason="Số liệu cần tính lại")
+    together.accepts("2020-11-30 08:00", year.MINISTRY, reopening)
     together.accepts("2020-11-30 08:00", year.CHAIR, corrected)
+    together.accepts("2020-11-30 08:00", year.CHAIR, u.ScoringClosed())
     for service, story in together.stories.items():
         then: Folded[object] = Folded(story.judge)
         then.apply_all(together.events[:told])

@@ -200,6 +200,19 @@ def closed(
     return story
 
 
+def reopen_scoring(story: Story[Cycle], at: str = "2020-11-22 09:00") -> Story[Cycle]:
+    """Have the authority reopen scoring, and return *story*."""
+    reopening = u.CycleEventWithdrawn(event="scoring-closed", reason="Số liệu cần tính lại")
+    accept(story, at, year.MINISTRY, reopening)
+    return story
+
+
+def under_version(story: Story[Cycle], version: int) -> Story[Cycle]:
+    """Put judge *version* in force for the events that follow, and return *story*."""
+    story.given(story.events[-1].rx, year.MINISTRY, activated(version))
+    return story
+
+
 def protest(line: str = "I.4", claimed: str = "11") -> u.ScoreProtested:
     """Build Cao Bằng's protest against its points on one criterion."""
     return u.ScoreProtested.model_validate(

@@ -53,7 +53,9 @@ def test_what_takes_points_is_fixed_once_a_unit_has_scored_itself() -> None:
     story = ranked()
     assert_refused(story.when(LATE, year.CHAIR, easier), Code.STATE_FORBIDS)
     accept(story, LATE, year.CHAIR, more)
-    assert_refused(scenarios.scored().when(LATE, year.CHAIR, CLASSES), Code.STATE_FORBIDS)
+    earlier = scenarios.under_version(scenarios.scored(), 2)
+    assert_refused(earlier.when(LATE, year.CHAIR, CLASSES), Code.STATE_FORBIDS)
+    accept(scenarios.scored(), LATE, year.CHAIR, CLASSES)
 
 
 @pytest.mark.parametrize(

@@ -181,7 +181,7 @@ CORRECTION = u.ScoreCorrected(
 
 
 def test_variant_v10_a_score_corrected_after_the_ranking_makes_version_2() -> None:
-    story = scenarios.closed()
+    story = scenarios.under_version(scenarios.closed(), 2)
     first = ranking(story)
 
     accept(story, "2020-11-23 09:00", "/units/LCA", CORRECTION)
@@ -192,7 +192,7 @@ def test_variant_v10_a_score_corrected_after_the_ranking_makes_version_2() -> No
 
 
 def test_invariant_9_a_correction_is_a_new_event_with_reason_author_and_reference() -> None:
-    story = scenarios.closed()
+    story = scenarios.under_version(scenarios.closed(), 2)
     before = list(story.events)
     known_then = ranking(story)
 
@@ -215,7 +215,7 @@ def test_a_correction_needs_a_ranking() -> None:
 
 
 def test_a_correction_that_changes_nothing_is_already_done() -> None:
-    story = scenarios.closed()
+    story = scenarios.under_version(scenarios.closed(), 2)
     same = CORRECTION.model_copy(update={"points": Decimal("10.5")})
 
     assert_refused(story.when("2020-11-23 09:00", "/units/LCA", same), Code.ALREADY_DONE)
@@ -231,7 +231,7 @@ def test_nobody_corrects_the_score_of_its_own_unit() -> None:
 
 def test_a_unit_left_out_of_the_ranking_cannot_be_corrected() -> None:
     six = tuple(code for code in year.UNITS if code != "CBG")
-    story = scenarios.closed(six)
+    story = scenarios.under_version(scenarios.closed(six), 2)
     other = CORRECTION.model_copy(update={"unit": "CBG"})
 
     judgement = story.when("2020-11-23 09:00", year.CHAIR, other)
@@ -297,7 +297,7 @@ def test_variant_v14_a_unit_that_ended_is_neither_ranked_nor_waited_for() -> Non
 
 
 def test_each_correction_makes_the_next_version_for_the_units_of_the_first() -> None:
-    story = scenarios.closed()
+    story = scenarios.under_version(scenarios.closed(), 2)
     accept(story, "2020-11-23 09:00", "/units/LCA", CORRECTION)
     merged = u.UnitMerged(
         units=("CBG",), into="LSN", on=date(2020, 11, 24), basis="Nghị quyết của Quốc hội"

@@ -80,8 +80,8 @@ def test_versions_of_the_rulebook_follow_one_another() -> None:
     accept(story, AT, year.CHAIR, year.rulebook(2))
 
 
-def test_the_rulebook_is_not_replaced_once_score_sheets_stand() -> None:
-    story = scenarios.scored()
+def test_version_2_keeps_the_whole_rulebook_once_there_is_a_score_sheet() -> None:
+    story = scenarios.under_version(scenarios.scored(), 2)
 
     judgement = story.when("2020-11-03 09:00", year.CHAIR, year.rulebook(2))
 

@@ -36,7 +36,7 @@ def tied(
         Frame(year.CYCLE),
         checks={
             unit: CrossCheckResult(
-                "doan-1", {line: Decimal(given) for line, given in parts.items()}
+                "doan-1", {line: Decimal(given) for line, given in parts.items()}, {}
             )
             for unit, parts in (points or {}).items()
         },

@@ -18,8 +18,9 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn
 from thidua.contracts.rulebook import Rule
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
 from thidua.refusals.fact_steps import Fact
 
 ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
@@ -28,6 +29,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.ExceptionGranted,
         u.UnitSuspended,
         u.SuspensionLifted,
+        u.CycleEventWithdrawn,
         u.RankingConsolidatedV2,
         u.RulebookAdoptedV2,
         p.PledgeSigned,
@@ -128,7 +130,8 @@ def _apply_event(  # noqa: PLR0911 - one return per event
 ) -> EligibilityFacts | None:
     match data:
         case u.ParticipationRegistered(unit=unit):
-            return replace(considered, registered={**considered.registered, unit: evidence})
+            # A correction keeps the date of the original registration.
+            return replace(considered, registered={unit: evidence, **considered.registered})
         case u.ExceptionGranted(unit=unit, rule=rule, reason=reason):
             granted = {**considered.exceptions, (unit, rule): replace(evidence, reason=reason)}
             return replace(considered, exceptions=granted)
@@ -151,6 +154,10 @@ def _apply_event(  # noqa: PLR0911 - one return per event
         case p.PledgeConcluded(signed=signed, declined=declined):
             pledge = Pledge(evidence.event, frozenset(signed), frozenset(declined))
             return replace(considered, pledge=pledge)
+        case u.CycleEventWithdrawn(reason=reason):
+            return _withdraw_cycle_event(
+                considered, withdrawn(data), replace(evidence, reason=reason)
+            )
         case u.RankingConsolidatedV2():
             return replace(considered, ranking=_build_ranking(data, evidence))
         case u.RulebookAdoptedV2():
@@ -160,6 +167,25 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             if last is not None and last.version == version:
                 data = data.model_copy(update={"rows": (*last.rows, *rows)})
             return replace(considered, determined=data)
+        case _:
+            return None
+
+
+def _withdraw_cycle_event(
+    considered: EligibilityFacts, item: EventData | None, evidence: FindingEvidence
+) -> EligibilityFacts | None:
+    match item:
+        case u.ParticipationRegistered(unit=unit):
+            return replace(considered, registered=omit(considered.registered, unit))
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return replace(considered, exceptions=omit(considered.exceptions, (unit, rule)))
+        case u.UnitSuspended(unit=unit):
+            return replace(considered, suspended=omit(considered.suspended, unit))
+        case u.SuspensionLifted(unit=unit):
+            suspended = {**considered.suspended, unit: evidence}
+            return replace(considered, suspended=suspended, lifted=omit(considered.lifted, unit))
+        case u.CycleClosed():
+            return considered
         case _:
             return None
 

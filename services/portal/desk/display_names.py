@@ -21,7 +21,7 @@ from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
-from thidua.contracts.units import CycleOpened, ScoreProtestedV2
+from thidua.contracts.units import CycleOpened, ScoreProtestedV3
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -247,7 +247,7 @@ class Names:
             return {}
         if task.event in _PLEDGE_EVENTS:
             return {"pledge": pledge(self._read, self.cycle)}
-        if isinstance(task.offer.data, ScoreProtestedV2):
+        if isinstance(task.offer.data, ScoreProtestedV3):
             data = task.offer.data
             lines = scores(self._read, self.cycle, data.unit).criteria
             rulebook = self._ledger.frame(self._subject).rulebook

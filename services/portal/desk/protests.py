@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from services.reporting.projections.score_queries import ScoredCriterion, scores
 from services.reporting.projections.scores import protests
 from thidua.contracts.base import format_points
-from thidua.contracts.units import ScoreProtestedV2
+from thidua.contracts.units import ScoreProtestedV3
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -37,7 +37,7 @@ def contestable_scores(
     scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
     for task in tasks:
         data, cycle = task.offer.data, task.offer.subject
-        if not isinstance(data, ScoreProtestedV2):
+        if not isinstance(data, ScoreProtestedV3):
             continue
         if cycle not in scores_by_cycle:
             scores_by_cycle[cycle] = {

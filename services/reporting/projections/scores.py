@@ -269,8 +269,8 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
     )
 
 
-@SCORES.on(u.ScoreProtestedV2)
-def _on_score_protested(entry: ProjectedEntry, data: u.ScoreProtestedV2, rows: Rows) -> None:
+@SCORES.on(u.ScoreProtestedV3)
+def _on_score_protested(entry: ProjectedEntry, data: u.ScoreProtestedV3, rows: Rows) -> None:
     rows.put(
         protests,
         cycle=entry.subject,

@@ -140,7 +140,7 @@ def _apply_score_change(
     data = change.data
     if isinstance(data, u.ProtestResolved) and data.unit == unit:
         protest = earlier.last(
-            u.ScoreProtestedV2, lambda event: (event.unit, event.protest) == (unit, data.protest)
+            u.ScoreProtestedV3, lambda event: (event.unit, event.protest) == (unit, data.protest)
         )
         if chain.require(
             protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"

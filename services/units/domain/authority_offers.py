@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 def authority_offers(context: CycleContext) -> Iterator[Offer]:
     """Yield the authority's candidate actions; the user chooses the unit for an exception or a suspension."""
     subject, cycle = context.frame.subject, context.cycle
-    # Closing is irreversible, and closing a year that has not begun can only be a mistake.
+    # Closing a year that has not begun can only be a mistake.
     if context.day.year >= context.frame.year:
         yield Offer(u.CycleClosed(), subject, frozenset({"reason"}))
     pairs = ((unit, rule) for unit in context.members for rule in get_args(Rule))

@@ -9,6 +9,7 @@ from services.units.domain.event_context import (
     CycleContext,
     check_membership,
     check_publisher,
+    check_scoring_open,
     first_duplicate,
     publisher_roles,
 )
@@ -31,25 +32,53 @@ def classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
     """
     Validate the adoption of a year's performance classes.
 
-    Only whoever decides on the current classes may replace them. Point thresholds cannot change once a unit
-    has submitted a score sheet.
+    Only whoever decides on the current classes may replace them.
     """
-    if refusal := check_publisher(context, data) or _check_deciding_role(context):
+    if refusal := check_publisher(context, data) or check_deciding_role(context):
         return refusal
     current = context.cycle.classes
     if current == data:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.frame.year)})
-    if context.cycle.sheets and _point_thresholds(current) != _point_thresholds(data):
-        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
+    if _point_thresholds(current) != _point_thresholds(data) and (
+        refusal := _check_thresholds_changeable(context)
+    ):
+        return refusal
     error = _find_classes_error(data, context)
     return Refused(Code.RULEBOOK_INVALID, {"fault": error}) if error else Recorded()
+
+
+def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
+    """
+    Refuse to change point thresholds once a unit has submitted a score sheet.
+
+    From judge version 3, the first thresholds can still be added, and a correction can change them while
+    scoring is open.
+    """
+    if not context.cycle.sheets:
+        return None
+    if not context.has_remedies:
+        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
+    if not _point_thresholds(context.cycle.classes):
+        return None
+    if (refusal := check_scoring_open(context)) or context.event.correction is not None:
+        return refusal
+    return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_THRESHOLDS_OR_CORRECTION)
+
+
+def check_classes_withdrawable(context: CycleContext) -> Refused | None:
+    """Refuse to withdraw classes that a decision names, or whose thresholds apply to the published ranking."""
+    if refusal := check_deciding_role(context):
+        return refusal
+    if unit := min(context.cycle.classed, default=None):
+        return state_fault(Fact.CLASS_OF(unit), Fact.CLASS_WITHDRAWN_FIRST(unit))
+    return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
 def unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
     """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
         refusal := check_publisher(context, data, data.unit)
-        or _check_deciding_role(context)
+        or check_deciding_role(context)
         or check_membership(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
@@ -84,7 +113,7 @@ def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
                 break
 
 
-def _check_deciding_role(context: CycleContext) -> Refused | None:
+def check_deciding_role(context: CycleContext) -> Refused | None:
     """Refuse a publisher whose role (cluster officer or authority) does not decide on performance classes."""
     if context.cycle.classes is None:
         return None

@@ -8,8 +8,8 @@ from itertools import chain
 from services.units.domain.event_context import (
     CycleContext,
     check_membership,
+    check_named_unit,
     check_publisher,
-    check_unit_exists,
     first_duplicate,
 )
 from services.units.domain.score_checks import (
@@ -62,9 +62,7 @@ def _check_coverage(data: u.CrossCheckPlanned, context: CycleContext) -> Refused
 
 def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     for unit in (team.lead, *team.members, *team.checks):
-        if refusal := check_unit_exists(context.registry, unit, context.day) or check_membership(
-            context, unit
-        ):
+        if refusal := check_named_unit(context, unit) or check_membership(context, unit):
             return refusal
     if team.lead not in team.members:
         return Refused(

@@ -10,6 +10,7 @@ from services.units.domain.event_context import (
     check_cycle_open,
     check_membership,
     check_publisher,
+    check_scoring_open,
     first_duplicate,
     format_local_time,
     publisher_roles,
@@ -18,7 +19,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
 from thidua.deciding.deadlines import late_fault
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_of, year_members
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -27,7 +28,7 @@ _FULL_PERCENT: Final = Decimal(100)
 
 def cycle_opened(context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
-    if context.frame.opened:
+    if context.frame.opened and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.frame.subject)})
     if context.frame.cluster not in context.registry.clusters:
         return Refused(
@@ -56,9 +57,17 @@ def participation_registered(data: u.ParticipationRegistered, context: CycleCont
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": str(context.frame.year)}
         )
-    if data.unit in context.cycle.participations:
+    original = context.cycle.participations.get(data.unit)
+    if original is not None and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REGISTRATION_OF(data.unit)})
-    excepted = (data.unit, "registration") in context.cycle.exceptions
+    # The share of women is a tie-break of the ranking.
+    if (
+        original
+        and original.women != data.women_percent
+        and (refusal := check_scoring_open(context))
+    ):
+        return refusal
+    excepted = original is not None or (data.unit, "registration") in context.cycle.exceptions
     received = format_local_time(context.rx)
     if not excepted and (refusal := late_fault(regulation, "registration", context.day, received)):
         return refusal
@@ -121,7 +130,7 @@ def mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Ju
         return refusal
     if twice := first_duplicate(data.present):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PRESENT_UNIT, "given": twice})
-    members = context.registry.members(context.frame.cluster, data.held_on)
+    members = year_members(context.registry, context.frame, data.held_on, context.version)
     for unit in data.present:
         if unit not in members:
             facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}

@@ -9,8 +9,9 @@ from services.units.domain.state import Cycle
 from thidua.clock import LOCAL
 from thidua.contracts import Event, EventData
 from thidua.contracts.base import Role
-from thidua.deciding import Refused, View, role_fault
-from thidua.deciding.registry import Frame, Registry, local_day, roles_held
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding import Refused, View, role_fault, state_fault
+from thidua.deciding.registry import Frame, Registry, local_day, roles_held, year_members
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -51,14 +52,19 @@ class CycleContext(NamedTuple):
     version: int
 
     @property
+    def has_remedies(self) -> bool:
+        """Whether the judge version in force accepts corrections and withdrawals."""
+        return self.version >= Withdrawal.SINCE
+
+    @property
     def frame(self) -> Frame:
         """The cycle state that all services share: status, rulebook and officers."""
         return self.cycle.frame
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The codes of the cluster's members on the day the event was received."""
-        return self.registry.members(self.frame.cluster, self.day)
+        """The codes of the members of the cycle's year, as seen on the day the event was received."""
+        return year_members(self.registry, self.frame, self.day, self.version)
 
     @property
     def considered(self) -> tuple[str, ...]:
@@ -133,6 +139,14 @@ def check_cycle_open(context: CycleContext) -> Refused | None:
     return None
 
 
+def check_scoring_open(context: CycleContext) -> Refused | None:
+    """Refuse the event if scoring is closed; from judge version 3, the refusal names the remedy."""
+    if not context.cycle.scoring_closed:
+        return None
+    needed = Fact.SCORING_REOPENED_FIRST if context.has_remedies else Fact.SCORING_OPEN
+    return state_fault(Fact.SCORING_CLOSED, needed)
+
+
 def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refused | None:
     """
     Run the checks that precede a cycle event's specific rules.
@@ -144,8 +158,10 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
         return refusal
     publisher = context.event.unit
     source = () if publisher is None else (publisher,)
-    for unit in source if units == source else (*source, *units):
-        if refusal := check_unit_exists(context.registry, unit, context.day):
+    if publisher and (refusal := check_unit_exists(context.registry, publisher, context.day)):
+        return refusal
+    for unit in () if units == source else units:
+        if refusal := check_named_unit(context, unit):
             return refusal
     # For a member, skip the lookup of the acting chair and deputy.
     acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
@@ -162,6 +178,13 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
             },
         )
     return None
+
+
+def check_named_unit(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a unit that does not exist, unless it is a member of the year that has merged or ended since."""
+    if unit in context.members:
+        return None
+    return check_unit_exists(context.registry, unit, context.day)
 
 
 def publisher_roles(context: CycleContext) -> frozenset[Role]:
@@ -185,7 +208,7 @@ def publisher_roles(context: CycleContext) -> frozenset[Role]:
 
 
 def check_membership(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse a unit that is not a member of the cluster on the day of the event."""
+    """Refuse a unit that is not a member of the cycle's year."""
     if unit in context.members:
         return None
     facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}

@@ -17,6 +17,7 @@ from services.units.domain import (
     protests,
     ranking,
     regulation,
+    remedies,
     reports,
     rulebook,
     score_sheets,
@@ -32,9 +33,19 @@ from services.units.domain.event_context import (
 from services.units.domain.offers import offers
 from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve, start
 from thidua.contracts import classes as c
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
-from thidua.deciding import Judge, Judgement, Own, Recorded, View, naming_officers, role_required
+from thidua.deciding import (
+    Judge,
+    Judgement,
+    Own,
+    Recorded,
+    Refused,
+    View,
+    naming_officers,
+    role_required,
+)
 from thidua.deciding.corrections import check_remedy
 from thidua.deciding.judge_versions import NEWEST
 
@@ -53,7 +64,12 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         context = registry_context(event, view, rx)
         return check_registry_publisher(context) or _judge_registry_event(data, context, view)
     year_context = cycle_context(event, view, rx)
-    judgement = _judge_cycle_event(data, year_context, view)
+    checked = (
+        year_context
+        if event.correction is None
+        else remedies.correction_context(data, year_context)
+    )
+    judgement = checked if isinstance(checked, Refused) else _judge_cycle_event(data, checked, view)
     if isinstance(judgement, Recorded):
         return judgement
     return naming_officers(
@@ -164,8 +180,10 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return crosscheck.cross_check_recorded(data, context)
         case u.PointsAdjusted():
             return score_sheets.points_adjusted(data, context)
-        case u.ScoreProtestedV2():
+        case u.ScoreProtestedV3():
             return protests.score_protested(data, context)
+        case s.AdjustmentProtested():
+            return protests.adjustment_protested(data, context)
         case u.ProtestResolved():
             return protests.protest_resolved(data, context)
         case u.ScoringClosed():
@@ -182,6 +200,8 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return classes.classes_adopted(data, context)
         case c.UnitClassed():
             return classes.unit_classed(data, context)
+        case u.CycleEventWithdrawn():
+            return remedies.event_withdrawn(data, context)
         case _:
             assert_never(data)
 

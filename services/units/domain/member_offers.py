@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.reports import ladder_points, report_deadline
 from services.units.domain.scoring_table import ZERO, find_band
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
@@ -167,21 +168,26 @@ def _value_in_band(band: Band) -> Decimal:
 
 
 def _protest_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
-    """Yield a protest action for each cross-checked criterion, prefilled with the unit's self-score as its claim."""
-    checked = context.cycle.checks.get(unit)
-    if checked is None:
-        return
-    used_names = {name for owner, name in context.cycle.protests if owner == unit}
-    name, sheet = free_name(f"kn-{unit.lower()}", used_names), context.cycle.sheets.get(unit, {})
-    for code, checked_points in checked.points.items():
+    """Yield a protest action for each cross-checked criterion, claiming the self-score, and for each adjustment."""
+    cycle, subject = context.cycle, context.frame.subject
+    used_names = {name for owner, name in cycle.protests if owner == unit}
+    name, sheet = free_name(f"kn-{unit.lower()}", used_names), cycle.sheets.get(unit, {})
+    input_fields = frozenset(
+        {"claimed", "reason"} | ({"evidence"} if context.has_remedies else set())
+    )
+    for code, checked_points in cycle.verified_points(unit).items():
         points = sheet[code].points if code in sheet else checked_points
-        yield Offer(
-            u.ScoreProtestedV2(
-                unit=unit, protest=name, criterion=code, claimed=points, reason=TEXT
-            ),
-            context.frame.subject,
-            frozenset({"claimed", "reason"}),
+        protest = u.ScoreProtestedV3(
+            unit=unit, protest=name, criterion=code, claimed=points, reason=TEXT
         )
+        yield Offer(protest, subject, input_fields)
+    for (owner, contested), adjustment in cycle.adjustments.items():
+        if owner == unit:
+            claimed = ZERO if adjustment.kind == "minus" else adjustment.points
+            against = s.AdjustmentProtested(
+                unit=unit, protest=name, adjustment=contested, claimed=claimed, reason=TEXT
+            )
+            yield Offer(against, subject, input_fields)
 
 
 def signed_document_offers(context: CycleContext, publisher: str | None) -> Iterator[Offer]:

@@ -153,7 +153,7 @@ def _protest_resolution_offers(context: CycleContext, chair: str | None) -> Iter
 def _correction_offers(context: CycleContext) -> Iterator[Offer]:
     """Yield an action to correct a ranked score, prefilled with another unit's first manually scored criterion."""
     ranking = context.cycle.ranking
-    rulebook = None if ranking is None else context.frame.rulebooks.get(ranking.rulebook)
+    rulebook = context.frame.rulebook
     if ranking is None or rulebook is None:
         return
     manually_scored = (
@@ -163,10 +163,9 @@ def _correction_offers(context: CycleContext) -> Iterator[Offer]:
     )
     others = (row.unit for row in ranking.rows if row.unit != context.event.unit)
     line, unit = next(manually_scored, None), next(others, None)
-    checked = context.cycle.checks.get(unit or "")
-    if line is None or unit is None or checked is None:
+    if line is None or unit is None:
         return
-    points = ZERO if checked.points.get(line.code) else line.maximum
+    points = ZERO if context.cycle.verified_points(unit).get(line.code) else line.maximum
     corrected = u.ScoreCorrectedV2(
         unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
     )

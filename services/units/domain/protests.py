@@ -2,34 +2,102 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
+
 from services.units.domain.event_context import CycleContext, check_publisher
 from services.units.domain.score_checks import (
     check_criterion_points,
+    check_decided_points,
     check_not_own_unit,
-    check_prescribed_points,
     check_scorable,
 )
+from services.units.domain.score_sheets import check_adjusted_points
+from services.units.domain.state import Protest
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def score_protested(data: u.ScoreProtestedV2, context: CycleContext) -> Judgement:
+def score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
     """Validate a protest: a cross-checked unit may have one open protest per criterion until scoring closes."""
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     rulebook = context.frame.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
-    if (data.unit, data.protest) in context.cycle.protests:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.PROTEST_NAMED(data.protest, data.unit)})
-    if refusal := check_criterion_points(rulebook.scoring, data.criterion, data.claimed):
+    return (
+        _check_name(context, data.unit, data.protest, Protest(criterion=data.criterion))
+        or check_criterion_points(rulebook.scoring, data.criterion, data.claimed)
+        or _check_not_repeated(data, context, Protest(criterion=data.criterion))
+        or Recorded()
+    )
+
+
+def adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
+    """Validate a protest against bonus or penalty points: one open protest per adjustment until scoring closes."""
+    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
-    for (unit, name), protest in context.cycle.protests.items():
-        if (unit, protest.criterion, protest.open) == (data.unit, data.criterion, True):
-            return Refused(Code.ALREADY_DONE, {"what": Fact.OPEN_PROTEST_ON(name, data.criterion)})
-    return Recorded()
+    protest = Protest(adjustment=data.adjustment)
+    return (
+        _check_name(context, data.unit, data.protest, protest)
+        or _check_adjustment_points(context, data.unit, data.adjustment, data.claimed)
+        or _check_not_repeated(data, context, protest)
+        or Recorded()
+    )
+
+
+def _check_name(context: CycleContext, unit: str, name: str, protest: Protest) -> Refused | None:
+    """Refuse a protest whose name is taken, or a correction that would move an answer to other points."""
+    earlier = context.cycle.protests.get((unit, name))
+    if earlier is None:
+        return None
+    if context.event.correction is None:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.PROTEST_NAMED(name, unit)})
+    is_moved = (earlier.criterion, earlier.adjustment) != (protest.criterion, protest.adjustment)
+    return check_unanswered(context, unit, name) if is_moved else None
+
+
+def _check_not_repeated(
+    data: u.ScoreProtestedV3 | s.AdjustmentProtested, context: CycleContext, protest: Protest
+) -> Refused | None:
+    for (unit, name), other in context.cycle.protests.items():
+        if (unit, other) == (data.unit, protest) and name != data.protest:
+            what = (
+                Fact.PROTEST_NAMED(name, unit)
+                if protest.criterion is None
+                else Fact.OPEN_PROTEST_ON(name, protest.criterion)
+            )
+            return Refused(Code.ALREADY_DONE, {"what": what})
+    return None
+
+
+def _check_adjustment_points(
+    context: CycleContext, unit: str, name: str, points: Decimal
+) -> Refused | None:
+    adjustment, rulebook = context.cycle.adjustments.get((unit, name)), context.frame.rulebook
+    if adjustment is None or rulebook is None:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.ADJUSTMENT, "given": name})
+    rest = replace(context.cycle, adjustments=omit(context.cycle.adjustments, (unit, name)))
+    others = rest.adjusted_points(unit, adjustment.kind)
+    return check_adjusted_points(adjustment.kind, points, rulebook.scoring.step, others=others)
+
+
+def check_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:
+    """Refuse the event if the protest *name* of *unit* has an answer."""
+    if context.cycle.protests[unit, name].open:
+        return None
+    return state_fault(Fact.ANSWER_TO_PROTEST_OF(name, unit), Fact.ANSWER_WITHDRAWN_FIRST(name))
+
+
+def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) -> Refused | None:
+    """Refuse the event while a protest of *unit* against *adjustment* awaits its answer."""
+    for (owner, name), protest in context.cycle.protests.items():
+        if (owner, protest) == (unit, Protest(adjustment=adjustment)):
+            return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)
+    return None
 
 
 def protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgement:
@@ -59,11 +127,14 @@ def protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgemen
             if data.points is None
             else state_fault(Fact.REJECTED, Fact.UPHELD_TO_SET_POINTS)
         )
-    rulebook = context.frame.rulebook
+    rulebook, code = context.frame.rulebook, protest.criterion or ""
     if data.points is None or rulebook is None:
-        return Refused(Code.SCORES_INCOMPLETE, {"missing": [protest.criterion]})
-    criterion = rulebook.scoring.lines.get(protest.criterion)
-    refusal = check_criterion_points(rulebook.scoring, protest.criterion, data.points)
-    if refusal is None and criterion is not None:
-        refusal = check_prescribed_points(context, data.unit, criterion, data.points)
-    return refusal or Recorded()
+        return Refused(Code.SCORES_INCOMPLETE, {"missing": [protest.adjustment or code]})
+    if protest.adjustment is not None:
+        return (
+            _check_adjustment_points(context, data.unit, protest.adjustment, data.points)
+            or Recorded()
+        )
+    return (
+        check_decided_points(context, rulebook.scoring, data.unit, code, data.points) or Recorded()
+    )

@@ -7,14 +7,14 @@ from decimal import Decimal
 from types import MappingProxyType
 from typing import Final, cast
 
-from services.units.domain.event_context import CycleContext, check_publisher
+from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.score_checks import (
     check_criterion_points,
+    check_decided_points,
     check_not_own_unit,
-    check_prescribed_points,
 )
 from services.units.domain.scoring_table import ZERO, group_sums
-from services.units.domain.state import Cycle, with_points
+from services.units.domain.state import Cycle, evolve
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest
 from thidua.contracts import units as u
@@ -56,13 +56,18 @@ def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycl
     )
     if open_protests:
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
+    for unit in considered if context.has_remedies else ():
+        # A decision outlives the withdrawal of the cross-check, after which the table may have changed.
+        for code, points in context.cycle.verified_points(unit).items():
+            if refusal := check_criterion_points(rulebook.scoring, code, points):
+                return refusal
     left_out = tuple(unit for unit in context.members if unit not in considered)
     return _record_with_ranking(
         compute_ranking(
             context.cycle,
             rulebook,
             considered,
-            version=1,
+            version=1 if context.cycle.ranking is None else context.cycle.ranking.version + 1,
             left_out=left_out,
             judge=context.version,
             led=_last_chair_years(context, rulebook, view),
@@ -90,32 +95,45 @@ def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
 def score_corrected(
     data: u.ScoreCorrectedV2, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate a correction of a ranked score and publish the next ranking version; no unit corrects its own score."""
+    """
+    Validate a correction of a ranked score; no unit corrects its own score.
+
+    From judge version 3, the authority must have reopened scoring, and the next ranking waits for its close.
+    Earlier versions publish the next ranking at once.
+    """
     if refusal := check_publisher(context, data) or check_not_own_unit(context, data.unit):
         return refusal
-    ranking = context.cycle.ranking
-    rulebook = None if ranking is None else context.frame.rulebooks.get(ranking.rulebook)
+    ranking, rulebook = context.cycle.ranking, context.frame.rulebook
     if ranking is None or rulebook is None:
         return state_fault(Fact.NO_RANKING, Fact.RANKING)
-    units = tuple(row.unit for row in ranking.rows)
-    checked = context.cycle.checks.get(data.unit)
-    if data.unit not in units or checked is None:
+    if context.has_remedies and (refusal := check_scoring_open(context)):
+        return refusal
+    is_ranked = context.has_remedies or any(row.unit == data.unit for row in ranking.rows)
+    if not is_ranked or data.unit not in context.cycle.checks:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": data.unit}
         )
-    if refusal := check_criterion_points(rulebook.scoring, data.criterion, data.points):
+    if refusal := check_decided_points(
+        context, rulebook.scoring, data.unit, data.criterion, data.points
+    ):
         return refusal
-    criterion = rulebook.scoring.lines[data.criterion]
-    if refusal := check_prescribed_points(context, data.unit, criterion, data.points):
-        return refusal
-    if checked.points.get(data.criterion) == data.points:
+    is_unchanged = context.cycle.verified_points(data.unit).get(data.criterion) == data.points
+    if is_unchanged and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.unit} {data.criterion}"})
-    corrected = with_points(context.cycle, data.unit, data.criterion, data.points)
+    return record_and_rank_again(context, view)
+
+
+def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
+    """Record an event that changes points; if scoring is closed, rank the same units again in the next version."""
+    ranking = context.cycle.ranking
+    if ranking is None or not context.cycle.scoring_closed:
+        return Recorded()
+    rulebook = context.frame.rulebooks[ranking.rulebook]
     return _record_with_ranking(
         compute_ranking(
-            corrected,
+            evolve(context.cycle, context.event),
             rulebook,
-            units,
+            (row.unit for row in ranking.rows),
             version=ranking.version + 1,
             left_out=ranking.left_out,
             judge=context.version,
@@ -182,25 +200,13 @@ def compute_ranking(
     )
 
 
-def adjustment_total(adjustments: Iterable[u.PointsAdjusted], unit: str, kind: str) -> Decimal:
-    """Return the sum of a unit's bonus or penalty points, according to *kind*."""
-    return sum(
-        (
-            adjustment.points
-            for adjustment in adjustments
-            if (adjustment.unit, adjustment.kind) == (unit, kind)
-        ),
-        ZERO,
-    )
-
-
 def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -> u.StandingV2:
-    groups = group_sums(rulebook.scoring, _verified_points(cycle, unit))
+    groups = group_sums(rulebook.scoring, cycle.verified_points(unit))
     base = sum(groups.values(), ZERO)
-    bonus = adjustment_total(cycle.adjustments.values(), unit, "bonus")
+    bonus = cycle.adjusted_points(unit, "bonus")
     if rulebook.scoring.bonus_cap is not None:
         bonus = min(bonus, rulebook.scoring.bonus_cap)
-    minus = adjustment_total(cycle.adjustments.values(), unit, "minus")
+    minus = cycle.adjusted_points(unit, "minus")
     self_score = sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), ZERO)
     total = max(ZERO, base + bonus - minus)
     return u.StandingV2(
@@ -215,11 +221,6 @@ def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -
     )
 
 
-def _verified_points(cycle: Cycle, unit: str) -> dict[str, Decimal]:
-    checked = cycle.checks.get(unit)
-    return {} if checked is None else dict(checked.points)
-
-
 def _tie_break_key(  # noqa: PLR0911 - one return per step
     cycle: Cycle, rule: TieRule, line: u.StandingV2, judge: int, led: Mapping[str, int]
 ) -> Decimal:
@@ -232,7 +233,7 @@ def _tie_break_key(  # noqa: PLR0911 - one return per step
         case "group":
             return -line.groups.get(rule.group or "", ZERO)
         case "criterion":
-            return -_verified_points(cycle, line.unit).get(rule.group or "", ZERO)
+            return -cycle.verified_points(line.unit).get(rule.group or "", ZERO)
         case "minus":
             return line.minus
         case "examples":

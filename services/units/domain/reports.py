@@ -9,6 +9,7 @@ from services.units.domain.event_context import (
     CycleContext,
     check_membership,
     check_publisher,
+    check_scoring_open,
     first_duplicate,
 )
 from services.units.domain.scoring_table import points_for_delay
@@ -29,11 +30,12 @@ def report_submitted(data: u.ReportSubmittedV2, context: CycleContext) -> Judgem
     """
     Validate a report; it replaces the previous one until the unit is cross-checked.
 
-    A late report is accepted: the lateness ladder reduces its points.
+    A late report is accepted: the lateness ladder reduces its points. A correction keeps the date of the
+    report, so it changes no points and is accepted after the cross-check too.
     """
-    if refusal := check_publisher(context, data, data.unit) or _check_reports_open(
-        context, data.unit
-    ):
+    if refusal := check_publisher(context, data, data.unit):
+        return refusal
+    if context.event.correction is None and (refusal := check_reports_open(context, data.unit)):
         return refusal
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
@@ -45,7 +47,7 @@ def report_submitted(data: u.ReportSubmittedV2, context: CycleContext) -> Judgem
 
 def report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
     """Validate a report's withdrawal before the cross-check; the report that it had replaced becomes current again."""
-    if refusal := check_publisher(context, data, data.unit) or _check_reports_open(
+    if refusal := check_publisher(context, data, data.unit) or check_reports_open(
         context, data.unit
     ):
         return refusal
@@ -97,12 +99,18 @@ def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | N
     return deadlines.yearly_report if kind == "yearly" else deadlines.half_year_report
 
 
-def _check_reports_open(context: CycleContext, unit: str) -> Refused | None:
-    if unit in context.cycle.checks:
-        return state_fault(Fact.CROSS_CHECKED(unit), Fact.NOT_CROSS_CHECKED(unit))
-    if context.cycle.scoring_closed:
-        return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
-    return None
+def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse to change which report of *unit* is current once its points may depend on the report's date."""
+    closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
+    return (closed or checked) if context.has_remedies else (checked or closed)
+
+
+def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse the event if *unit* is cross-checked; from judge version 3, the refusal names the remedy."""
+    if unit not in context.cycle.checks:
+        return None
+    needed = Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.has_remedies else Fact.NOT_CROSS_CHECKED
+    return state_fault(Fact.CROSS_CHECKED(unit), needed(unit))
 
 
 def _check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:

@@ -6,9 +6,16 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Final
 
-from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
+from services.units.domain.event_context import (
+    CycleContext,
+    check_publisher,
+    check_scoring_open,
+    first_duplicate,
+)
 from services.units.domain.reports import report_deadline
-from services.units.domain.scoring_table import ZERO
+from services.units.domain.score_checks import check_decided_points, check_measured_points
+from services.units.domain.score_sheets import check_marks
+from services.units.domain.scoring_table import ZERO, is_same
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (
@@ -33,15 +40,15 @@ MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 
 
 def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgement:
-    """Validate a rulebook: it must be the next version and consistent, and no score sheet may exist yet."""
+    """Validate a rulebook: the next version or a correction of the current one, consistent with the scores so far."""
     if refusal := check_publisher(context, data):
         return refusal
     current = context.frame.rulebook.version if context.frame.rulebook else 0
-    if data.version <= current:
+    if data.version <= current and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RULEBOOK_VERSION(data.version)})
     if data.version > current + 1:
         return state_fault(Fact.RULEBOOK_VERSION(current), Fact.RULEBOOK_VERSION(data.version - 1))
-    if context.cycle.sheets:
+    if context.cycle.sheets and not context.has_remedies:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
     if data.adopted_on > context.day:
         return Refused(
@@ -58,7 +65,46 @@ def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgem
         or _find_voting_error(data, context)
     )
     error = error or _find_deadline_error(data.scoring, context)
-    return Refused(Code.RULEBOOK_INVALID, {"fault": error}) if error else Recorded()
+    if error:
+        return Refused(Code.RULEBOOK_INVALID, {"fault": error})
+    return _check_scores_kept(data, context) or Recorded()
+
+
+def _check_scores_kept(data: u.RulebookAdoptedV2, context: CycleContext) -> Refused | None:
+    """
+    Refuse a change to the rules that the ranking or the score sheets are based on.
+
+    After the first sheet, only a correction changes the scoring table, and all scores must fit the new table.
+    """
+    current, cycle = context.frame.rulebook, context.cycle
+    if current is None or not cycle.sheets:
+        return None
+    same_table = is_same(current.scoring, data.scoring)
+    if same_table and _tie_steps(current) == _tie_steps(data):
+        return None
+    if (refusal := check_scoring_open(context)) or same_table:
+        return refusal
+    if context.event.correction is None:
+        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_TABLE_OR_CORRECTION)
+    if misfits := [unit for unit in sorted(cycle.sheets) if not _fits(context, data.scoring, unit)]:
+        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(", ".join(misfits)))
+    return None
+
+
+def _tie_steps(rulebook: u.RulebookAdoptedV2) -> list[tuple[str, str | None]]:
+    return [(rule.by, rule.group) for rule in rulebook.ties]
+
+
+def _fits(context: CycleContext, table: ScoringTable, unit: str) -> bool:
+    """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
+    checked = context.cycle.checks.get(unit)
+    if check_marks(table, context.cycle.sheets[unit].values()):
+        return False
+    return checked is None or not any(
+        check_decided_points(context, table, unit, code, points)
+        or check_measured_points(table.lines[code], points, checked.values.get(code))
+        for code, points in checked.points.items()
+    )
 
 
 def _check_sums(table: ScoringTable) -> Refused | None:

@@ -4,21 +4,28 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from services.units.domain.event_context import CycleContext, check_membership, check_participation
+from services.units.domain.event_context import (
+    CycleContext,
+    check_membership,
+    check_participation,
+    check_scoring_open,
+)
 from services.units.domain.reports import ladder_points
 from services.units.domain.scoring_table import check_points_range, find_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, ScoringTable
-from thidua.deciding import Refused, state_fault
+from thidua.deciding import Refused
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
 def check_scorable(context: CycleContext, unit: str) -> Refused | None:
     """Refuse to score *unit* if scoring is closed, or if the unit is not a member or has not registered."""
-    if context.cycle.scoring_closed:
-        return state_fault(Fact.SCORING_CLOSED, Fact.SCORING_OPEN)
-    return check_membership(context, unit) or check_participation(context, unit)
+    return (
+        check_scoring_open(context)
+        or check_membership(context, unit)
+        or check_participation(context, unit)
+    )
 
 
 def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
@@ -32,6 +39,15 @@ def check_criterion_points(table: ScoringTable, code: str, points: Decimal) -> R
     if criterion is None:
         return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
     return check_points_range(criterion, points, table.step)
+
+
+def check_decided_points(
+    context: CycleContext, table: ScoringTable, unit: str, code: str, points: Decimal
+) -> Refused | None:
+    """Refuse *points* that a decision after the cross-check may not give *unit* on the criterion *code*."""
+    return check_criterion_points(table, code, points) or check_prescribed_points(
+        context, unit, table.lines[code], points
+    )
 
 
 def check_prescribed_points(

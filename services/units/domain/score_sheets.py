@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from decimal import Decimal
 from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
-from services.units.domain.ranking import adjustment_total
-from services.units.domain.score_checks import check_scorable
-from services.units.domain.scoring_table import check_points_range
+from services.units.domain.reports import check_not_cross_checked
+from services.units.domain.score_checks import check_not_own_unit, check_scorable
+from services.units.domain.scoring_table import ZERO, check_points_range, is_same
+from services.units.domain.state import Adjustment, without
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion
+from thidua.contracts.rulebook import Criterion, ScoringTable
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -27,18 +29,33 @@ def score_sheet_submitted(data: u.ScoreSheetSubmittedV2, context: CycleContext) 
     """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
-    if data.unit in context.cycle.checks:
-        return state_fault(Fact.CROSS_CHECKED(data.unit), Fact.NOT_CROSS_CHECKED(data.unit))
+    if refusal := check_not_cross_checked(context, data.unit):
+        return refusal
     rulebook = context.frame.rulebook
-    if rulebook is None or data.rulebook != rulebook.version:
+    if rulebook is None or not _has_current_table(context, data.rulebook):
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
-    marked = tuple([mark.criterion for mark in data.marks])
+    return check_marks(rulebook.scoring, data.marks) or Recorded()
+
+
+def _has_current_table(context: CycleContext, version: int) -> bool:
+    """Return whether rulebook *version* is current or, from judge version 3, has the current scoring table."""
+    current, named = context.frame.rulebook, context.frame.rulebooks.get(version)
+    if current is None or named is None:
+        return False
+    return version == current.version or (
+        context.has_remedies and is_same(named.scoring, current.scoring)
+    )
+
+
+def check_marks(scoring: ScoringTable, marks: Collection[u.Mark]) -> Refused | None:
+    """Refuse *marks* unless they score each criterion of the table once, within its range and with its evidence."""
+    marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
-    table, step = rulebook.scoring.lines, rulebook.scoring.step
-    for code, mark in zip(marked, data.marks, strict=True):
+    table, step = scoring.lines, scoring.step
+    for code, mark in zip(marked, marks, strict=True):
         criterion = table.get(code)
         if criterion is None:
             return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
@@ -47,7 +64,7 @@ def score_sheet_submitted(data: u.ScoreSheetSubmittedV2, context: CycleContext) 
         ):
             return refusal
     missing = sorted(table.keys() - marked)
-    return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else Recorded()
+    return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
 
 
 def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
@@ -63,27 +80,51 @@ def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
 
 
 def points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
-    """Validate bonus or penalty points: a multiple of the scoring step, under a name that is new for the unit."""
+    """Validate bonus or penalty points; from judge version 3, they replace earlier ones of the same name."""
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     rulebook = context.frame.rulebook
     if rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
-    if (data.unit, data.adjustment) in context.cycle.adjustments:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)})
+    if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
+        repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
+        if not context.has_remedies or repeated == earlier:
+            return Refused(
+                Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
+            )
+        if refusal := check_adjustment_changeable(context, data.unit, data.adjustment):
+            return refusal
     step = rulebook.scoring.step
-    others = adjustment_total(context.cycle.adjustments.values(), data.unit, data.kind)
-    if not step <= data.points <= _MAX_POINTS - others:
-        bounds = {"min": format_points(step), "max": format_points(_MAX_POINTS - others)}
+    others = without(context.cycle, data).adjusted_points(data.unit, data.kind)
+    return (
+        check_adjusted_points(data.kind, data.points, step, least=step, others=others) or Recorded()
+    )
+
+
+def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> Refused | None:
+    """Refuse to change an adjustment that a protest has settled, or a penalty that another officer gave the publisher."""
+    for (owner, ground, protest), (target, _) in context.cycle.changes.items():
+        if (owner, ground, target) == (unit, "adjustment", name):
+            return state_fault(
+                Fact.ANSWER_TO_PROTEST_OF(protest, unit), Fact.ANSWER_WITHDRAWN_FIRST(protest)
+            )
+    adjustment = context.cycle.adjustments[unit, name]
+    if adjustment.kind == "minus" and adjustment.by != unit:
+        return check_not_own_unit(context, unit)
+    return None
+
+
+def check_adjusted_points(
+    kind: str, points: Decimal, step: Decimal, *, least: Decimal = ZERO, others: Decimal = ZERO
+) -> Refused | None:
+    """Refuse bonus or penalty *points* that are below *least*, off the *step*, or too many together with *others*."""
+    if not least <= points <= _MAX_POINTS - others:
+        bounds = {"min": format_points(least), "max": format_points(_MAX_POINTS - others)}
         return Refused(
             Code.CRITERION_OUT_OF_RANGE,
-            {"criterion": data.kind, **bounds, "given": format_points(data.points)},
+            {"criterion": kind, **bounds, "given": format_points(points)},
         )
-    if data.points % step:
-        facts = {
-            "criterion": data.kind,
-            "step": format_points(step),
-            "given": format_points(data.points),
-        }
+    if points % step:
+        facts = {"criterion": kind, "step": format_points(step), "given": format_points(points)}
         return Refused(Code.SCORE_STEP_WRONG, facts)
-    return Recorded()
+    return None

@@ -5,12 +5,17 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import Final
 
-from thidua.contracts.base import format_points
+from thidua.contracts.base import Value, format_points
 from thidua.contracts.rulebook import Band, Criterion, Ladder, ScoringTable
 from thidua.deciding import Refused
 from thidua.refusals import Code
 
 ZERO: Final = Decimal(0)
+
+
+def is_same(first: Value, second: Value) -> bool:
+    """Return whether two parts of a rulebook have the same content, whichever event version carried them."""
+    return first.model_dump(exclude_defaults=True) == second.model_dump(exclude_defaults=True)
 
 
 def group_sums(table: ScoringTable, points: dict[str, Decimal]) -> dict[str, Decimal]:

@@ -16,19 +16,22 @@ def paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgement:
 
     The service itself publishes the ranking, so the chair or deputy attaches that document.
     """
-    if refusal := check_publisher(context, data):
+    if refusal := check_publisher(context, data) or check_attacher(context, data.event):
         return refusal
+    if (data.event, data.document) in context.cycle.signed:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNED_PAPER(data.document)})
+    return Recorded()
+
+
+def check_attacher(context: CycleContext, event: str) -> Refused | None:
+    """Refuse a publisher that is not responsible for the signed document of the event with the hash *event*."""
     signable = context.cycle.signable()
-    if data.event not in signable:
-        return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.EVENT_SIGNED_ON_PAPER, "given": data.event}
-        )
-    publisher, roles = signable[data.event], publisher_roles(context)
+    if event not in signable:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.EVENT_SIGNED_ON_PAPER, "given": event})
+    publisher, roles = signable[event], publisher_roles(context)
     if publisher is None and not roles & {Role.CHAIR, Role.DEPUTY}:
         return role_required((Role.CHAIR, Role.DEPUTY), roles)
     if publisher not in (None, context.event.unit):
         required = [f"{Role.MEMBER} {publisher}"]
         return Refused(Code.ROLE_REQUIRED, {"required": required, "held": sorted(map(str, roles))})
-    if (data.event, data.document) in context.cycle.signed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNED_PAPER(data.document)})
-    return Recorded()
+    return None

@@ -6,15 +6,17 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
-from typing import Final, get_args
+from typing import Final, Literal, get_args
 
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import classes as c
 from thidua.contracts import pledges as p
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn
 from thidua.deciding.evolve import evolve_frame
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame
 
 _PLEDGE_EVENTS: Final = (p.PledgeSigned, p.ExampleReported, p.ExampleAdopted)
@@ -65,18 +67,35 @@ class SignableEvent:
 
 @dataclass(frozen=True)
 class CrossCheckResult:
-    """The result of a unit's cross-check: the checking team and the current points, including resolved protests."""
+    """The result of a unit's cross-check: the checking team and the points and measured values that it verified."""
 
     team: str
     points: Mapping[str, Decimal]
+    values: Mapping[str, Decimal]
+
+
+@dataclass(frozen=True)
+class Adjustment:
+    """Bonus or penalty points; *by* is the unit of the officer who gave them."""
+
+    kind: str
+    points: Decimal
+    reason: str
+    evidence: tuple[str, ...]
+    by: str | None
 
 
 @dataclass(frozen=True)
 class Protest:
-    """A protest against the points for one criterion; *open* is true until it is resolved."""
+    """A protest against the points for either a criterion or an adjustment; *open* is true until it is resolved."""
 
-    criterion: str
+    criterion: str | None = None
+    adjustment: str | None = None
     open: bool = True
+
+
+Ground = Literal["protest", "adjustment", "correction"]
+"""The kind of decision that changed points: an upheld protest on a criterion or an adjustment, or a score correction."""
 
 
 @dataclass(frozen=True)
@@ -89,19 +108,25 @@ class Cycle:
     latest event was a withdrawal. ``adjustments`` and ``protests`` are keyed by unit and the name that the
     publisher chose. ``classed`` holds each unit's manually assigned class. ``examples`` maps each good
     example to its unit, and ``learned`` lists the other units that adopted it.
+
+    ``restorable`` holds each withdrawn report until another is submitted. ``changes`` holds the criterion and
+    points of each decision after a cross-check, oldest first, by unit, ground and the decision's name.
     """
 
     frame: Frame
     exceptions: frozenset[tuple[str, str]] = frozenset()
     suspended: frozenset[str] = frozenset()
+    lifted: frozenset[str] = frozenset()
     participations: Mapping[str, Participation] = field(default_factory=dict)
     reports: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
     withdrawn: frozenset[tuple[str, str]] = frozenset()
+    restorable: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
     evidence: frozenset[tuple[str, str]] = frozenset()
     sheets: Mapping[str, Mapping[str, u.Mark]] = field(default_factory=dict)
     plan: u.CrossCheckPlanned | None = None
     checks: Mapping[str, CrossCheckResult] = field(default_factory=dict)
-    adjustments: Mapping[tuple[str, str], u.PointsAdjusted] = field(default_factory=dict)
+    changes: Mapping[tuple[str, Ground, str], tuple[str, Decimal]] = field(default_factory=dict)
+    adjustments: Mapping[tuple[str, str], Adjustment] = field(default_factory=dict)
     protests: Mapping[tuple[str, str], Protest] = field(default_factory=dict)
     scoring_closed: bool = False
     ranking: u.RankingConsolidatedV2 | None = None
@@ -123,6 +148,30 @@ class Cycle:
             return None
         report = self.reports.get((unit, kind))
         return None if report is None else report.arrived
+
+    def verified_points(self, unit: str) -> dict[str, Decimal]:
+        """Return the points of *unit* by criterion: those of its cross-check, with every later decision applied."""
+        checked = self.checks.get(unit)
+        if checked is None:
+            return {}
+        later = (
+            change
+            for key, change in self.changes.items()
+            if key[0] == unit and key[1] != "adjustment"
+        )
+        return {**checked.points, **dict(later)}
+
+    def adjusted_points(self, unit: str, kind: str) -> Decimal:
+        """Return the sum of a unit's bonus or penalty points, according to *kind*, after upheld protests."""
+        points = {
+            name: adjustment.points
+            for (owner, name), adjustment in self.adjustments.items()
+            if (owner, adjustment.kind) == (unit, kind)
+        }
+        for (owner, ground, _), (name, upheld) in self.changes.items():
+            if (owner, ground) == (unit, "adjustment") and name in points:
+                points[name] = upheld
+        return sum(points.values(), Decimal(0))
 
     def signable(self) -> Mapping[str, str | None]:
         """Return the events that have a document to sign, oldest first, as a map from event hash to publishing unit."""
@@ -169,17 +218,22 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case u.UnitSuspended(unit=unit):
             return replace(cycle, suspended=cycle.suspended | {unit})
         case u.SuspensionLifted(unit=unit):
-            return replace(cycle, suspended=cycle.suspended - {unit})
+            return replace(cycle, suspended=cycle.suspended - {unit}, lifted=cycle.lifted | {unit})
         case u.ParticipationRegistered(unit=unit, women_percent=women):
-            participation = {unit: Participation(women, event.rx)}
-            return replace(cycle, participations={**cycle.participations, **participation})
-        case u.ReportSubmittedV2(unit=unit, kind=kind):
+            original = cycle.participations.get(unit)
+            participation = Participation(women, event.rx if original is None else original.rx)
+            return replace(cycle, participations={**cycle.participations, unit: participation})
+        case u.ReportSubmittedV2(unit=unit, kind=kind) if event.correction is None:
             sent = Report(event.rx, cycle.reports.get((unit, kind)))
-            return _with_report(cycle, (unit, kind), sent, cycle.withdrawn - {(unit, kind)})
+            return _with_report(cycle, (unit, kind), sent)
         case u.ReportWithdrawn(unit=unit, kind=kind):
-            withdrawn = cycle.reports.get((unit, kind))
-            before = None if withdrawn is None else withdrawn.replaced
-            return _with_report(cycle, (unit, kind), before, cycle.withdrawn | {(unit, kind)})
+            report = cycle.reports.get((unit, kind))
+            return replace(
+                cycle,
+                reports={**cycle.reports, (unit, kind): report and report.replaced},
+                withdrawn=cycle.withdrawn | {(unit, kind)},
+                restorable={**cycle.restorable, (unit, kind): report},
+            )
         case u.PeriodReported(unit=unit, period=period):
             return replace(cycle, periods=cycle.periods | {(unit, period)})
         case u.EvidenceStoredV2(unit=unit, evidence=evidence):
@@ -191,10 +245,13 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return replace(cycle, plan=plan)
         case u.CrossCheckRecordedV2() as record:
             return _apply_cross_check(cycle, record)
-        case u.PointsAdjusted(unit=unit, adjustment=name) as adjusted:
-            return replace(cycle, adjustments={**cycle.adjustments, (unit, name): adjusted})
-        case u.ScoreProtestedV2(unit=unit, protest=name, criterion=criterion):
-            return replace(cycle, protests={**cycle.protests, (unit, name): Protest(criterion)})
+        case u.PointsAdjusted(unit=unit, adjustment=name) as data:
+            adjustment = Adjustment(data.kind, data.points, data.reason, data.evidence, event.unit)
+            return replace(cycle, adjustments={**cycle.adjustments, (unit, name): adjustment})
+        case u.ScoreProtestedV3(unit=unit, protest=name, criterion=criterion):
+            return _with_protest(cycle, (unit, name), Protest(criterion=criterion))
+        case s.AdjustmentProtested(unit=unit, protest=name, adjustment=contested):
+            return _with_protest(cycle, (unit, name), Protest(adjustment=contested))
         case u.ProtestResolved() as resolved:
             return _apply_resolution(cycle, resolved)
         case u.ScoringClosed():
@@ -202,7 +259,9 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case u.RankingConsolidatedV2() as ranking:
             return replace(cycle, ranking=ranking)
         case u.ScoreCorrectedV2(unit=unit, criterion=criterion, points=points):
-            return with_points(cycle, unit, criterion, points)
+            return _with_change(cycle, (unit, "correction", criterion), criterion, points)
+        case u.CycleEventWithdrawn() as withdrawal:
+            return without(cycle, withdrawn(withdrawal))
         case u.MidYearReviewHeld():
             return replace(cycle, reviewed=True)
         case u.PaperAttached(event=paper, document=document):
@@ -230,34 +289,102 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return cycle
 
 
-def _with_report(
-    cycle: Cycle, key: tuple[str, str], report: Report | None, withdrawn: frozenset[tuple[str, str]]
-) -> Cycle:
-    return replace(cycle, reports={**cycle.reports, key: report}, withdrawn=withdrawn)
+def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
+    """Return *cycle* without the effect of *item*, of which only the key is read."""
+    match item:
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return replace(cycle, exceptions=cycle.exceptions - {(unit, rule)})
+        case u.UnitSuspended(unit=unit):
+            return replace(cycle, suspended=cycle.suspended - {unit})
+        case u.SuspensionLifted(unit=unit):
+            return replace(cycle, suspended=cycle.suspended | {unit}, lifted=cycle.lifted - {unit})
+        case u.ParticipationRegistered(unit=unit):
+            return replace(cycle, participations=omit(cycle.participations, unit))
+        case u.ReportWithdrawn(unit=unit, kind=kind):
+            return _with_report(cycle, (unit, kind), cycle.restorable.get((unit, kind)))
+        case u.PeriodReported(unit=unit, period=period):
+            return replace(cycle, periods=cycle.periods - {(unit, period)})
+        case u.ScoreSheetSubmittedV2(unit=unit):
+            return replace(cycle, sheets=omit(cycle.sheets, unit))
+        case u.CrossCheckPlanned():
+            return replace(cycle, plan=None)
+        case u.CrossCheckRecordedV2(unit=unit):
+            return replace(cycle, checks=omit(cycle.checks, unit))
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return replace(cycle, adjustments=omit(cycle.adjustments, (unit, name)))
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            return replace(cycle, protests=omit(cycle.protests, (item.unit, item.protest)))
+        case u.ProtestResolved(unit=unit, protest=name):
+            return _without_answer(cycle, unit, name, is_open=True)
+        case u.ScoringClosed():
+            return replace(cycle, scoring_closed=False)
+        case u.ScoreCorrectedV2(unit=unit, criterion=criterion):
+            return replace(cycle, changes=omit(cycle.changes, (unit, "correction", criterion)))
+        case u.MidYearReviewHeld():
+            return replace(cycle, reviewed=False)
+        case u.PaperAttached(event=paper, document=document):
+            return replace(cycle, signed=cycle.signed - {(paper, document)})
+        case c.ClassesAdopted():
+            return replace(cycle, classes=None)
+        case c.UnitClassed(unit=unit):
+            return replace(cycle, classed=omit(cycle.classed, unit))
+        case _:
+            return cycle
+
+
+def _with_report(cycle: Cycle, key: tuple[str, str], report: Report | None) -> Cycle:
+    return replace(
+        cycle,
+        reports={**cycle.reports, key: report},
+        withdrawn=cycle.withdrawn - {key},
+        restorable=omit(cycle.restorable, key),
+    )
 
 
 def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
-    self_scores = {code: mark.points for code, mark in cycle.sheets.get(record.unit, {}).items()}
-    findings = {finding.criterion: finding.points for finding in record.findings}
-    checked = CrossCheckResult(record.team, {**self_scores, **findings})
+    scores: tuple[u.Mark | u.Finding, ...] = (
+        *cycle.sheets.get(record.unit, {}).values(),
+        *record.findings,
+    )
+    values = {score.criterion: score.value for score in scores if score.value is not None}
+    checked = CrossCheckResult(
+        record.team, {score.criterion: score.points for score in scores}, values
+    )
     return replace(cycle, checks={**cycle.checks, record.unit: checked})
 
 
+def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle:
+    """Return *cycle* with *protest*; a corrected protest keeps its answer."""
+    is_open = cycle.protests.get(key, protest).open
+    return replace(cycle, protests={**cycle.protests, key: replace(protest, open=is_open)})
+
+
 def _apply_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
-    key = (resolved.unit, resolved.protest)
-    protest = cycle.protests.get(key)
+    unit, name = resolved.unit, resolved.protest
+    protest = cycle.protests.get((unit, name))
     if protest is None:
         return cycle
-    closed = replace(cycle, protests={**cycle.protests, key: replace(protest, open=False)})
+    cycle = _without_answer(cycle, unit, name, is_open=False)
     if resolved.outcome == "rejected" or resolved.points is None:
-        return closed
-    return with_points(closed, resolved.unit, protest.criterion, resolved.points)
-
-
-def with_points(cycle: Cycle, unit: str, criterion: str, points: Decimal) -> Cycle:
-    """Return *cycle* with the verified points of *unit* for *criterion* set to *points*."""
-    checked = cycle.checks.get(unit)
-    if checked is None:
         return cycle
-    changed = replace(checked, points={**checked.points, criterion: points})
-    return replace(cycle, checks={**cycle.checks, unit: changed})
+    target = protest.criterion or protest.adjustment or ""
+    return _with_change(cycle, (unit, _ground(protest), name), target, resolved.points)
+
+
+def _without_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
+    """Return *cycle* without the points that an earlier answer to a protest set."""
+    protest = cycle.protests[unit, name]
+    return replace(
+        cycle,
+        protests={**cycle.protests, (unit, name): replace(protest, open=is_open)},
+        changes=omit(cycle.changes, (unit, _ground(protest), name)),
+    )
+
+
+def _ground(protest: Protest) -> Ground:
+    return "protest" if protest.adjustment is None else "adjustment"
+
+
+def _with_change(cycle: Cycle, key: tuple[str, Ground, str], target: str, points: Decimal) -> Cycle:
+    """Return *cycle* with *points* for *target* as the latest decision."""
+    return replace(cycle, changes={**omit(cycle.changes, key), key: (target, points)})

@@ -89,6 +89,10 @@ CriterionNumber = Annotated[
     str, StringConstraints(pattern=r"^[A-Z0-9][A-Za-z0-9]{0,4}(\.[A-Za-z0-9]{1,3}){0,3}$")
 ]
 """A criterion's code in free-form numbering, such as ``I.4.2``, ``1``, ``2.1a`` or ``C.100``."""
+CriterionLabel = Annotated[
+    str, StringConstraints(pattern=r"^[A-Z0-9][A-Za-zĐđ0-9]{0,4}(\.[A-Za-zĐđ0-9]{1,4}){0,4}$")
+]
+"""A criterion's code in the numbering of Vietnamese documents, which has the letter *đ*, such as ``I.5.đ``."""
 
 _POINTS = re.compile(r"^-?\d{1,5}(\.\d{1,2})?$")
 

@@ -12,6 +12,7 @@ from thidua.contracts.base import (
     Commitment,
     Count,
     CriterionCode,
+    CriterionLabel,
     CriterionNumber,
     CycleSubject,
     EventData,
@@ -52,6 +53,8 @@ from thidua.contracts.rulebook import (
     VotingRules,
     WorkingDays,
 )
+from thidua.contracts.scoring import ScoringEvent
+from thidua.contracts.withdrawal import Withdrawal
 
 Algorithm = Literal["ES256", "EdDSA", "RS256", "PS256"]
 Spki = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{40,1200}$")]
@@ -840,6 +843,15 @@ class ScoreProtestedV2(ScoreProtested):
     criterion: CriterionNumber
 
 
+class ScoreProtestedV3(ScoreProtestedV2):
+    """A unit protests against its verified points on one criterion; *evidence* lists supporting files."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-protested.v3"
+    SINCE: ClassVar[int] = 3
+    criterion: CriterionLabel
+    evidence: tuple[Sha256, ...] = ()
+
+
 class ProtestResolved(EventData):
     """The decision on a protest; an upheld protest sets the criterion's *points*."""
 
@@ -956,6 +968,24 @@ class PaperAttached(EventData):
     document: Sha256
 
 
+class CycleEventWithdrawn(Withdrawal):
+    """
+    An event of the cycle that should not have been published is withdrawn, with the reason.
+
+    The authority reopens scoring by withdrawing ``scoring-closed``, and the year by withdrawing
+    ``cycle-closed``.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.cycle-event-withdrawn.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (
+        Role.MEMBER,
+        Role.TEAM,
+        Role.CHAIR,
+        Role.DEPUTY,
+        Role.AUTHORITY,
+    )
+
+
 UnitsRegistryEvent = (
     LogOpened
     | LogRestored
@@ -1002,7 +1032,7 @@ UnitsCycleEvent = (
     | CrossCheckPlanned
     | CrossCheckRecordedV2
     | PointsAdjusted
-    | ScoreProtestedV2
+    | ScoreProtestedV3
     | ProtestResolved
     | ScoringClosed
     | RankingConsolidatedV2
@@ -1010,5 +1040,7 @@ UnitsCycleEvent = (
     | MidYearReviewHeld
     | PaperAttached
     | ClassesEvent
+    | ScoringEvent
+    | CycleEventWithdrawn
 )
 UnitsEvent = UnitsRegistryEvent | UnitsCycleEvent

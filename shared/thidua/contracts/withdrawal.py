@@ -9,7 +9,7 @@ from pydantic import Field, StringConstraints
 from thidua.contracts.base import EventData, Reason, Slug
 
 _FieldName = Annotated[str, StringConstraints(pattern=r"^[a-z][a-z_]{0,31}$")]
-_KeyValue = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_./-]{1,64}$")]
+_KeyValue = Annotated[str, StringConstraints(pattern=r"^[A-Za-zĐđ0-9_./-]{1,64}$")]
 
 
 class Withdrawal(EventData):

@@ -20,6 +20,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.CycleOpened,
         u.CycleClosed,
+        u.CycleEventWithdrawn,
         u.DeadlineExtended,
         u.RulebookAdoptedV2,
         b.OfficerCarriedOver,
@@ -44,6 +45,10 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: PLR0911 - a flat
             return replace(frame, opened=True)
         case u.CycleClosed():
             return replace(frame, closed_on=local_day(event.rx))
+        case u.CycleEventWithdrawn(event=name) if name == u.CycleOpened.word():
+            return replace(frame, opened=False)
+        case u.CycleEventWithdrawn(event=name) if name == u.CycleClosed.word():
+            return replace(frame, closed_on=None)
         case u.RulebookAdoptedV2() as rulebook:
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}

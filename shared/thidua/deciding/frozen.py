@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
+
+_K = TypeVar("_K")
+_V = TypeVar("_V")
 
 if TYPE_CHECKING:
     # The type checker validates field names only for the standard function.
@@ -38,4 +41,9 @@ def _non_init_factories(cls: type) -> tuple[tuple[str, Callable[[], Any]], ...]:
     )
 
 
-__all__ = ["replace"]
+def omit(mapping: Mapping[_K, _V], key: _K) -> dict[_K, _V]:
+    """Return a copy of *mapping* without *key*."""
+    return {other: value for other, value in mapping.items() if other != key}
+
+
+__all__ = ["omit", "replace"]

@@ -195,6 +195,22 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A mistaken event is corrected or withdrawn by a new event that gives the reason; the original is kept.",
         ),
         Change(
+            "Sau khi chốt chấm điểm, cụm chỉ sửa được điểm khi cơ quan chủ trì mở lại việc chấm điểm; chốt lại thì có bảng xếp hạng mới.",
+            "Once scoring is closed, the cluster changes points only after the authority reopens it; closing again gives a new ranking.",
+        ),
+        Change(
+            "Cơ quan chủ trì mở lại được năm thi đua đã kết thúc.",
+            "The authority can reopen a closed year.",
+        ),
+        Change(
+            "Điểm thưởng, điểm trừ ghi lại cùng mã thì thay cho lần trước; đơn vị được kiến nghị về các điểm này và gửi kèm tệp.",
+            "Bonus or minus points published again under the same name replace the earlier ones; units can protest them, with files.",
+        ),
+        Change(
+            "Sau khi có bảng tự chấm điểm vẫn sửa được quy định bỏ phiếu, bổ sung mức xếp loại theo điểm và đính chính bảng điểm.",
+            "After the first score sheet, voting rules can still change, classes by points can be added and the scoring table can be corrected.",
+        ),
+        Change(
             "Thành viên của năm thi đua được xác định theo năm đó, kể cả khi cụm họp trước hoặc sau năm.",
             "A year's members are those of that year, even when the cluster meets before or after it.",
         ),

@@ -101,8 +101,10 @@ class Recall(Generic[S]):
                         await self._replay_cycle(missing.subject)
                     recalled.append(missing.subject)
         finally:
+            # A cycle may have been reopened while it was evicted; it then stays in memory.
             for subject in recalled:
-                fold.rest(subject, self._cache_size)
+                if subject in fold.active() and self._judge.over(fold.cycle(subject)):
+                    fold.rest(subject, self._cache_size)
 
     async def look_up(self, items: Sequence[ReadItem]) -> None:
         """Prefetch the old data that a batch needs to decide on duplicate events, dry runs and clock corrections."""

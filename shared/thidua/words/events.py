@@ -256,6 +256,11 @@ _ROWS: Final = {
         "{unit} kiến nghị về điểm tiêu chí {criterion}: {reason}",
         "{unit} protested against its points on {criterion}: {reason}",
     ),
+    "units.adjustment-protested": (
+        "kiến nghị về điểm thưởng, điểm trừ",
+        "{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",
+        "{unit} protested against the bonus or minus points {adjustment}: {reason}",
+    ),
     "units.protest-resolved": (
         "trả lời kiến nghị",
         "{who} trả lời kiến nghị của {unit}: {outcome} – {reason}",
@@ -285,6 +290,11 @@ _ROWS: Final = {
         "gửi bản đã ký",
         "{who} gửi bản đã ký của văn bản",
         "{who} attached a signed document",
+    ),
+    "units.cycle-event-withdrawn": (
+        "rút lại sự kiện của năm thi đua",
+        "{who} rút lại “{event}”: {reason}",
+        "{who} withdrew “{event}”: {reason}",
     ),
     "units.classes-adopted": (
         "quy định các mức xếp loại",

@@ -1,0 +1,180 @@
+"""Rules for correcting and withdrawing the events of a cycle, including reopening scoring and the year."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, cast
+
+from services.units.domain import classes, protests, reports, score_sheets, signed_documents
+from services.units.domain.event_context import (
+    CycleContext,
+    check_cycle_open,
+    check_publisher,
+    check_scoring_open,
+    check_unit_exists,
+    publisher_roles,
+)
+from services.units.domain.score_checks import check_not_own_unit
+from services.units.domain.state import without
+from thidua.contracts import classes as c
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.contracts.base import Role
+from thidua.contracts.remedies import item_of, withdrawn
+from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+    from thidua.contracts import EventData
+
+
+def correction_context(data: EventData, context: CycleContext) -> CycleContext | Refused:
+    """Return the context in which the ordinary rule validates a correction: the cycle without the corrected item."""
+    own = (item_of(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
+    if refusal := check_publisher(context, data, *own):
+        return refusal
+    if not _is_in_force(context.cycle, data):
+        return unknown_item(data)
+    if isinstance(data, _REPLACING_EVENTS):
+        return context
+    return context._replace(cycle=without(context.cycle, data))
+
+
+_REPLACING_EVENTS = (
+    u.CycleOpened,
+    u.RulebookAdoptedV2,
+    u.ParticipationRegistered,
+    u.ReportSubmittedV2,
+    u.PointsAdjusted,
+    u.ScoreProtestedV3,
+    s.AdjustmentProtested,
+    c.ClassesAdopted,
+)
+"""The event types whose rule compares a correction with the item that it replaces."""
+
+
+def event_withdrawn(data: u.CycleEventWithdrawn, context: CycleContext) -> Judgement:
+    """Validate a withdrawal: the item must be in force, and nothing that is still in force may depend on it."""
+    item, publisher = cast("EventData", withdrawn(data)), context.event.unit
+    reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened
+    return (
+        (None if reopens_year else check_cycle_open(context))
+        or (check_unit_exists(context.registry, publisher, context.day) if publisher else None)
+        or check_withdrawer(context.event, item, publisher_roles(context))
+        or (None if _is_in_force(context.cycle, item) else unknown_item(item))
+        or _check_withdrawable(item, context)
+        or Recorded()
+    )
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911, PLR0912 - one return per event
+    """Return whether *item*, of which only the key is read, was recorded and not withdrawn or superseded."""
+    match item:
+        case u.CycleOpened():
+            return cycle.frame.opened
+        case u.CycleClosed():
+            return cycle.frame.closed
+        case u.RulebookAdoptedV2(version=version):
+            return version == max(cycle.frame.rulebooks, default=0)
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return (unit, rule) in cycle.exceptions
+        case u.UnitSuspended(unit=unit):
+            return unit in cycle.suspended
+        case u.SuspensionLifted(unit=unit):
+            return unit in cycle.lifted - cycle.suspended
+        case u.ParticipationRegistered(unit=unit):
+            return unit in cycle.participations
+        case u.ReportSubmittedV2(unit=unit, kind=kind):
+            return cycle.reports.get((unit, kind)) is not None
+        case u.ReportWithdrawn(unit=unit, kind=kind):
+            return (unit, kind) in cycle.restorable
+        case u.PeriodReported(unit=unit, period=period):
+            return (unit, period) in cycle.periods
+        case u.ScoreSheetSubmittedV2(unit=unit):
+            return unit in cycle.sheets
+        case u.CrossCheckPlanned():
+            return cycle.plan is not None
+        case u.CrossCheckRecordedV2(unit=unit):
+            return unit in cycle.checks
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return (unit, name) in cycle.adjustments
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            protest = cycle.protests.get((item.unit, item.protest))
+            about_adjustment = isinstance(item, s.AdjustmentProtested)
+            return protest is not None and (protest.adjustment is not None) == about_adjustment
+        case u.ProtestResolved(unit=unit, protest=name):
+            return (unit, name) in cycle.protests and not cycle.protests[unit, name].open
+        case u.ScoringClosed():
+            return cycle.scoring_closed
+        case u.ScoreCorrectedV2(unit=unit, criterion=criterion):
+            return (unit, "correction", criterion) in cycle.changes
+        case u.MidYearReviewHeld():
+            return cycle.reviewed
+        case u.PaperAttached(event=event, document=document):
+            return (event, document) in cycle.signed
+        case c.ClassesAdopted():
+            return cycle.classes is not None
+        case c.UnitClassed(unit=unit):
+            return unit in cycle.classed
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:  # noqa: PLR0911 - one return per event
+    """Refuse a withdrawal that another item blocks, or that this holder of the role may not make."""
+    cycle = context.cycle
+    match item:
+        case u.CycleOpened():
+            in_use = cycle.frame.rulebook or cycle.participations or any(cycle.reports.values())
+            return state_fault(Fact.YEAR_IN_USE, Fact.YEAR_UNUSED) if in_use else None
+        case u.ParticipationRegistered(unit=unit) | u.ExceptionGranted(unit=unit):
+            if unit not in cycle.sheets or without(cycle, item).is_considered(unit):
+                return None
+            return check_scoring_open(context) or state_fault(
+                Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(unit)
+            )
+        case u.ReportWithdrawn(unit=unit):
+            return reports.check_reports_open(context, unit)
+        case u.ScoreSheetSubmittedV2(unit=unit):
+            return check_scoring_open(context) or reports.check_not_cross_checked(context, unit)
+        case u.CrossCheckPlanned():
+            first = min(cycle.checks, default="")
+            return check_scoring_open(context) or reports.check_not_cross_checked(context, first)
+        case u.CrossCheckRecordedV2(unit=unit):
+            return (
+                check_scoring_open(context)
+                or check_not_own_unit(context, unit)
+                or _check_team_or_officer(context, cycle.checks[unit].team)
+            )
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return (
+                check_scoring_open(context)
+                or score_sheets.check_adjustment_changeable(context, unit, name)
+                or protests.check_no_open_protest(context, unit, adjustment=name)
+            )
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            return check_scoring_open(context) or protests.check_unanswered(
+                context, item.unit, item.protest
+            )
+        case u.ProtestResolved(unit=unit) | u.ScoreCorrectedV2(unit=unit):
+            return check_scoring_open(context) or check_not_own_unit(context, unit)
+        case u.PaperAttached(event=event) if context.event.unit is not None:
+            return signed_documents.check_attacher(context, event)
+        case c.ClassesAdopted():
+            return classes.check_classes_withdrawable(context)
+        case c.UnitClassed(unit=unit):
+            return classes.check_deciding_role(context) or check_not_own_unit(context, unit)
+        case _:
+            return None
+
+
+def _check_team_or_officer(context: CycleContext, name: str) -> Refused | None:
+    """Refuse a member of any cross-check team but *name*, unless it is an officer."""
+    roles, plan = publisher_roles(context), context.cycle.plan
+    teams = () if plan is None else plan.teams
+    if roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY} or any(
+        team.team == name and context.event.unit in team.members for team in teams
+    ):
+        return None
+    return role_required((Role.TEAM,), frozenset({Role.MEMBER}))
