@@ -122,6 +122,8 @@ class Teller:
         founding = self.whole.founding
         first = founding.authority
         self._speaks(f"/authorities/{first}", founding.root_kid, founding.root)
+        # The root key's chain continues after the genesis entries.
+        self.settle()
         moment = 0
         for path in (SEED, OTHER):
             scenario = read_scenario(path)
@@ -261,7 +263,6 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
     await part.start()
 
     teller = Teller(chance, whole)
-    teller.settle()
     for batch in teller.batches():
         before = len(kept.entries)
         await whole.take(batch)
