@@ -53,7 +53,7 @@ def judge_state_title_proposed(data: b.StateTitleProposed, context: EventContext
     if (data.unit, data.title) in context.decisions.state_titles:
         return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
     return (
-        _check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
+        check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
         or Recorded()
     )
 
@@ -73,8 +73,8 @@ def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgemen
         return Refused(Code.ALREADY_DONE, {"what": f"{data.award} {data.unit}"})
     return (
         check_past_date(context, data.decided_on)
-        or _check_prerequisites(context, award, data.decided_on)
-        or _check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
+        or check_prerequisites(context, award, data.decided_on)
+        or check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
         or _check_quota(context, title)
         or check_reward_amount(context, title, data.decided_on, data.reward)
         or Recorded()
@@ -117,7 +117,7 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
         return state_fault(data.award, Fact.LESSER_TITLE)
     kept = tuple(held for held in context.decisions.held(data.unit) if held != data.award)
     return (
-        _check_exclusive_titles(context, data.unit, lesser, kept)
+        check_exclusive_titles(context, data.unit, lesser, kept)
         or _check_quota(context, lesser)
         or check_reward_amount(context, lesser, data.decided_on, data.reward)
         or Recorded()
@@ -139,7 +139,7 @@ def judge_result_notified(data: b.ResultNotified, context: EventContext) -> Judg
     return check_past_date(context, data.notified_on) or Recorded()
 
 
-def _check_prerequisites(
+def check_prerequisites(
     context: EventContext, award: UnitTitle, decided_on: date
 ) -> Refused | None:
     """Refuse an award that lacks a proposal, a qualified dossier or council approval, or that predates the vote."""
@@ -164,7 +164,7 @@ def _check_prerequisites(
     return None
 
 
-def _check_exclusive_titles(
+def check_exclusive_titles(
     context: EventContext, unit: str, title: Title, held_titles: tuple[str, ...]
 ) -> Refused | None:
     """Refuse *title* if it is mutually exclusive with a title that the unit already holds."""

@@ -43,7 +43,7 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
         )
     if isinstance(data, b.MinutesIssued):
         return _judge_minutes(data, cycle, conference)
-    if conference.state != "open":
+    if conference.state != "open" and context.event.correction is None:
         return _wrong_state_refusal(conference, "open")
     match data:
         case b.ConferenceAdjourned():

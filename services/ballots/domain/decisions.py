@@ -11,7 +11,7 @@ from thidua.clock import local_day
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
 
 UnitTitle = tuple[str, str]
 """A pair of unit code and title code."""
@@ -24,7 +24,8 @@ class Dossier:
 
     ``sent_on`` is the submission date and ``kinds`` lists the kinds of document included. ``returned_on`` is
     set while the authority waits for missing documents. Both the postmark and the receipt date are kept,
-    because the year's deadline specifies which of them counts.
+    because the year's deadline specifies which of them counts. Once the unit has completed the dossier,
+    ``answered`` is the date of the return and ``added`` lists the kinds of document that were new.
     """
 
     titles: tuple[str, ...]
@@ -34,6 +35,8 @@ class Dossier:
     returned_on: date | None = None
     result: Literal["qualified", "not-qualified"] | None = None
     kinds: frozenset[str] = frozenset()
+    answered: date | None = None
+    added: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -46,16 +49,31 @@ class CouncilVote:
 
 
 @dataclass(frozen=True)
+class EndedAward:
+    """A revoked or downgraded award: the date on which it was conferred, and the lesser title that replaced it."""
+
+    decided_on: date
+    replaced_by: str | None = None
+
+
+@dataclass(frozen=True)
 class Commendation:
     """
     A commendation proposed outside the yearly awards, with the authority's answer.
 
-    ``since`` is the date of the proposal or, once the commendation is granted, of the decision.
+    ``award`` is the title that was granted, which may differ from the proposed one.
     """
 
     proposed: c.CommendationProposed
-    since: date
+    proposed_on: date
     answer: Literal["decided", "refused", "revoked"] | None = None
+    decided_on: date | None = None
+    award: str | None = None
+
+    @property
+    def since(self) -> date:
+        """The date of the proposal or, once the commendation is granted, of the decision."""
+        return self.decided_on or self.proposed_on
 
     @property
     def was_granted(self) -> bool:
@@ -70,10 +88,12 @@ class Decisions:
 
     ``awards`` maps each award in force to its decision date. ``reported`` is the ranking version in the
     latest cluster report. ``decided`` lists every unit that the authority has made a decision about, and
-    ``notified`` those notified since their latest decision.
+    ``notified`` those notified since their latest decision. ``nominations`` maps (title or office, nominee,
+    year) to the nominating unit. ``revisions`` counts, by title, the authority's decisions that may free a
+    place or change the number of places; each one justifies a new ballot.
     """
 
-    nominations: frozenset[tuple[str, str, int]] = frozenset()
+    nominations: Mapping[tuple[str, str, int], str] = field(default_factory=dict)
     quotas: Mapping[str, int] = field(default_factory=dict)
     state_titles: frozenset[UnitTitle] = frozenset()
     dossiers: Mapping[str, Dossier] = field(default_factory=dict)
@@ -84,6 +104,10 @@ class Decisions:
     decided: frozenset[str] = frozenset()
     notified: frozenset[str] = frozenset()
     commendations: Mapping[str, Commendation] = field(default_factory=dict)
+    council_sessions: Mapping[str, tuple[b.CouncilVoted, ...]] = field(default_factory=dict)
+    ended: Mapping[UnitTitle, EndedAward] = field(default_factory=dict)
+    notices: Mapping[date, frozenset[str]] = field(default_factory=dict)
+    revisions: Mapping[str, int] = field(default_factory=dict)
 
     def held(self, unit: str) -> tuple[str, ...]:
         """Return the titles awarded to *unit* and the State-level titles for which it is proposed."""
@@ -96,52 +120,68 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
 ) -> Decisions:
     """Return *decisions* updated with *event* in the cycle of *year*; unrelated events change nothing."""
     match event.data:
-        case b.NominationSubmitted(about=about, nominee=nominee, for_year=for_year):
-            nomination = (about, nominee, year if for_year is None else for_year)
-            return replace(decisions, nominations=decisions.nominations | {nomination})
+        case b.NominationSubmitted():
+            nomination = {nomination_key(event.data, year): event.unit or ""}
+            return replace(decisions, nominations={**nomination, **decisions.nominations})
         case b.QuotaSet(title=title, quota=quota):
-            return replace(decisions, quotas={**decisions.quotas, title: quota})
+            quotas = {**decisions.quotas, title: quota}
+            return with_revision(replace(decisions, quotas=quotas), title)
         case b.StateTitleProposed(unit=unit, title=title):
             return replace(decisions, state_titles=decisions.state_titles | {(unit, title)})
         case b.DossierSubmitted(unit=unit, titles=titles, documents=documents):
             kinds = frozenset(document.kind for document in documents)
-            dossier = Dossier(titles, local_day(event.rx), kinds=kinds)
+            dossier = decisions.dossiers.get(unit) or Dossier(titles, local_day(event.rx))
+            dossier = replace(dossier, titles=titles, kinds=kinds | dossier.added)
             return _with_dossier(decisions, unit, dossier)
         case b.DossierReceived(unit=unit, postmark=postmark, received_on=received_on):
             dossier = replace(decisions.dossiers[unit], postmark=postmark, received_on=received_on)
             return _with_dossier(decisions, unit, dossier)
         case b.DossierReturned(unit=unit):
-            dossier = replace(decisions.dossiers[unit], returned_on=local_day(event.rx))
+            dossier = decisions.dossiers[unit]
+            returned_on = dossier.returned_on or local_day(event.rx)
+            dossier = replace(dossier, returned_on=returned_on, answered=None, added=frozenset())
             return _with_dossier(decisions, unit, dossier)
         case b.DossierCompleted(unit=unit, documents=documents):
             dossier = decisions.dossiers[unit]
-            kinds = dossier.kinds | {document.kind for document in documents}
-            dossier = replace(dossier, returned_on=None, kinds=kinds)
+            added = frozenset(document.kind for document in documents) - dossier.kinds
+            dossier = replace(
+                dossier,
+                returned_on=None,
+                answered=dossier.returned_on,
+                kinds=dossier.kinds | added,
+                added=added,
+            )
             return _with_dossier(decisions, unit, dossier)
         case b.DossierAppraised(unit=unit, result=result):
             return _with_dossier(decisions, unit, replace(decisions.dossiers[unit], result=result))
         case b.ClusterReportSubmitted(ranking=ranking):
             return replace(decisions, reported=ranking)
-        case b.CouncilVoted():
-            return _with_council_votes(decisions, event.data)
+        case b.CouncilVoted(title=title):
+            sessions = (*decisions.council_sessions.get(title, ()), event.data)
+            return with_council_sessions(decisions, title, sessions)
         case b.AwardDecided(unit=unit, award=award, decided_on=day):
             return _with_award(decisions, (unit, award), day)
         case b.AwardRefused(unit=unit, title=title):
             refused = decisions.refused | {(unit, title)}
-            return _mark_decided(replace(decisions, refused=refused), unit)
+            return with_revision(_mark_decided(replace(decisions, refused=refused), unit), title)
         case b.AwardRevoked(unit=unit, award=award):
-            return _without_award(decisions, (unit, award))
+            return _end_award(decisions, (unit, award), None)
         case b.AwardDowngraded(unit=unit, award=award, to=to, decided_on=day):
-            return _with_award(_without_award(decisions, (unit, award)), (unit, to), day)
-        case b.ResultNotified(units=units):
-            return replace(decisions, notified=decisions.notified | {*units})
+            return _with_award(_end_award(decisions, (unit, award), to), (unit, to), day)
+        case b.ResultNotified(units=units, notified_on=day):
+            notices = {**decisions.notices, day: decisions.notices.get(day, frozenset()) | {*units}}
+            return replace(decisions, notified=decisions.notified | {*units}, notices=notices)
         case c.CommendationProposed(commendation=name):
             proposed = Commendation(event.data, local_day(event.rx))
+            if event.correction is not None and name in decisions.commendations:
+                proposed = replace(decisions.commendations[name], proposed=event.data)
             return _with_commendation(decisions, name, proposed)
-        case c.CommendationDecided(commendation=name, decided_on=day) if (
+        case c.CommendationDecided(commendation=name, decided_on=day, award=award) if (
             name in decisions.commendations
         ):
-            decided = replace(decisions.commendations[name], answer="decided", since=day)
+            decided = replace(
+                decisions.commendations[name], answer="decided", decided_on=day, award=award
+            )
             return _with_commendation(decisions, name, decided)
         case c.CommendationRevoked(commendation=name) if name in decisions.commendations:
             revoked = replace(decisions.commendations[name], answer="revoked")
@@ -153,6 +193,17 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return decisions
 
 
+def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, int]:
+    """Return the title or office, the nominee and the year of a nomination made in the cycle of *year*."""
+    return data.about, data.nominee, year if data.for_year is None else data.for_year
+
+
+def with_revision(decisions: Decisions, title: str) -> Decisions:
+    """Count a decision of the authority that justifies a new ballot on *title*."""
+    revisions = {**decisions.revisions, title: decisions.revisions.get(title, 0) + 1}
+    return replace(decisions, revisions=revisions)
+
+
 def _with_dossier(decisions: Decisions, unit: str, dossier: Dossier) -> Decisions:
     return replace(decisions, dossiers={**decisions.dossiers, unit: dossier})
 
@@ -161,17 +212,27 @@ def _with_commendation(decisions: Decisions, name: str, commendation: Commendati
     return replace(decisions, commendations={**decisions.commendations, name: commendation})
 
 
-def _with_council_votes(decisions: Decisions, data: b.CouncilVoted) -> Decisions:
+def with_council_sessions(
+    decisions: Decisions, title: str, sessions: tuple[b.CouncilVoted, ...]
+) -> Decisions:
+    """Replace the council's sessions on *title*; for each unit, the latest session that voted on it counts."""
+    others = {award: vote for award, vote in decisions.council.items() if award[1] != title}
     voted = {
-        (unit, data.title): CouncilVote(data.held_on, votes, unit in data.chair_agrees)
-        for unit, votes in data.votes.items()
+        (unit, title): CouncilVote(session.held_on, votes, unit in session.chair_agrees)
+        for session in sessions
+        for unit, votes in session.votes.items()
     }
-    return replace(decisions, council={**decisions.council, **voted})
+    return replace(
+        decisions,
+        council={**others, **voted},
+        council_sessions={**decisions.council_sessions, title: sessions},
+    )
 
 
 def _with_award(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
     awards, refused = {**decisions.awards, award: day}, decisions.refused - {award}
-    return _mark_decided(replace(decisions, awards=awards, refused=refused), award[0])
+    ended = omit(decisions.ended, award)
+    return _mark_decided(replace(decisions, awards=awards, refused=refused, ended=ended), award[0])
 
 
 def _mark_decided(decisions: Decisions, unit: str) -> Decisions:
@@ -180,8 +241,9 @@ def _mark_decided(decisions: Decisions, unit: str) -> Decisions:
     return replace(decisions, decided=decided, notified=notified)
 
 
-def _without_award(decisions: Decisions, award: UnitTitle) -> Decisions:
-    awards = {
-        unit_title: day for unit_title, day in decisions.awards.items() if unit_title != award
-    }
-    return replace(decisions, awards=awards)
+def _end_award(decisions: Decisions, award: UnitTitle, replaced_by: str | None) -> Decisions:
+    if award not in decisions.awards:
+        return decisions
+    ended = {**decisions.ended, award: EndedAward(decisions.awards[award], replaced_by)}
+    remaining = replace(decisions, awards=omit(decisions.awards, award), ended=ended)
+    return with_revision(remaining, award[1])

@@ -76,6 +76,7 @@ def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> 
     limit = completion_limit(dossier.returned_on, context)
     if (
         limit is None
+        or context.event.correction is not None
         or context.day <= limit
         or _year_missing_calendar(dossier.returned_on, limit, context)
     ):
@@ -102,7 +103,7 @@ def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> 
     if refusal := _check_completed(dossier, data, context):
         return refusal
     if data.result == "qualified":
-        return _check_submitted_in_time(dossier, context) or Recorded()
+        return check_submitted_in_time(dossier, context) or Recorded()
     if any(code == data.unit for code, _ in context.decisions.awards):
         return state_fault(b.AwardDecided.word(), b.AwardRevoked.word())
     return Recorded()
@@ -141,7 +142,7 @@ def judge_cluster_report_submitted(
     reported = context.decisions.reported
     if reported == data.ranking:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
-    if reported is not None:
+    if reported is not None or context.event.correction is not None:
         return Recorded()
     return late_fault(context.regulation, "cluster_report", context.day) or Recorded()
 
@@ -189,7 +190,7 @@ def _late_completion_refusal(limit: date, context: EventContext) -> Refused:
     )
 
 
-def _check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused | None:
+def check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused | None:
     """Refuse a dossier that missed the deadline, by its postmark or receipt date as the regulation specifies."""
     deadline = context.regulation.deadlines.dossier if context.regulation is not None else None
     if deadline is None:

@@ -20,6 +20,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
 from thidua.contracts.rulebook import Rule
+from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit, replace
 from thidua.refusals.fact_steps import Fact
 
@@ -29,12 +30,12 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.ExceptionGranted,
         u.UnitSuspended,
         u.SuspensionLifted,
-        u.CycleEventWithdrawn,
         u.RankingConsolidatedV2,
         u.RulebookAdoptedV2,
         p.PledgeSigned,
         p.PledgeContinued,
         p.PledgeConcluded,
+        *(kind for kind in Withdrawal.__subclasses__() if kind.SCOPE == "cycle"),
     }
 )
 """The event types of other services on which eligibility depends."""
@@ -80,7 +81,9 @@ class EligibilityFacts:
     The inputs to the eligibility computation and its last recorded result for all titles.
 
     ``last_change_hash`` identifies the latest event that could change the result, including the last
-    determination itself, so each new version has a distinct causing event.
+    determination itself, so each new version has a distinct causing event. ``reopened`` is true while the
+    authority has reopened scoring, so that the ranking is about to be replaced. ``ended_suspensions`` holds
+    the lifted suspensions, which return if the lifting is withdrawn.
     """
 
     registered: Mapping[str, FindingEvidence] = field(default_factory=dict)
@@ -92,10 +95,17 @@ class EligibilityFacts:
     ranking: Ranking | None = None
     determined: b.EligibilityDeterminedV2 | None = None
     last_change_hash: str = ""
+    reopened: bool = False
+    ended_suspensions: Mapping[str, FindingEvidence] = field(default_factory=dict)
     verified_inputs: list[object] = field(
         default_factory=list, init=False, repr=False, compare=False
     )
     """The registry, frame and judge version for which the last result was verified as current; empty in a copy."""
+
+    @property
+    def ranking_version(self) -> int | None:
+        """The version of the latest ranking, if there is one."""
+        return None if self.ranking is None else self.ranking.version
 
     def row(self, unit: str, title: str) -> b.Eligibility | None:
         """Return the last recorded eligibility of *unit* for *title*, or ``None`` if there is none."""
@@ -121,7 +131,12 @@ class EligibilityFacts:
 def evolve_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
     """Return the eligibility facts updated with *event*; unrelated events change nothing."""
     evidence = FindingEvidence(event.hash, local_day(event.rx))
-    changed = _apply_event(considered, event.data, evidence)
+    if isinstance(event.data, Withdrawal):
+        changed = _apply_withdrawal(considered, withdrawn(event.data), evidence)
+    elif event.correction is not None:
+        changed = _apply_correction(considered, event.data, evidence)
+    else:
+        changed = _apply_event(considered, event.data, evidence)
     return considered if changed is None else replace(changed, last_change_hash=event.hash)
 
 
@@ -130,8 +145,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
 ) -> EligibilityFacts | None:
     match data:
         case u.ParticipationRegistered(unit=unit):
-            # A correction keeps the date of the original registration.
-            return replace(considered, registered={unit: evidence, **considered.registered})
+            return replace(considered, registered={**considered.registered, unit: evidence})
         case u.ExceptionGranted(unit=unit, rule=rule, reason=reason):
             granted = {**considered.exceptions, (unit, rule): replace(evidence, reason=reason)}
             return replace(considered, exceptions=granted)
@@ -139,13 +153,10 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             suspended = {**considered.suspended, unit: replace(evidence, reason=reason)}
             return replace(considered, suspended=suspended)
         case u.SuspensionLifted(unit=unit, reason=reason):
-            suspended = {
-                code: suspension
-                for code, suspension in considered.suspended.items()
-                if code != unit
-            }
+            remaining = omit(considered.suspended, unit)
+            ended = {**considered.ended_suspensions, unit: considered.suspended.get(unit, evidence)}
             lifted = {**considered.lifted, unit: replace(evidence, reason=reason)}
-            return replace(considered, suspended=suspended, lifted=lifted)
+            return replace(considered, suspended=remaining, lifted=lifted, ended_suspensions=ended)
         case p.PledgeSigned(unit=unit):
             return replace(considered, signatures={**considered.signatures, unit: evidence})
         case p.PledgeContinued(first=first, until=until, signed=signed):
@@ -154,12 +165,8 @@ def _apply_event(  # noqa: PLR0911 - one return per event
         case p.PledgeConcluded(signed=signed, declined=declined):
             pledge = Pledge(evidence.event, frozenset(signed), frozenset(declined))
             return replace(considered, pledge=pledge)
-        case u.CycleEventWithdrawn(reason=reason):
-            return _withdraw_cycle_event(
-                considered, withdrawn(data), replace(evidence, reason=reason)
-            )
         case u.RankingConsolidatedV2():
-            return replace(considered, ranking=_build_ranking(data, evidence))
+            return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
         case u.RulebookAdoptedV2():
             return considered
         case b.EligibilityDeterminedV2(version=version, rows=rows):
@@ -171,7 +178,27 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return None
 
 
-def _withdraw_cycle_event(
+def _apply_correction(
+    considered: EligibilityFacts, data: EventData, evidence: FindingEvidence
+) -> EligibilityFacts | None:
+    """Apply a correction, which keeps the original's date and neither starts nor ends a suspension."""
+    match data:
+        case u.ParticipationRegistered(unit=unit) if unit in considered.registered:
+            evidence = replace(evidence, day=considered.registered[unit].day)
+        case p.PledgeSigned(unit=unit) if unit in considered.signatures:
+            evidence = replace(evidence, day=considered.signatures[unit].day)
+        case u.UnitSuspended(unit=unit, reason=reason) if unit not in considered.suspended:
+            ended = {**considered.ended_suspensions, unit: replace(evidence, reason=reason)}
+            return replace(considered, ended_suspensions=ended)
+        case u.SuspensionLifted(unit=unit, reason=reason):
+            lifted = {**considered.lifted, unit: replace(evidence, reason=reason)}
+            return replace(considered, lifted=lifted)
+        case _:
+            pass
+    return _apply_event(considered, data, evidence)
+
+
+def _apply_withdrawal(
     considered: EligibilityFacts, item: EventData | None, evidence: FindingEvidence
 ) -> EligibilityFacts | None:
     match item:
@@ -182,10 +209,19 @@ def _withdraw_cycle_event(
         case u.UnitSuspended(unit=unit):
             return replace(considered, suspended=omit(considered.suspended, unit))
         case u.SuspensionLifted(unit=unit):
-            suspended = {**considered.suspended, unit: evidence}
+            suspension = considered.ended_suspensions.get(unit, evidence)
+            suspended = {**considered.suspended, unit: suspension}
             return replace(considered, suspended=suspended, lifted=omit(considered.lifted, unit))
+        case u.ScoringClosed():
+            return replace(considered, reopened=True)
         case u.CycleClosed():
+            # Eligibility is determined again once the year is reopened, which needs a new causing event.
             return considered
+        case p.PledgeSigned(unit=unit):
+            return replace(considered, signatures=omit(considered.signatures, unit))
+        case p.PledgeDeclined(unit=unit) if considered.pledge is not None:
+            declined = considered.pledge.declined - {unit}
+            return replace(considered, pledge=replace(considered.pledge, declined=declined))
         case _:
             return None
 

@@ -8,13 +8,14 @@ from datetime import date, datetime
 
 from services.ballots.domain.decisions import Decisions
 from services.ballots.domain.eligibility import EligibilityFacts
-from services.ballots.domain.state import Conference, Cycle
-from thidua.contracts import Event, Role
+from services.ballots.domain.state import Conference, Cycle, Proposal
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
+from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import TitleV3
-from thidua.deciding import Refused, View, stale_fault
+from thidua.deciding import Refused, View, stale_fault, state_fault
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import (
     Frame,
@@ -84,6 +85,15 @@ class EventContext:
         requirements = self.registry.papers.get(self.frame.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
+
+    def with_proposals(self, proposals: tuple[Proposal, ...]) -> EventContext:
+        """Return this context with other proposals."""
+        return replace(self, cycle=replace(self.cycle, proposals=proposals))
+
+    def quota(self, title: str) -> int | None:
+        """Return the quota in force for *title*: the authority's latest for this cluster, else the regulation's."""
+        definition = self.titles.get(title)
+        return self.decisions.quotas.get(title, None if definition is None else definition.quota)
 
     def awarded(self, title: str) -> int:
         """Return the number of awards of *title* that are in force."""
@@ -205,6 +215,14 @@ def check_membership(context: EventContext, unit: str) -> Refused | None:
         return None
     facts = {"unit": unit, "cycle": context.frame.subject, "year": str(context.frame.year)}
     return Refused(Code.NOT_MEMBER, facts)
+
+
+def undo_first_refusal(kind: type[EventData]) -> Refused:
+    """Return the refusal for a remedy that an event of the type *kind* blocks, naming who can withdraw that event."""
+    remedy = REMEDIES[kind]
+    by_authority = isinstance(remedy, Remedy) and remedy.withdrawn_by == (Role.AUTHORITY,)
+    needed = Fact.UNDONE_BY_THE_AUTHORITY if by_authority else Fact.UNDONE_BY_ITS_PUBLISHER
+    return state_fault(kind.word(), needed(kind.word()))
 
 
 def missing_prerequisites_refusal(unit: str, title: str, *missing: str) -> Refused:

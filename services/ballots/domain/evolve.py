@@ -9,10 +9,12 @@ from services.ballots.domain.decisions import evolve_decisions
 from services.ballots.domain.elections import evolve_elections
 from services.ballots.domain.eligibility import ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY
 from services.ballots.domain.eligibility import evolve_eligibility
-from services.ballots.domain.state import Ballot, Conference, Cycle, Proposal
+from services.ballots.domain.inverses import cycle_without
+from services.ballots.domain.state import Ballot, Conference, Consent, Cycle, Proposal
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
+from thidua.contracts.remedies import withdrawn
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 
@@ -20,17 +22,30 @@ STATE_EVENT_TYPES: Final[frozenset[type[EventData]]] = OF_ELIGIBILITY | {*get_ar
 """The event types whose data changes this service's state, apart from those that update the shared cycle frame."""
 _NonSecretVote = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
 """The non-secret vote events, which change only their own ballot."""
+_Reapplied = (
+    b.BallotExtended
+    | b.DossierCompleted
+    | b.CouncilVoted
+    | b.AwardRevoked
+    | b.AwardDowngraded
+    | b.ResultNotified
+)
+"""The events that add to the state instead of overwriting it, so that a correction must first undo the original."""
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying *event*."""
     if isinstance(event.data, _NonSecretVote):
-        return _with_ballot(
-            cycle, _apply_vote(cycle.ballots[event.data.ballot], event.data, event.unit or "")
+        return cycle.with_ballot(
+            _apply_vote(cycle.ballots[event.data.ballot], event.data, event.unit or "")
         )
     frame = evolve_frame(cycle.frame, event)
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
+    if isinstance(event.data, b.BallotEventWithdrawn) and (item := withdrawn(event.data)):
+        return replace(cycle_without(cycle, item) or cycle, frame=frame)
+    if event.correction is not None and isinstance(event.data, _Reapplied):
+        cycle = cycle_without(cycle, event.data) or cycle
     considered = evolve_eligibility(cycle.considered, event)
     decisions = evolve_decisions(cycle.decisions, event, frame.year)
     if not (
@@ -54,6 +69,7 @@ def _apply_vote(ballot: Ballot, data: _NonSecretVote, publisher: str) -> Ballot:
             }
             return replace(ballot, votes={**self_cast, **data.votes()}, by_hand=frozenset(voters))
         case b.WrittenOpinionReceived(member=member, marks=marks):
+            ballot = replace(ballot, opinion_senders={**ballot.opinion_senders, member: publisher})
             if not opinion_counts(ballot):
                 return ballot
             return replace(ballot, written={**ballot.written, member: marks})
@@ -62,32 +78,37 @@ def _apply_vote(ballot: Ballot, data: _NonSecretVote, publisher: str) -> Ballot:
 def _apply_conference_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR0911 - a flat dispatch
     match event.data:
         case b.ConferenceConvened(conference=name, starts=starts):
-            return _with_conference(cycle, Conference(name, starts=starts))
+            convened = cycle.conferences.get(name, Conference(name))
+            return cycle.with_conference(replace(convened, starts=starts))
         case b.ConferenceOpened(conference=name):
             opened = replace(
                 cycle.conferences[name],
                 state="open",
                 presiding=event.unit,
                 attending=frozenset(),
+                resumed=cycle.conferences[name].state == "adjourned",
             )
-            return _with_conference(cycle, opened)
+            return cycle.with_conference(opened)
         case b.ConferenceAdjourned(conference=name):
-            return _with_conference(cycle, replace(cycle.conferences[name], state="adjourned"))
+            return cycle.with_conference(replace(cycle.conferences[name], state="adjourned"))
         case b.ConferenceTakenOver(conference=name):
-            return _with_conference(cycle, replace(cycle.conferences[name], presiding=event.unit))
+            return cycle.with_conference(replace(cycle.conferences[name], presiding=event.unit))
         case b.AttendanceRecorded(conference=name, present=present, remote=remote):
             attending = frozenset((*present, *remote))
-            return _with_conference(cycle, replace(cycle.conferences[name], attending=attending))
+            return cycle.with_conference(replace(cycle.conferences[name], attending=attending))
         case b.CountingBoardElected(conference=name, members=members):
-            return _with_conference(cycle, replace(cycle.conferences[name], board=members))
+            return cycle.with_conference(replace(cycle.conferences[name], board=members))
         case b.ScoresAccepted(conference=name, ranking=ranking):
-            return _with_conference(cycle, replace(cycle.conferences[name], accepted=ranking))
+            return cycle.with_conference(replace(cycle.conferences[name], accepted=ranking))
         case b.MinutesIssued(conference=name):
-            return _with_conference(cycle, replace(cycle.conferences[name], minuted_at=event.rx))
+            return cycle.with_conference(replace(cycle.conferences[name], minuted_at=event.rx))
         case b.ConferenceClosed(conference=name):
-            return _with_conference(cycle, replace(cycle.conferences[name], state="closed"))
-        case b.RankingApproved(ranking=ranking):
-            return replace(cycle, approved=ranking)
+            return cycle.with_conference(replace(cycle.conferences[name], state="closed"))
+        case b.RankingApproved(ranking=ranking, conference=approved_at):
+            return replace(cycle, approved=ranking, approved_at=approved_at)
+        case b.TitleAgreed(ballot=ballot, conference=name, title=title):
+            consent = Consent(name, title, cycle.considered.ranking_version)
+            return replace(cycle, consents={**cycle.consents, ballot: consent})
         case b.ProposalRecorded(title=title, unit=unit, order=order, ballot=ballot):
             proposal = Proposal(title, unit, order, ballot)
             return replace(cycle, proposals=(*cycle.proposals, proposal))
@@ -102,35 +123,38 @@ def _apply_ballot_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR
             return _add_ballot(cycle, event, data)
         case b.RollFrozen(ballot=name, roll=roll, places=places):
             frozen = replace(cycle.ballots[name], roll=frozenset(roll), places=places)
-            return _with_ballot(cycle, frozen)
+            return cycle.with_ballot(frozen)
         case b.BallotExtended(ballot=name, closes=closes):
             ballot = cycle.ballots[name]
-            return _with_ballot(
-                cycle, replace(ballot, closes=closes, extensions=ballot.extensions + 1)
+            return cycle.with_ballot(
+                replace(
+                    ballot,
+                    closes=closes,
+                    closed_before=ballot.closes,
+                    extensions=ballot.extensions + 1,
+                )
             )
         case b.BallotVoided(ballot=name):
             if name not in cycle.ballots:
                 return cycle
-            return _with_ballot(
-                cycle, replace(cycle.ballots[name], state="voided", closed_at=event.rx)
+            return cycle.with_ballot(
+                replace(cycle.ballots[name], state="voided", closed_at=event.rx)
             )
         case s.SecretVoteCast(ballot=name):
             ballot = cycle.ballots[name]
-            return _with_ballot(
-                cycle, replace(ballot, votes={**ballot.votes, event.unit or "": {}})
-            )
+            return cycle.with_ballot(replace(ballot, votes={**ballot.votes, event.unit or "": {}}))
         case b.SlipsIssued(ballot=name, issued_to=issued_to):
-            return _with_ballot(cycle, replace(cycle.ballots[name], issued=frozenset(issued_to)))
+            return cycle.with_ballot(replace(cycle.ballots[name], issued=frozenset(issued_to)))
         case b.BoxSealed(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], box="sealed"))
+            return cycle.with_ballot(replace(cycle.ballots[name], box="sealed"))
         case b.BoxOpened(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], box="opened"))
+            return cycle.with_ballot(replace(cycle.ballots[name], box="opened"))
         case b.CountRecorded(ballot=name, count=number, replaces=replaced):
             ballot = cycle.ballots[name]
             counts = {n: count for n, count in ballot.counts.items() if n != replaced}
             replaced_numbers = ballot.replaced if replaced is None else ballot.replaced | {replaced}
-            return _with_ballot(
-                cycle, replace(ballot, counts={**counts, number: data}, replaced=replaced_numbers)
+            return cycle.with_ballot(
+                replace(ballot, counts={**counts, number: data}, replaced=replaced_numbers)
             )
         case b.CountSigned(ballot=name, count=number, member=member):
             ballot = cycle.ballots[name]
@@ -138,19 +162,22 @@ def _apply_ballot_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR
                 **ballot.signed,
                 number: ballot.signed.get(number, frozenset()) | {member},
             }
-            return _with_ballot(cycle, replace(ballot, signed=signed))
+            return cycle.with_ballot(replace(ballot, signed=signed))
+        case b.CountDisputed(ballot=name, count=number, member=member):
+            ballot = cycle.ballots[name]
+            return cycle.with_ballot(replace(ballot, disputed=ballot.disputed | {(number, member)}))
         case b.BallotClosed(ballot=name):
-            return _with_ballot(
-                cycle, replace(cycle.ballots[name], state="closed", closed_at=event.rx)
+            return cycle.with_ballot(
+                replace(cycle.ballots[name], state="closed", closed_at=event.rx)
             )
         case b.OutcomeDecided(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], outcome=data))
+            return cycle.with_ballot(replace(cycle.ballots[name], outcome=data))
         case b.RevoteOrdered(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], ordered=data))
+            return cycle.with_ballot(replace(cycle.ballots[name], ordered=data))
         case b.TieLeftOpen(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], tied=data))
+            return cycle.with_ballot(replace(cycle.ballots[name], tied=data))
         case b.TieDecided(ballot=name):
-            return _with_ballot(cycle, replace(cycle.ballots[name], settled=data))
+            return cycle.with_ballot(replace(cycle.ballots[name], settled=data))
         case _:
             return cycle
 
@@ -189,13 +216,7 @@ def _add_ballot(cycle: Cycle, event: Event, data: b.BallotOpened) -> Cycle:
         round=ordered.round if ordered is not None else 1,
         tie=ordered is not None and ordered.reason == "tie",
         by=event.unit or "",
+        ranking=cycle.considered.ranking_version,
+        revision=cycle.decisions.revisions.get(data.about, 0),
     )
-    return _with_ballot(cycle, ballot)
-
-
-def _with_ballot(cycle: Cycle, ballot: Ballot) -> Cycle:
-    return replace(cycle, ballots={**cycle.ballots, ballot.name: ballot})
-
-
-def _with_conference(cycle: Cycle, conference: Conference) -> Cycle:
-    return replace(cycle, conferences={**cycle.conferences, conference.name: conference})
+    return cycle.with_ballot(ballot)

@@ -29,6 +29,7 @@ from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve
 from services.ballots.domain.offers import offers
 from services.ballots.domain.opening import judge_ballot_opened
 from services.ballots.domain.outcome import conclude_ballot
+from services.ballots.domain.remedies import judge_correction, judge_withdrawal
 from services.ballots.domain.secret_count import (
     close_secret_ballot,
     decryption_deadline,
@@ -50,11 +51,12 @@ from services.ballots.domain.voting import (
     judge_vote_cast,
     judge_written_opinion,
 )
-from thidua.contracts import Event, Role
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.base import OwnEvent, next_year
+from thidua.contracts.remedies import withdrawn
 from thidua.deciding import (
     Judge,
     Judgement,
@@ -98,7 +100,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     frame = view.cycle(event.subject).frame
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
-    if frame.closed and not isinstance(event.data, _ALLOWED_AFTER_CLOSE):
+    if frame.closed and not isinstance(_item(event), _ALLOWED_AFTER_CLOSE):
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
     context, version = build_event_context(event, view, rx), view.version
@@ -109,9 +111,21 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if version > 1 and _is_own_or_inherited_dossier(event, registry, day):
         roles |= {Role.MEMBER}
     context = replace(context, roles=roles)
-    judgement = _check_publisher(context) or _dispatch(event, context, cycle, view)
+    judgement = _check_publisher(context) or _apply_rule(context, view)
     presiding = _presiding_unit(event, cycle)
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
+
+
+def _item(event: Event) -> EventData | None:
+    """Return the item that a withdrawal names, or the data of any other event."""
+    return withdrawn(event.data) if isinstance(event.data, b.BallotEventWithdrawn) else event.data
+
+
+def _apply_rule(context: EventContext, view: View[Cycle]) -> Judgement:
+    def rule(state: EventContext) -> Judgement:
+        return _dispatch(state.event, state, state.cycle, view)
+
+    return rule(context) if context.event.correction is None else judge_correction(context, rule)
 
 
 def _check_publisher(context: EventContext) -> Refused | None:
@@ -141,7 +155,7 @@ def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) ->
 
     The publisher need not still be a member of the cluster.
     """
-    data = event.data
+    data = _item(event)
     return isinstance(data, _UNIT_DOSSIER_EVENTS) and event.unit in heirs(registry, data.unit, day)
 
 
@@ -178,6 +192,8 @@ def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
     match data:
         case OwnEvent():
             return role_required(data.ROLES, context.roles)
+        case b.BallotEventWithdrawn():
+            return judge_withdrawal(data, context)
         case s.ElectionDrafted():
             seat = _office_occupancy(view, event.subject, data, context.day)
             return judge_election_drafted(data, context, cycle, seat)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from services.ballots.domain.decisions import nomination_key
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import EventContext, check_membership, find_title
 from thidua.contracts import ballots as b
@@ -14,8 +15,7 @@ def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContex
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
     if refusal := check_membership(context, data.nominee):
         return refusal
-    year = context.frame.year if data.for_year is None else data.for_year
-    if (data.about, data.nominee, year) in context.decisions.nominations:
+    if nomination_key(data, context.frame.year) in context.decisions.nominations:
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
         )

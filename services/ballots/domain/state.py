@@ -12,6 +12,7 @@ from services.ballots.domain.elections import Election
 from services.ballots.domain.eligibility import OFFICES, EligibilityFacts
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question, VotingRules
+from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
 
 
@@ -27,6 +28,7 @@ class Conference:
     accepted: int | None = None
     minuted_at: datetime | None = None
     starts: datetime | None = None
+    resumed: bool = False
 
 
 @dataclass(frozen=True)
@@ -42,6 +44,10 @@ class Ballot:
     - ``by_hand`` lists the units whose vote the secretary recorded from a show of hands.
     - ``counts`` holds the current paper counts. The numbers in ``replaced`` are never reused, so that an old
       signature cannot apply to a new count.
+    - ``closed_before`` is the closing time before the latest extension.
+    - ``opinion_senders`` holds the unit that published each member's written opinion, counted or not.
+    - ``ranking`` and ``revision`` are the facts that the members voted on: the ranking version, and the
+      number of the authority's earlier revisions of the title (see ``Decisions``).
     """
 
     name: str
@@ -76,6 +82,11 @@ class Ballot:
     settled: b.TieDecided | None = None
     by: str = ""
     by_hand: frozenset[str] = frozenset()
+    closed_before: datetime | None = None
+    opinion_senders: Mapping[str, str] = field(default_factory=dict)
+    disputed: frozenset[tuple[int, str]] = frozenset()
+    ranking: int | None = None
+    revision: int = 0
 
     @property
     def quorum(self) -> int:
@@ -110,8 +121,18 @@ class Proposal:
 
 
 @dataclass(frozen=True)
+class Consent:
+    """A conference's agreement on a title without a ballot; it is kept once annulled, so that its name is not reused."""
+
+    conference: str
+    title: str
+    ranking: int | None
+    annulled: bool = False
+
+
+@dataclass(frozen=True)
 class Cycle:
-    """The ballots service's state of one cycle."""
+    """The ballots service's state of one cycle; ``approved`` is a ranking version, and ``approved_at`` the approving conference."""
 
     frame: Frame
     considered: EligibilityFacts = field(default_factory=EligibilityFacts)
@@ -121,6 +142,16 @@ class Cycle:
     elections: Mapping[str, Election] = field(default_factory=dict)
     proposals: tuple[Proposal, ...] = ()
     approved: int | None = None
+    approved_at: str | None = None
+    consents: Mapping[str, Consent] = field(default_factory=dict)
+
+    def with_ballot(self, ballot: Ballot) -> Cycle:
+        """Return this state with *ballot* added or replaced."""
+        return replace(self, ballots={**self.ballots, ballot.name: ballot})
+
+    def with_conference(self, conference: Conference) -> Cycle:
+        """Return this state with *conference* added or replaced."""
+        return replace(self, conferences={**self.conferences, conference.name: conference})
 
     @property
     def proposed(self) -> frozenset[UnitTitle]:

@@ -19,6 +19,7 @@ from services.reporting.projections.leadership import LEADING
 from services.reporting.projections.letterheads import LETTERHEADS
 from services.reporting.projections.officers import OFFICERS
 from services.reporting.projections.organisations import ORGANISATIONS
+from services.reporting.projections.outdated import ANNULMENTS
 from services.reporting.projections.parked import PARKED
 from services.reporting.projections.period_reports import PERIOD_REPORTS
 from services.reporting.projections.pledge_terms import PLEDGE_TERMS
@@ -50,6 +51,7 @@ ALL: tuple[Projection, ...] = (
     PLEDGES,
     EXAMPLES,
     INSPECTIONS,
+    ANNULMENTS,
     CONFERENCES,
     BALLOTS,
     TIES,

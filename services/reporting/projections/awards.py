@@ -25,7 +25,7 @@ from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import Row, Rows
     from services.reporting.snapshot import ReadSnapshot
 
 proposals = read_model(
@@ -99,6 +99,15 @@ council_votes = read_model(
     moment("rx"),
     position(),
 )
+replaced_council_votes = read_model(
+    "replaced_council_votes",
+    "Biểu quyết của Hội đồng đã được thay bằng lần sau",
+    "Votes of the council that a later vote replaced",
+    code("cycle", key=True),
+    code("title", key=True),
+    position(key=True),
+    document("vote", "nội dung biểu quyết", "the vote"),
+)
 notices = read_model(
     "notices",
     "Thông báo kết quả",
@@ -111,7 +120,16 @@ notices = read_model(
 )
 
 AWARDS = Projection(
-    "awards", "Khen thưởng", "Awards", 2, proposals, awards, state_titles, council_votes, notices
+    "awards",
+    "Khen thưởng",
+    "Awards",
+    3,
+    proposals,
+    awards,
+    state_titles,
+    council_votes,
+    replaced_council_votes,
+    notices,
 )
 
 
@@ -147,6 +165,11 @@ def _on_state_title_proposed(entry: ProjectedEntry, data: b.StateTitleProposed, 
 
 @AWARDS.on(b.CouncilVoted)
 def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -> None:
+    earlier = rows.get(council_votes, entry.subject, data.title)
+    if earlier is not None and entry.correction is None:
+        vote = {name: value for name, value in earlier.items() if name != "position"}
+        key = (entry.subject, data.title, earlier["position"])
+        rows.change(replaced_council_votes, *key, vote=vote)
     rows.put(
         council_votes,
         cycle=entry.subject,
@@ -169,6 +192,9 @@ def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -
 
 @AWARDS.on(b.AwardRefused)
 def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -> None:
+    if entry.correction is not None:
+        rows.change(awards, entry.subject, data.unit, data.title, reason=data.reason)
+        return
     refused_on = local_day(parse_instant(entry.rx)).isoformat()
     columns = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
     _set_award_state(entry, rows, data.unit, data.title, "refused", **columns)
@@ -190,6 +216,8 @@ def _on_award_downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: R
 
 @AWARDS.on(b.ResultNotified)
 def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Rows) -> None:
+    if entry.correction is not None:
+        _delete_notices(entry, data, rows)
     for unit in data.units:
         rows.put(
             notices,
@@ -199,6 +227,78 @@ def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Row
             rx=entry.rx,
             position=entry.position,
         )
+
+
+@AWARDS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
+def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    for proposal in lapsing_proposals(entry, item, rows):
+        rows.delete(proposals, entry.subject, proposal["title"], proposal["unit"])
+        _delete_refusal(entry, rows, proposal["unit"], proposal["title"])
+
+
+@AWARDS.on_withdrawn(b.StateTitleProposed)
+def _on_state_title_withdrawn(
+    entry: ProjectedEntry, item: b.StateTitleProposed, rows: Rows
+) -> None:
+    rows.delete(state_titles, entry.subject, item.unit, item.title)
+
+
+@AWARDS.on_withdrawn(b.CouncilVoted)
+def _on_council_vote_withdrawn(entry: ProjectedEntry, item: b.CouncilVoted, rows: Rows) -> None:
+    rows.delete(council_votes, entry.subject, item.title)
+    if replaced := rows.where(replaced_council_votes, cycle=entry.subject, title=item.title):
+        latest = max(replaced, key=lambda row: row["position"])
+        rows.delete(replaced_council_votes, entry.subject, item.title, latest["position"])
+        rows.put(council_votes, **latest["vote"], position=latest["position"])
+
+
+@AWARDS.on_withdrawn(b.AwardDecided)
+def _on_award_withdrawn(entry: ProjectedEntry, item: b.AwardDecided, rows: Rows) -> None:
+    rows.delete(awards, entry.subject, item.unit, item.award)
+
+
+@AWARDS.on_withdrawn(b.AwardRefused)
+def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.AwardRefused, rows: Rows) -> None:
+    _delete_refusal(entry, rows, item.unit, item.title)
+
+
+@AWARDS.on_withdrawn(b.AwardRevoked, b.AwardDowngraded)
+def _on_award_restored(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    ending = dict.fromkeys(("reason", "replaced_by", "ended_by", "ended_on", "ended_at"))
+    rows.change(awards, entry.subject, item.unit, item.award, state="decided", **ending)
+    if isinstance(item, b.AwardDowngraded):
+        rows.delete(awards, entry.subject, item.unit, item.to)
+
+
+@AWARDS.on_withdrawn(b.ResultNotified)
+def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -> None:
+    _delete_notices(entry, item, rows)
+
+
+def lapsing_proposals(
+    entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: Rows
+) -> list[Row]:
+    """Return the proposals that lapse when the ballot, tie decision or consent *item* is annulled."""
+    resulting = rows.where(proposals, cycle=entry.subject, ballot=item.ballot)
+    ballot = rows.get(ballots, entry.subject, item.ballot)
+    kept = ballot["passed"] if ballot is not None and isinstance(item, b.TieDecided) else ()
+    return [proposal for proposal in resulting if proposal["unit"] not in kept]
+
+
+def _delete_refusal(entry: ProjectedEntry, rows: Rows, unit: str, title: str) -> None:
+    row = rows.get(awards, entry.subject, unit, title)
+    if row is None or row["state"] != "refused":
+        return
+    if row["ended_at"] is None:
+        rows.delete(awards, entry.subject, unit, title)
+    else:
+        state = "downgraded" if row["replaced_by"] else "revoked"
+        rows.change(awards, entry.subject, unit, title, state=state)
+
+
+def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -> None:
+    for row in rows.where(notices, cycle=entry.subject, notified_on=item.notified_on.isoformat()):
+        rows.delete(notices, entry.subject, row["unit"])
 
 
 def _set_award_state(

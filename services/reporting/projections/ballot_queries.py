@@ -77,6 +77,7 @@ class Ballot:
     closed: str | None
     closed_by: str | None
     void_reason: str | None
+    annulled: str | None
     box: str | None
     seal_set: str | None
     seal_broken: str | None

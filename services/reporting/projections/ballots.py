@@ -44,6 +44,7 @@ ballots = read_model(
     moment("closed"),
     code("closed_by", "vì sao đóng", "reason for closing"),
     text("void_reason"),
+    moment("annulled", "lúc cơ quan chủ trì hủy", "when the authority annulled it"),
     code("box", "tình trạng hòm phiếu", "state of the box"),
     moment("seal_set", "lúc niêm hòm phiếu giấy", "when the paper box was sealed"),
     moment("seal_broken", "lúc mở hòm phiếu giấy", "when the paper box was opened"),
@@ -124,13 +125,17 @@ nominations = read_model(
     position(),
 )
 
-BALLOTS = Projection("ballots", "Bỏ phiếu", "Ballots", 1, ballots, votes, counts, nominations)
+BALLOTS = Projection("ballots", "Bỏ phiếu", "Ballots", 2, ballots, votes, counts, nominations)
 
 
 @BALLOTS.on(b.NominationSubmitted)
 def _on_nomination_submitted(
     entry: ProjectedEntry, data: b.NominationSubmitted, rows: Rows
 ) -> None:
+    if entry.correction is not None:
+        for key in _nomination_keys(entry, data, rows):
+            rows.change(nominations, *key, reason=data.reason)
+        return
     rows.put(
         nominations,
         cycle=entry.subject,
@@ -276,7 +281,10 @@ def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: Rows) -> 
 def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     dispute = {"member": data.member, "reason": data.reason}
-    disputed = [*((row and row["disputed_by"]) or []), dispute]
+    earlier = (row and row["disputed_by"]) or []
+    if entry.correction is not None:
+        earlier = [other for other in earlier if other["member"] != data.member]
+    disputed = [*earlier, dispute]
     rows.change(counts, entry.subject, data.ballot, data.count, disputed_by=disputed)
 
 
@@ -344,6 +352,90 @@ def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows)
         "reason": data.reason,
     }
     rows.change(ballots, entry.subject, data.ballot, revote=revote)
+
+
+@BALLOTS.on_withdrawn(b.NominationSubmitted)
+def _on_nomination_withdrawn(
+    entry: ProjectedEntry, item: b.NominationSubmitted, rows: Rows
+) -> None:
+    for key in _nomination_keys(entry, item, rows):
+        rows.delete(nominations, *key)
+
+
+@BALLOTS.on_withdrawn(b.BallotOpened)
+def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
+    """Void the ballot and drop its outcome; the votes and the tally stay visible."""
+    rows.change(
+        ballots,
+        entry.subject,
+        item.ballot,
+        state="void",
+        void_reason=withdrawal_reason(entry),
+        annulled=entry.rx,
+        **dict.fromkeys(("reached", "passed", "tie_by", "next", "revote", "decided", "decided_at")),
+    )
+
+
+@BALLOTS.on_withdrawn(b.WrittenOpinionReceived)
+def _on_opinion_withdrawn(
+    entry: ProjectedEntry, item: b.WrittenOpinionReceived, rows: Rows
+) -> None:
+    rows.delete(votes, entry.subject, item.ballot, item.member, "written")
+
+
+@BALLOTS.on_withdrawn(b.SlipsIssued)
+def _on_slips_withdrawn(entry: ProjectedEntry, item: b.SlipsIssued, rows: Rows) -> None:
+    rows.change(ballots, entry.subject, item.ballot, slips=None, issued=None)
+
+
+@BALLOTS.on_withdrawn(b.BoxSealed)
+def _on_sealing_withdrawn(entry: ProjectedEntry, item: b.BoxSealed, rows: Rows) -> None:
+    rows.change(ballots, entry.subject, item.ballot, box=None, seal_set=None)
+
+
+@BALLOTS.on_withdrawn(b.BoxOpened)
+def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: Rows) -> None:
+    rows.change(ballots, entry.subject, item.ballot, box="sealed", seal_broken=None)
+
+
+@BALLOTS.on_withdrawn(b.CountRecorded)
+def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Rows) -> None:
+    """Delete the count and those that it replaced, which would otherwise appear to be in force again."""
+    number = item.count
+    while row := rows.get(counts, entry.subject, item.ballot, number):
+        rows.delete(counts, entry.subject, item.ballot, number)
+        number = row["replaces"] or 0
+
+
+@BALLOTS.on_withdrawn(b.CountSigned)
+def _on_signature_withdrawn(entry: ProjectedEntry, item: b.CountSigned, rows: Rows) -> None:
+    if row := rows.get(counts, entry.subject, item.ballot, item.count):
+        signed = [member for member in row["signed_by"] if member != item.member]
+        rows.change(counts, entry.subject, item.ballot, item.count, signed_by=signed)
+
+
+@BALLOTS.on_withdrawn(b.CountDisputed)
+def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: Rows) -> None:
+    if row := rows.get(counts, entry.subject, item.ballot, item.count):
+        disputed = [other for other in row["disputed_by"] if other["member"] != item.member]
+        rows.change(counts, entry.subject, item.ballot, item.count, disputed_by=disputed)
+
+
+def withdrawal_reason(entry: ProjectedEntry) -> str | None:
+    """Return the reason given in *entry* if it is a withdrawal."""
+    return entry.data.reason if isinstance(entry.data, b.BallotEventWithdrawn) else None
+
+
+def _nomination_keys(
+    entry: ProjectedEntry, item: b.NominationSubmitted, rows: Rows
+) -> list[tuple[object, ...]]:
+    key = {
+        "cycle": entry.subject,
+        "about": item.about,
+        "for_year": item.for_year or entry.year,
+        "nominee": item.nominee,
+    }
+    return [(*key.values(), row["by"]) for row in rows.where(nominations, **key)]
 
 
 def _put_vote(

@@ -58,7 +58,7 @@ COMMENDATIONS = Projection(
     "commendations",
     "Khen thưởng kịp thời",
     "Ad hoc commendations",
-    1,
+    2,
     commendations,
 )
 
@@ -68,6 +68,10 @@ def _on_commendation_proposed(
     entry: ProjectedEntry, data: c.CommendationProposed, rows: Rows
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"award", "reason"})
+    if entry.correction is not None:
+        changed = fields | {"proposed": data.award, "achieved": data.reason}
+        rows.change(commendations, entry.subject, data.commendation, **changed)
+        return
     rows.put(
         commendations,
         cycle=entry.subject,
@@ -110,6 +114,27 @@ def _on_commendation_revoked(
     )
 
 
+@COMMENDATIONS.on_withdrawn(c.CommendationProposed)
+def _on_proposal_withdrawn(entry: ProjectedEntry, item: c.CommendationProposed, rows: Rows) -> None:
+    rows.delete(commendations, entry.subject, item.commendation)
+
+
+@COMMENDATIONS.on_withdrawn(c.CommendationDecided, c.CommendationRefused)
+def _on_answer_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    answer = ("award", "decision", "decided_on", "reward", "reason", "answered", "answered_at")
+    rows.change(
+        commendations, entry.subject, item.commendation, state="proposed", **dict.fromkeys(answer)
+    )
+
+
+@COMMENDATIONS.on_withdrawn(c.CommendationRevoked)
+def _on_revocation_withdrawn(
+    entry: ProjectedEntry, item: c.CommendationRevoked, rows: Rows
+) -> None:
+    ending = dict.fromkeys(("reason", "ended_by", "ended_on", "ended_at"))
+    rows.change(commendations, entry.subject, item.commendation, state="decided", **ending)
+
+
 def _record_answer(
     entry: ProjectedEntry,
     data: c.CommendationDecided | c.CommendationRefused,
@@ -118,7 +143,9 @@ def _record_answer(
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"unit", "commendation"})
     answered = {"answered": entry.rx, "answered_at": entry.position}
-    rows.change(commendations, entry.subject, data.commendation, **answered, **fields, **columns)
+    if entry.correction is None:
+        fields |= answered
+    rows.change(commendations, entry.subject, data.commendation, **fields, **columns)
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +189,7 @@ def commendations_of(read: ReadSnapshot, cycle: str) -> list[Commendation]:
         fields = {name: row[name] for name in Commendation.__slots__ if name in row}
         if row["decided_on"] and row["state"] == "decided":
             decided = date.fromisoformat(row["decided_on"])
-            fields["waited"] = (decided - _local_date(row["rx"])).days
+            fields["waited"] = max(0, (decided - _local_date(row["rx"])).days)
             fields["late"] = (_local_date(row["answered"]) - decided).days
         results.append(Commendation(**fields))
     return sorted(results, key=lambda commendation: -commendation.position)

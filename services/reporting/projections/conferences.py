@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import (
     code,
@@ -23,9 +23,12 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
 
 conferences = read_model(
     "conferences",
@@ -84,22 +87,21 @@ cluster_reports = read_model(
 )
 
 CONFERENCES = Projection(
-    "conferences", "Hội nghị", "Conferences", 1, conferences, reviews, cluster_reports
+    "conferences", "Hội nghị", "Conferences", 2, conferences, reviews, cluster_reports
 )
 
 
 @CONFERENCES.on(b.ConferenceConvened)
 def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
+    first = {"state": "convened", "convened": entry.rx, "position": entry.position}
     rows.change(
         conferences,
         entry.subject,
         data.conference,
-        state="convened",
         starts=format_log_time(data.starts),
         place=data.place,
         agenda=list(data.agenda),
-        convened=entry.rx,
-        position=entry.position,
+        **(first if entry.correction is None else {}),
     )
 
 
@@ -206,15 +208,54 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
 def _on_cluster_report_submitted(
     entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: Rows
 ) -> None:
+    original = rows.get(cluster_reports, entry.subject) if entry.correction is not None else None
     rows.put(
         cluster_reports,
         cycle=entry.subject,
         ranking=data.ranking,
         document=data.document,
         by=entry.unit,
-        rx=entry.rx,
+        rx=entry.rx if original is None else original["rx"],
         position=entry.position,
     )
+
+
+_BEFORE_STEP: Final[Mapping[type[EventData], Mapping[str, str | None]]] = {
+    b.ConferenceOpened: {
+        "state": "convened",
+        **dict.fromkeys(("presiding", "chair_absent", "opened", "opened_at")),
+        **dict.fromkeys(("present", "remote", "absent")),
+    },
+    b.ConferenceAdjourned: {"state": "opened", "adjourned_reason": None, "resumes": None},
+    b.CountingBoardElected: {"board": None},
+    b.ScoresAccepted: {"ranking_accepted": None},
+    b.MinutesIssued: dict.fromkeys(("minutes", "divergences", "minutes_issued", "minutes_at")),
+    b.ConferenceClosed: {"state": "opened", "closed": None, "closed_at": None},
+}
+"""The column values that withdrawing each step of a conference restores."""
+
+
+@CONFERENCES.on_withdrawn(*_BEFORE_STEP)
+def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    rows.change(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
+
+
+@CONFERENCES.on_withdrawn(b.ConferenceConvened)
+def _on_conference_withdrawn(entry: ProjectedEntry, item: b.ConferenceConvened, rows: Rows) -> None:
+    rows.delete(conferences, entry.subject, item.conference)
+
+
+@CONFERENCES.on_withdrawn(b.RankingApproved)
+def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
+    for row in rows.where(conferences, cycle=entry.subject, ranking_approved=item.ranking):
+        rows.change(conferences, entry.subject, row["conference"], ranking_approved=None)
+
+
+@CONFERENCES.on_withdrawn(b.ClusterReportSubmitted)
+def _on_cluster_report_withdrawn(
+    entry: ProjectedEntry, _: b.ClusterReportSubmitted, rows: Rows
+) -> None:
+    rows.delete(cluster_reports, entry.subject)
 
 
 @dataclass(frozen=True, slots=True)

@@ -83,7 +83,7 @@ milestones = read_model(
 )
 
 CYCLES = Projection(
-    "cycles", "Các bước trong năm", "Cycles", 1, cycles, steps, suspensions, milestones
+    "cycles", "Các bước trong năm", "Cycles", 2, cycles, steps, suspensions, milestones
 )
 
 MILESTONES: Final[dict[type[EventData], str]] = {
@@ -138,7 +138,18 @@ def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> 
 
 @CYCLES.on(*(kind for kind in MILESTONES if kind is not p.PledgeContinued))
 def _on_milestone_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
-    _record_milestone(entry, MILESTONES[type(data)], rows)
+    if entry.correction is None:
+        _record_milestone(entry, MILESTONES[type(data)], rows)
+
+
+@CYCLES.on_withdrawn(*MILESTONES)
+def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+    key = (entry.subject, MILESTONES[type(item)])
+    row = rows.get(milestones, *key)
+    if row is not None and row["times"] > 1:
+        rows.change(milestones, *key, times=row["times"] - 1)
+    else:
+        rows.delete(milestones, *key)
 
 
 @CYCLES.on(p.PledgeContinued)
@@ -214,7 +225,18 @@ def _on_cross_check_recorded(
 
 @CYCLES.on(b.DossierSubmitted)
 def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
-    _record_step(entry, rows, data.unit, "dossier")
+    if entry.correction is None:
+        _record_step(entry, rows, data.unit, "dossier")
+
+
+@CYCLES.on_withdrawn(b.DossierSubmitted)
+def _on_dossier_withdrawn(entry: ProjectedEntry, item: b.DossierSubmitted, rows: Rows) -> None:
+    rows.delete(steps, entry.subject, item.unit, "dossier")
+
+
+@CYCLES.on_withdrawn(b.DossierReceived)
+def _on_receipt_withdrawn(entry: ProjectedEntry, item: b.DossierReceived, rows: Rows) -> None:
+    rows.change(steps, entry.subject, item.unit, "dossier", sent_on=None)
 
 
 @CYCLES.on(b.DossierReceived)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import (
     code,
@@ -32,11 +32,13 @@ from thidua.contracts import ballots as b
 from thidua.deciding.working_days import add_working_days, unpublished_year
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
     from datetime import datetime
 
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
     from thidua.contracts.rulebook import WorkingDays
 
 dossiers = read_model(
@@ -65,7 +67,7 @@ dossiers = read_model(
     position("last_at"),
 )
 
-DOSSIERS = Projection("dossiers", "Hồ sơ", "Dossiers", 1, dossiers)
+DOSSIERS = Projection("dossiers", "Hồ sơ", "Dossiers", 2, dossiers)
 
 
 def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
@@ -75,19 +77,23 @@ def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
     ]
 
 
+def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
+    """Return the state and time that *step* sets; a correction keeps those of the original."""
+    reached = {"state": step, step: entry.rx} if entry.correction is None else {}
+    return {**reached, "last_at": entry.position}
+
+
 @DOSSIERS.on(b.DossierSubmitted)
 def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
     rows.change(
         dossiers,
         entry.subject,
         data.unit,
-        state="submitted",
         titles=list(data.titles),
         documents=_document_rows(data.documents),
-        submitted=entry.rx,
         hash=entry.hash,
         position=entry.position,
-        last_at=entry.position,
+        **_step_columns(entry, "submitted"),
     )
 
 
@@ -97,11 +103,9 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
         dossiers,
         entry.subject,
         data.unit,
-        state="received",
         postmark=format_log_time(data.postmark),
         received_on=format_log_time(data.received_on),
-        received=entry.rx,
-        last_at=entry.position,
+        **_step_columns(entry, "received"),
     )
 
 
@@ -111,11 +115,9 @@ def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: R
         dossiers,
         entry.subject,
         data.unit,
-        state="returned",
-        returned=entry.rx,
         missing=list(data.missing),
         return_reason=data.reason,
-        last_at=entry.position,
+        **_step_columns(entry, "returned"),
     )
 
 
@@ -125,10 +127,8 @@ def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows:
         dossiers,
         entry.subject,
         data.unit,
-        state="completed",
-        completed=entry.rx,
         added=_document_rows(data.documents),
-        last_at=entry.position,
+        **_step_columns(entry, "completed"),
     )
 
 
@@ -138,12 +138,33 @@ def _on_dossier_appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows:
         dossiers,
         entry.subject,
         data.unit,
-        state="appraised",
-        appraised=entry.rx,
         appraisal=data.result,
         appraisal_reason=data.reason,
-        last_at=entry.position,
+        **_step_columns(entry, "appraised"),
     )
+
+
+_STEP_COLUMNS: Final[Mapping[type[EventData], tuple[str, ...]]] = {
+    b.DossierReceived: ("received", "postmark", "received_on"),
+    b.DossierReturned: ("returned", "missing", "return_reason"),
+    b.DossierCompleted: ("completed", "added"),
+    b.DossierAppraised: ("appraised", "appraisal", "appraisal_reason"),
+}
+"""The columns that each later step fills; the first holds its time and is named after the resulting state."""
+
+
+@DOSSIERS.on_withdrawn(b.DossierSubmitted)
+def _on_dossier_withdrawn(entry: ProjectedEntry, item: b.DossierSubmitted, rows: Rows) -> None:
+    rows.delete(dossiers, entry.subject, item.unit)
+
+
+@DOSSIERS.on_withdrawn(*_STEP_COLUMNS)
+def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    cleared = dict.fromkeys(_STEP_COLUMNS[type(item)])
+    row = {**(rows.get(dossiers, entry.subject, item.unit) or {}), **cleared}
+    steps = [columns[0] for columns in _STEP_COLUMNS.values() if row.get(columns[0])]
+    state = max(reversed(steps), key=lambda step: row[step], default="submitted")
+    rows.change(dossiers, entry.subject, item.unit, state=state, last_at=entry.position, **cleared)
 
 
 @dataclass(frozen=True, slots=True)

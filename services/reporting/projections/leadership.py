@@ -52,7 +52,7 @@ LEADING = Projection(
     "leading",
     "Đơn vị điều hành, chủ trì",
     "Leading and presiding units",
-    1,
+    2,
     presiding,
     judge_versions,
 )
@@ -68,6 +68,11 @@ def _on_conference_taken_over(
     entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: Rows
 ) -> None:
     _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
+
+
+@LEADING.on_withdrawn(b.ConferenceOpened)
+def _on_opening_withdrawn(entry: ProjectedEntry, item: b.ConferenceOpened, rows: Rows) -> None:
+    rows.delete(presiding, entry.subject, item.conference)
 
 
 def _put_presiding_unit(

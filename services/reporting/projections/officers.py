@@ -47,7 +47,7 @@ officer_steps = read_model(
     event_hash(),
 )
 
-OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 1, officer_steps)
+OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 2, officer_steps)
 
 
 @OFFICERS.on(b.OfficerCarriedOver)
@@ -84,6 +84,46 @@ def _on_recognition_refused(entry: ProjectedEntry, data: b.RecognitionRefused, r
     )
 
 
+@OFFICERS.on(b.OfficerElectionAnnulled, fills=False)
+def _on_election_annulled(
+    entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: Rows
+) -> None:
+    _delete_steps(rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected")
+
+
+@OFFICERS.on_withdrawn(b.OfficerCarriedOver)
+def _on_appointment_withdrawn(
+    entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: Rows
+) -> None:
+    _delete_steps(rows, entry.subject, item.office, item.unit, "carried-over")
+
+
+@OFFICERS.on_withdrawn(b.OfficerRecognised)
+def _on_recognition_withdrawn(entry: ProjectedEntry, item: b.OfficerRecognised, rows: Rows) -> None:
+    _delete_steps(rows, entry.subject, item.office, item.unit, "recognised")
+
+
+@OFFICERS.on_withdrawn(b.RecognitionRefused)
+def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.RecognitionRefused, rows: Rows) -> None:
+    _delete_steps(rows, entry.subject, item.office, item.unit, "refused")
+
+
+def _steps_since(rows: Rows, cycle: str, office: str, unit: str, status: str) -> list[int]:
+    """Return the log positions of the unit's latest step with *status* and of its later steps in the office."""
+    steps = rows.where(officer_steps, cycle=cycle, office=office, unit=unit)
+    first = max((step["position"] for step in steps if step["status"] == status), default=None)
+    return (
+        []
+        if first is None
+        else sorted(step["position"] for step in steps if step["position"] >= first)
+    )
+
+
+def _delete_steps(rows: Rows, cycle: str, office: str, unit: str, status: str) -> None:
+    for step in _steps_since(rows, cycle, office, unit, status):
+        rows.delete(officer_steps, cycle, office, step)
+
+
 def _put_officer_step(
     entry: ProjectedEntry,
     rows: Rows,
@@ -93,6 +133,10 @@ def _put_officer_step(
     status: str,
     **columns: object,
 ) -> None:
+    if entry.correction is not None:
+        for original in _steps_since(rows, cycle, office, unit, status)[:1]:
+            rows.change(officer_steps, cycle, office, original, **columns)
+        return
     rows.put(
         officer_steps,
         cycle=cycle,

@@ -59,7 +59,7 @@ standings = read_model(
     document("groups", "điểm theo nhóm tiêu chí", "points by group"),
 )
 
-RANKING = Projection("ranking", "Xếp hạng", "Ranking", 1, rankings, standings)
+RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
 
 
 @RANKING.on(u.RankingConsolidatedV2)
@@ -98,6 +98,16 @@ def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Row
     rows.change(
         rankings, entry.subject, data.ranking, accepted=entry.rx, accepted_at=entry.position
     )
+
+
+@RANKING.on_withdrawn(b.ScoresAccepted)
+def _on_acceptance_withdrawn(entry: ProjectedEntry, item: b.ScoresAccepted, rows: Rows) -> None:
+    rows.change(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
+
+
+@RANKING.on_withdrawn(b.RankingApproved)
+def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
+    rows.change(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
 
 
 @RANKING.on(b.RankingApproved)

@@ -213,6 +213,11 @@ def _on_exception_granted(entry: ProjectedEntry, data: u.ExceptionGranted, rows:
     )
 
 
+@RULES.on_withdrawn(b.QuotaSet)
+def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: Rows) -> None:
+    rows.delete(quotas, entry.subject, item.title)
+
+
 @RULES.on(b.QuotaSet)
 def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
     rows.put(

@@ -32,7 +32,7 @@ ties = read_model(
     position("decided_at"),
 )
 
-TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 1, ties)
+TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 2, ties)
 
 
 @TIES.on(b.TieLeftOpen)
@@ -59,6 +59,17 @@ def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> No
         reason=data.reason,
         decided_at=entry.position,
     )
+
+
+@TIES.on_withdrawn(b.TieDecided)
+def _on_tie_decision_withdrawn(entry: ProjectedEntry, item: b.TieDecided, rows: Rows) -> None:
+    undecided = dict.fromkeys(("chosen", "conference", "reason", "decided_at"))
+    rows.change(ties, entry.subject, item.ballot, **undecided)
+
+
+@TIES.on_withdrawn(b.BallotOpened)
+def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
+    rows.delete(ties, entry.subject, item.ballot)
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,6 +29,7 @@ from thidua.contracts.base import (
 from thidua.contracts.commendations import CommendationsEvent
 from thidua.contracts.rulebook import Rule
 from thidua.contracts.secret_ballots import SecretBallotsEvent
+from thidua.contracts.withdrawal import Withdrawal
 
 Office = Literal["chair", "deputy"]
 Mode = Literal["paper", "roll-call", "secret"]
@@ -542,6 +543,23 @@ class DeputyElected(Elected):
     TYPE: ClassVar[str] = "thidua.ballots.deputy-elected.v1"
 
 
+class OfficerElectionAnnulled(OwnEvent):
+    """An officer of *for_year* loses the office, because the authority annulled the ballot or tie decision that elected it."""
+
+    TYPE: ClassVar[str] = "thidua.ballots.officer-election-annulled.v1"
+    SINCE: ClassVar[int] = 3
+
+    office: Office
+    unit: Code
+    for_year: Year
+    ballot: Slug
+
+    def touches(self, subject: str) -> tuple[str, ...]:
+        """Return the cycle of the year of office if it differs from *subject*."""
+        other = next_year(subject, self.for_year)
+        return () if other == subject else (other,)
+
+
 class RankingApproved(EventData):
     """A version of the ranking is approved; a corrected ranking must be approved again."""
 
@@ -763,6 +781,25 @@ class RecognitionRefused(EventData):
     decided_on: date
 
 
+class BallotEventWithdrawn(Withdrawal):
+    """
+    An event of the ballots service is withdrawn, because it should not have been published.
+
+    Only the authority withdraws ``ballot-opened``, ``tie-decided`` or ``title-agreed``, which annuls the
+    result together with its proposals or elected officers.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.ballot-event-withdrawn.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (
+        Role.AUTHORITY,
+        Role.CHAIR,
+        Role.DEPUTY,
+        Role.PRESIDING,
+        Role.BOARD,
+        Role.MEMBER,
+    )
+
+
 BallotsEvent = (
     OfficerCarriedOver
     | ConferenceConvened
@@ -798,6 +835,7 @@ BallotsEvent = (
     | ProposalRecorded
     | ChairElected
     | DeputyElected
+    | OfficerElectionAnnulled
     | RankingApproved
     | MinutesIssued
     | ConferenceClosed
@@ -817,6 +855,7 @@ BallotsEvent = (
     | ResultNotified
     | OfficerRecognised
     | RecognitionRefused
+    | BallotEventWithdrawn
     | CommendationsEvent
     | SecretBallotsEvent
 )

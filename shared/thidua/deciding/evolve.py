@@ -13,6 +13,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 
@@ -28,15 +29,22 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         b.DeputyElected,
         b.OfficerRecognised,
         b.RecognitionRefused,
+        b.OfficerElectionAnnulled,
+        b.BallotEventWithdrawn,
     }
 )
 OF_REGISTRIES: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(u.UnitsRegistryEvent), p.MovementApproved}
 )
 BELIEVED: Final = OF_FRAMES | OF_REGISTRIES
+_OFFICER_STATUS: Final = {
+    b.OfficerCarriedOver: "carried-over",
+    b.OfficerRecognised: "recognised",
+    b.RecognitionRefused: "refused",
+}
 
 
-def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: PLR0911 - a flat dispatch
+def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - a flat dispatch
     """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
@@ -55,6 +63,21 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: PLR0911 - a flat
             )
         case u.DeadlineExtended(deadline=name, last_day=day):
             return replace(frame, extensions={**frame.extensions, name: day})
+        case b.OfficerCarriedOver() | b.OfficerRecognised() | b.RecognitionRefused() if (
+            event.correction is not None
+        ):
+            return frame
+        case b.BallotEventWithdrawn() as withdrawal:
+            item = withdrawn(withdrawal)
+            if isinstance(item, b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused):
+                return _without_officer_step(
+                    frame, item.office, item.unit, _OFFICER_STATUS[type(item)]
+                )
+            return frame
+        case b.OfficerElectionAnnulled(office=office, unit=unit) if (
+            event.data.for_year == frame.year
+        ):
+            return _without_officer_step(frame, office, unit, "elected")
         case b.OfficerCarriedOver(office=office, unit=unit):
             return with_officer(frame, office, Officer(unit, "carried-over", event.hash))
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
@@ -71,6 +94,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: PLR0911 - a flat
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
     """Return *frame* with *officer* updated; an earlier deputy of another unit is kept in ``further``."""
+    frame = replace(frame, appointments=(*frame.appointments, (office, officer)))
     if office == "chair":
         return replace(frame, chair=officer)
     last, further = frame.deputy, frame.further
@@ -83,6 +107,23 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
         return replace(frame, further=changed)
     others = tuple(deputy for deputy in further if deputy.unit != officer.unit)
     return replace(frame, deputy=officer, further=(*others, last))
+
+
+def _without_officer_step(frame: Frame, office: str, unit: str, status: str) -> Frame:
+    """Return *frame* without the latest step that gave *unit* this *status*, and without the unit's later steps in the office."""
+    own = [
+        index
+        for index, (held, officer) in enumerate(frame.appointments)
+        if (held, officer.unit) == (office, unit)
+    ]
+    matches = [index for index in own if frame.appointments[index][1].status == status]
+    if not matches:
+        return frame
+    rebuilt = replace(frame, chair=None, deputy=None, further=(), appointments=())
+    for index, (held, officer) in enumerate(frame.appointments):
+        if index < matches[-1] or index not in own:
+            rebuilt = with_officer(rebuilt, held, officer)
+    return rebuilt
 
 
 def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch

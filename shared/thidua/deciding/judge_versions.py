@@ -211,6 +211,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "After the first score sheet, voting rules can still change, classes by points can be added and the scoring table can be corrected.",
         ),
         Change(
+            "Chỉ cơ quan chủ trì hủy được kết quả bỏ phiếu, phân định hoặc thống nhất; đề nghị và kết quả bầu theo đó hết hiệu lực.",
+            "Only the authority annuls a counted ballot, a decided tie or a consent; its proposals or elected officers lapse.",
+        ),
+        Change(
             "Thành viên của năm thi đua được xác định theo năm đó, kể cả khi cụm họp trước hoặc sau năm.",
             "A year's members are those of that year, even when the cluster meets before or after it.",
         ),

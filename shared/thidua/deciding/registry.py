@@ -217,6 +217,8 @@ class Frame:
     deputy: Officer | None = None
     further: tuple[Officer, ...] = ()
     extensions: Mapping[str, date] = field(default_factory=dict)
+    appointments: tuple[tuple[str, Officer], ...] = field(default=(), compare=False)
+    """Each office and officer status in force, in log order, from which the officers are rebuilt after a withdrawal."""
 
     @property
     def closed(self) -> bool:

@@ -597,6 +597,16 @@ _ROWS: Final = {
         "{who} không công nhận {unit} là {office}: {reason}",
         "{who} refused to recognise {unit} as {office}: {reason}",
     ),
+    "ballots.ballot-event-withdrawn": (
+        "rút lại sự kiện về hội nghị, bình xét, khen thưởng",
+        "{who} rút lại sự kiện “{event}”: {reason}",
+        "{who} withdrew the event “{event}”: {reason}",
+    ),
+    "ballots.officer-election-annulled": (
+        "hủy kết quả bầu Cụm trưởng, Cụm phó",
+        "Kết quả bầu {unit} làm {office} năm {for_year} bị hủy",
+        "The election of {unit} as {office} for {for_year} was annulled",
+    ),
     "ballots.election-drafted": (
         "chuẩn bị phiếu kín",
         "{who} chuẩn bị phiếu kín {ballot} về “{about}” với {nominees}",

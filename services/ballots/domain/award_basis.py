@@ -1,0 +1,44 @@
+"""The check that a correction or withdrawal leaves every award with its prerequisites and within its quota."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from services.ballots.domain.awards import check_exclusive_titles, check_prerequisites
+from services.ballots.domain.council import quota_exceeded_refusal
+from services.ballots.domain.dossier import check_submitted_in_time
+from services.ballots.domain.event_context import EventContext, undo_first_refusal
+from thidua.contracts import ballots as b
+from thidua.deciding import Refused
+
+
+def check_awards_keep_their_basis(before: EventContext, after: EventContext) -> Refused | None:
+    """
+    Refuse a remedy that would break a rule of the award process which held *before* it.
+
+    An annulled proposal is the exception: the award stays, and the read models flag it as outdated.
+    """
+    if before.decisions is after.decisions:
+        return None
+    known = dict(_violations(before))
+    with_proposals = after.with_proposals(before.cycle.proposals)
+    return next((refusal for key, refusal in _violations(with_proposals) if key not in known), None)
+
+
+def _violations(context: EventContext) -> Iterator[tuple[tuple[str, ...], Refused]]:
+    """Yield a key and a refusal for each rule that the dossiers, proposals and awards in force violate."""
+    decisions = context.decisions
+    for unit, dossier in decisions.dossiers.items():
+        if dossier.result == "qualified" and check_submitted_in_time(dossier, context):
+            yield ("late", unit), undo_first_refusal(b.DossierAppraised)
+    for (unit, code), decided_on in decisions.awards.items():
+        if check_prerequisites(context, (unit, code), decided_on):
+            yield ("unfounded", unit), undo_first_refusal(b.AwardDecided)
+        others = tuple(held for held in decisions.held(unit) if held != code)
+        title = context.titles.get(code)
+        if title and (refusal := check_exclusive_titles(context, unit, title, others)):
+            yield ("exclusive", unit), refusal
+    for code in context.titles:
+        quota, awarded = context.quota(code), context.awarded(code)
+        if quota is not None and awarded > quota:
+            yield ("quota", code), quota_exceeded_refusal(code, quota, awarded)

@@ -1,0 +1,221 @@
+"""Results that rest on an earlier version of the ranking or on an annulled ballot; see :func:`outdated_results`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Literal, get_args
+
+from services.reporting.columns import code, document, moment, number, position, read_model, text
+from services.reporting.projection import Projection
+from services.reporting.projections.awards import awards, lapsing_proposals, proposals
+from services.reporting.projections.ballots import ballots, withdrawal_reason
+from services.reporting.projections.conferences import cluster_reports, conferences
+from services.reporting.projections.ranking import rankings
+from services.reporting.projections.ties import ties
+from thidua.contracts import ballots as b
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
+
+annulments = read_model(
+    "annulments",
+    "Kết quả bình xét, bầu cử bị cơ quan chủ trì hủy",
+    "Results that the authority annulled",
+    code("cycle", key=True),
+    position(key=True),
+    code("ballot"),
+    code("kind", "loại sự kiện được rút lại", "type of the withdrawn event"),
+    code("about"),
+    number("for_year"),
+    document("units", "đơn vị mà đề nghị hết hiệu lực", "units whose proposals lapsed"),
+    text("reason"),
+    moment("rx"),
+    position("decided_at"),
+)
+
+ANNULMENTS = Projection("annulments", "Kết quả bị hủy", "Annulled results", 1, annulments)
+"""This projection reads the rows that an annulment removes, so it is applied before ballots, ties and awards."""
+
+
+@ANNULMENTS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
+def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+    lapsed = lapsing_proposals(entry, item, rows)
+    ballot = rows.get(ballots, entry.subject, item.ballot)
+    if isinstance(item, b.TitleAgreed) and lapsed:
+        about, for_year, decided_at = lapsed[0]["title"], None, lapsed[0]["position"]
+    elif ballot is not None and ballot["decided_at"] is not None:
+        tie = rows.get(ties, entry.subject, item.ballot) if isinstance(item, b.TieDecided) else None
+        about, for_year, decided_at = (
+            ballot["about"],
+            ballot["for_year"],
+            (tie or ballot)["decided_at"],
+        )
+    else:
+        return
+    rows.put(
+        annulments,
+        cycle=entry.subject,
+        position=entry.position,
+        ballot=item.ballot,
+        kind=item.word(),
+        about=about,
+        for_year=for_year,
+        units=[proposal["unit"] for proposal in lapsed],
+        reason=withdrawal_reason(entry),
+        rx=entry.rx,
+        decided_at=decided_at,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class OutdatedResult:
+    """
+    A result whose basis was replaced or annulled, and which has not been repeated or decided since.
+
+    ``name`` is the code of the ballot, the title of a proposal or an award, or the conference of minutes.
+    ``cause`` is ``ranking`` if the result rests on an earlier version of the ranking, or ``annulment``.
+    ``position`` is the log position of the result, and ``since`` that of the new ranking or the annulment.
+    """
+
+    kind: Literal["ballot", "proposal", "approval", "minutes", "cluster-report", "award"]
+    name: str | None
+    unit: str | None
+    cause: Literal["ranking", "annulment"]
+    position: int
+    since: int
+
+
+def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
+    """
+    Return a cycle's outdated ballots, proposals, approvals, minutes, cluster report and awards, in log order.
+
+    A result stops being outdated when the cluster repeats it, or when the authority decides on it afterwards:
+    by conferring, correcting, refusing, revoking or withdrawing the award.
+    """
+    versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
+    annulled = list(read.rows(annulments, cycle=cycle))
+    if len(versions) <= 1 and not annulled:
+        return []
+    results = _CycleResults(
+        list(read.rows(ballots, cycle=cycle)),
+        list(read.rows(proposals, cycle=cycle)),
+        list(read.rows(awards, cycle=cycle)),
+        [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
+        read.one(cluster_reports, cycle=cycle),
+    )
+    found = list(_after_new_ranking(results, versions)) if len(versions) > 1 else []
+    for annulment in sorted(annulled, key=lambda row: row["position"]):
+        found.extend(_after_annulment(results, annulment))
+    latest = {(result.kind, result.name, result.unit): result for result in found}
+    return sorted(latest.values(), key=lambda result: (result.position, result.unit or ""))
+
+
+@dataclass(frozen=True, slots=True)
+class _CycleResults:
+    ballots: list[Row]
+    proposals: list[Row]
+    awards: list[Row]
+    minutes: list[Row]
+    report: Row | None
+
+    def basis_position(self, proposal: Row) -> int:
+        """Return the log position at which the proposal's ballot was opened, or its consent recorded."""
+        ballot = next((row for row in self.ballots if row["ballot"] == proposal["ballot"]), None)
+        return int((ballot or proposal)["position"])
+
+    def proposals_behind(self, award: Row) -> list[Row]:
+        """Return the unit's proposal for the awarded title or, if the authority chose another title, all its proposals."""
+        own = [row for row in self.proposals if row["unit"] == award["unit"]]
+        return [row for row in own if row["title"] == award["award"]] or own
+
+    def is_settled(self, proposal: Row, since: int) -> bool:
+        """Return whether the authority has ended the proposal, or decided on it after the log position *since*."""
+        return any(
+            proposal in self.proposals_behind(award)
+            and (award["state"] != "decided" or award["position"] > since)
+            for award in self.awards
+        )
+
+    def awards_before(self, since: int) -> list[Row]:
+        """Return the awards in force that were last decided or corrected before the log position *since*."""
+        return [row for row in self.awards if row["state"] == "decided" and row["position"] < since]
+
+    def minutes_before(self, since: int) -> list[Row]:
+        """Return all minutes, unless any were issued after the log position *since* and so supersede them."""
+        return [] if any(row["minutes_at"] > since for row in self.minutes) else self.minutes
+
+
+def _after_new_ranking(results: _CycleResults, versions: list[Row]) -> Iterator[OutdatedResult]:
+    since = versions[-1]["position"]
+    stale = [row for row in results.proposals if results.basis_position(row) < since]
+    unsettled = [row for row in stale if not results.is_settled(row, since)]
+    held = [
+        row
+        for row in results.ballots
+        if row["about"] not in get_args(b.Office) and row["state"] != "void"
+    ]
+    repeated = {row["about"] for row in held if row["position"] > since and row["decided_at"]}
+    for row in held:
+        own = [proposal for proposal in stale if proposal["ballot"] == row["ballot"]]
+        is_open = any(x in unsettled for x in own) if own else row["about"] not in repeated
+        if row["position"] < since and is_open:
+            yield OutdatedResult("ballot", row["ballot"], None, "ranking", row["position"], since)
+    for row in unsettled:
+        yield OutdatedResult(
+            "proposal", row["title"], row["unit"], "ranking", row["position"], since
+        )
+    approvals = [row for row in versions if row["approved_at"] is not None]
+    if approvals and approvals[-1] is not versions[-1]:
+        yield OutdatedResult("approval", None, None, "ranking", approvals[-1]["approved_at"], since)
+    for row in results.minutes_before(since):
+        if row["ranking_accepted"] or row["ranking_approved"]:
+            yield OutdatedResult(
+                "minutes", row["conference"], None, "ranking", row["minutes_at"], since
+            )
+    if results.report is not None and results.report["ranking"] != versions[-1]["version"]:
+        yield OutdatedResult(
+            "cluster-report", None, None, "ranking", results.report["position"], since
+        )
+    for row in results.awards_before(since):
+        behind = results.proposals_behind(row)
+        if behind and all(proposal in stale for proposal in behind):
+            yield OutdatedResult(
+                "award", row["award"], row["unit"], "ranking", row["position"], since
+            )
+
+
+def _after_annulment(results: _CycleResults, annulment: Row) -> Iterator[OutdatedResult]:
+    since, decided_at, about = annulment["position"], annulment["decided_at"], annulment["about"]
+    proposed = {(row["unit"], row["title"]) for row in results.proposals}
+    repeated = any(
+        row["title"] == about and row["position"] > since for row in results.proposals
+    ) or any(
+        row["about"] == about
+        and (about not in get_args(b.Office) or row["for_year"] == annulment["for_year"])
+        and (row["decided_at"] or 0) > since
+        for row in results.ballots
+    )
+    if not repeated:
+        if annulment["kind"] == b.BallotOpened.word():
+            yield OutdatedResult(
+                "ballot", annulment["ballot"], None, "annulment", decided_at, since
+            )
+        for unit in annulment["units"]:
+            yield OutdatedResult("proposal", about, unit, "annulment", decided_at, since)
+    for row in results.minutes_before(since):
+        if row["opened_at"] < decided_at < row["minutes_at"]:
+            yield OutdatedResult(
+                "minutes", row["conference"], None, "annulment", row["minutes_at"], since
+            )
+    report = results.report
+    if report is not None and decided_at < report["position"] < since:
+        yield OutdatedResult("cluster-report", None, None, "annulment", report["position"], since)
+    for row in results.awards_before(since):
+        unit = row["unit"]
+        rests_on_it = about in (row["award"], row["replaces"]) or not results.proposals_behind(row)
+        if unit in annulment["units"] and rests_on_it and (unit, about) not in proposed:
+            yield OutdatedResult("award", row["award"], unit, "annulment", row["position"], since)
