@@ -64,7 +64,7 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
     """
     server, target = lock.servers[name], folder / name
     program = Path("bin", server.program)
-    packages = _packages(name, server.platforms)
+    packages = _packages(name, lock)
     receipt = "".join(f"{package.sha256}  {package.path}\n" for package in packages)
     staging = folder / f".{name}.part"
     try:
@@ -87,18 +87,34 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
     return target / program
 
 
-def _packages(name: str, platforms: dict[str, list[Package]]) -> list[Package]:
-    """Return the packages for this machine."""
+def _packages(name: str, lock: Lock) -> list[Package]:
+    """
+    Return the packages for this machine.
+
+    On a platform that the lock file does not list, only the version is pinned, and the hashes come
+    from the channel's index.
+    """
     if find_spec("rattler") is None:
         raise InstallError(
             name, "bản cài này không tự tải / downloads are disabled (no py-rattler)"
         )
     from rattler import Subdir  # noqa: PLC0415 - absent from the production image
+    from rattler.exceptions import GatewayError, SolverError  # noqa: PLC0415 - the same
 
-    platform = str(Subdir.current())
-    if platform not in platforms:
-        raise InstallError(name, f"chưa có gói cho / no package is pinned for {platform}")
-    return platforms[platform]
+    from services.tools.servers.resolver import OLDEST_SYSTEMS, resolve  # noqa: PLC0415 - it imports rattler
+
+    server, platform = lock.servers[name], str(Subdir.current())
+    if platform in server.platforms:
+        return server.platforms[platform]
+    unavailable = InstallError(
+        name, f"không tìm thấy gói cho / no package was found for {platform}"
+    )
+    if platform not in OLDEST_SYSTEMS:
+        raise unavailable
+    try:
+        return asyncio.run(resolve(lock.channel, server, platform))
+    except (GatewayError, SolverError) as error:
+        raise unavailable from error
 
 
 def _download(

@@ -163,10 +163,34 @@ def test_a_killed_installation_is_not_used_and_the_next_one_succeeds(channel, tm
     assert output_of(install(NAME, lock, tmp_path, print)) == "first"
 
 
-def test_a_platform_without_pins_is_named_and_nothing_is_requested(channel, tmp_path):
-    with pytest.raises(InstallError, match=f"no package is pinned for {PLATFORM}"):
-        install(NAME, channel.publish(platform="linux-s390x"), tmp_path, print)
-    assert channel.requests == []
+def test_a_platform_without_pins_gets_the_pinned_version_with_the_hash_of_the_index(
+    channel, tmp_path
+):
+    lock = channel.publish()
+    [package] = lock.servers[NAME].platforms.pop(PLATFORM)
+    folder = tmp_path / "own"
+    for subdir in (PLATFORM, "noarch"):
+        (folder / subdir).mkdir(parents=True)
+        (folder / subdir / "repodata.json").write_text('{"packages": {}}')
+    lock = lock.model_copy(update={"channel": folder.as_uri()})
+    with pytest.raises(InstallError, match=f"no package was found for {PLATFORM}"):
+        install(NAME, lock, tmp_path, print)
+
+    record = {"name": "valkey-server", "build": "0", "build_number": 0, "subdir": PLATFORM}
+    packages = {
+        "valkey-server-1.0-0.tar.bz2": {**record, "version": "1.0", "sha256": package.sha256},
+        "valkey-server-2.0-0.tar.bz2": {**record, "version": "2.0", "sha256": "0" * 64},
+    }
+    (folder / PLATFORM / "repodata.json").write_text(json.dumps({"packages": packages}))
+    (folder / package.path).write_bytes(channel.content)
+    assert output_of(install(NAME, lock, tmp_path, print)) == "first"
+
+
+def test_a_platform_without_pins_gets_one_message_when_offline(channel, tmp_path):
+    lock = channel.publish(platform="linux-s390x")
+    lock = lock.model_copy(update={"channel": f"http://{LOOPBACK}:{free_port()}/own"})
+    with pytest.raises(InstallError, match=f"no package was found for {PLATFORM}"):
+        install(NAME, lock, tmp_path, print)
 
 
 def test_an_environment_that_cannot_be_written_is_named(channel, tmp_path):
