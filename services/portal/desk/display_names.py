@@ -42,6 +42,7 @@ NEW_CODE_FIELDS: Final = {
     "ballot-opened": "ballot",
     "election-drafted": "ballot",
     "score-protested": "protest",
+    "adjustment-protested": "protest",
     "points-adjusted": "adjustment",
     "example-reported": "example",
     "inspection-planned": "inspection",
@@ -49,7 +50,7 @@ NEW_CODE_FIELDS: Final = {
 }
 """The event types that create an object, mapped to the field that holds the new object's code."""
 _DISTINGUISHING_FIELDS: Final = (
-    "kind", "period", "about", "mode", "title", "award", "criterion", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
+    "kind", "period", "about", "mode", "title", "award", "criterion", "adjustment", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
     "year", "for_year", "event",
 )  # fmt: skip
 """The fields that distinguish two tasks of the same event type."""

@@ -145,6 +145,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                     Figure(item.unit, item.total, item.self_score, False) for item in lines
                 ),
                 "versions": versions,
+                "replaced": found_ranking and ranking(read, cycle, found_ranking.version - 1),
                 "classes": classes_of(read, cycle, version),
                 "eligibility": eligibility(read, cycle),
             }

@@ -39,7 +39,7 @@ unit_classes = read_model(
     position(),
 )
 
-CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 1, class_lists, unit_classes)
+CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2, class_lists, unit_classes)
 
 
 @CLASSES.on(c.ClassesAdopted)
@@ -52,6 +52,16 @@ def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Row
 def _on_unit_classed(entry: ProjectedEntry, data: c.UnitClassed, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
     rows.put(unit_classes, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+
+
+@CLASSES.on_withdrawn(c.ClassesAdopted)
+def _on_classes_withdrawn(entry: ProjectedEntry, _: c.ClassesAdopted, rows: Rows) -> None:
+    rows.delete(class_lists, entry.subject)
+
+
+@CLASSES.on_withdrawn(c.UnitClassed)
+def _on_unit_class_withdrawn(entry: ProjectedEntry, item: c.UnitClassed, rows: Rows) -> None:
+    rows.delete(unit_classes, entry.subject, item.unit)
 
 
 @dataclass(frozen=True, slots=True)

@@ -204,6 +204,13 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
     )
 
 
+@CONFERENCES.on_withdrawn(u.MidYearReviewHeld)
+def _on_mid_year_review_withdrawn(
+    entry: ProjectedEntry, _: u.MidYearReviewHeld, rows: Rows
+) -> None:
+    rows.delete(reviews, entry.subject)
+
+
 @CONFERENCES.on(b.ClusterReportSubmitted)
 def _on_cluster_report_submitted(
     entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: Rows

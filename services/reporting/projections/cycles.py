@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from services.reporting.columns import (
     code,
@@ -18,6 +18,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.officers import officer_steps
 from services.reporting.projections.sent_reports import latest_active_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -114,6 +115,8 @@ MILESTONES: Final[dict[type[EventData], str]] = {
 
 @CYCLES.on(u.CycleOpened)
 def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
+    if entry.correction:
+        return
     rows.change(
         cycles,
         entry.subject,
@@ -134,6 +137,57 @@ def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> 
         closed_at=entry.position,
         closed_reason=data.reason,
     )
+
+
+@CYCLES.on_withdrawn(u.CycleOpened)
+def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
+    if rows.where(officer_steps, cycle=entry.subject):
+        rows.change(cycles, entry.subject, opened=None, opened_at=None)
+    else:
+        rows.delete(cycles, entry.subject)
+
+
+@CYCLES.on_withdrawn(u.CycleClosed)
+def _on_cycle_reopened(entry: ProjectedEntry, _: u.CycleClosed, rows: Rows) -> None:
+    rows.change(cycles, entry.subject, closed=None, closed_at=None, closed_reason=None)
+
+
+@CYCLES.on_withdrawn(u.MidYearReviewHeld, u.CrossCheckPlanned, u.ScoringClosed)
+def _on_scoring_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+    rows.delete(milestones, entry.subject, MILESTONES[type(item)])
+
+
+@CYCLES.on_withdrawn(u.ParticipationRegistered)
+def _on_registration_withdrawn(
+    entry: ProjectedEntry, item: u.ParticipationRegistered, rows: Rows
+) -> None:
+    rows.delete(steps, entry.subject, item.unit, "registration")
+
+
+@CYCLES.on_withdrawn(u.ScoreSheetSubmittedV2)
+def _on_score_sheet_withdrawn(
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV2, rows: Rows
+) -> None:
+    rows.delete(steps, entry.subject, item.unit, "self-score")
+
+
+@CYCLES.on_withdrawn(u.CrossCheckRecordedV2)
+def _on_cross_check_withdrawn(
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV2, rows: Rows
+) -> None:
+    rows.delete(steps, entry.subject, item.unit, "cross-check")
+
+
+@CYCLES.on_withdrawn(u.UnitSuspended)
+def _on_suspension_withdrawn(entry: ProjectedEntry, item: u.UnitSuspended, rows: Rows) -> None:
+    rows.delete(suspensions, entry.subject, item.unit)
+
+
+@CYCLES.on_withdrawn(u.SuspensionLifted)
+def _on_lifting_withdrawn(entry: ProjectedEntry, item: u.SuspensionLifted, rows: Rows) -> None:
+    reason = cast("u.CycleEventWithdrawn", entry.data).reason
+    columns = {"reason": reason, "basis": None, "rx": entry.rx, "position": entry.position}
+    rows.change(suspensions, entry.subject, item.unit, state="suspended", **columns)
 
 
 @CYCLES.on(*(kind for kind in MILESTONES if kind is not p.PledgeContinued))
@@ -209,6 +263,13 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
         rows.change(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
 
 
+@CYCLES.on_withdrawn(u.ReportWithdrawn)
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+    if report := latest_active_report(rows, entry.subject, item.unit, item.kind):
+        columns = {name: report[name] for name in ("rx", "hash", "position")}
+        rows.change(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
+
+
 @CYCLES.on(u.ScoreSheetSubmittedV2)
 def _on_score_sheet_submitted(
     entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows
@@ -272,12 +333,14 @@ def _report_step_name(kind: str) -> str:
 def _record_step(
     entry: ProjectedEntry, rows: Rows, unit: str, step: str, details: dict[str, Any] | None = None
 ) -> None:
+    # A correction is not late if the original was on time.
+    original = rows.get(steps, entry.subject, unit, step) if entry.correction else None
     rows.put(
         steps,
         cycle=entry.subject,
         unit=unit,
         step=step,
-        rx=entry.rx,
+        rx=original["rx"] if original else entry.rx,
         sent_on=None,
         said=details,
         hash=entry.hash,

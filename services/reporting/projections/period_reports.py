@@ -37,12 +37,13 @@ period_reports = read_model(
 )
 
 PERIOD_REPORTS = Projection(
-    "period-reports", "Báo cáo theo kỳ", "Periodic reports", 1, period_reports
+    "period-reports", "Báo cáo theo kỳ", "Periodic reports", 2, period_reports
 )
 
 
 @PERIOD_REPORTS.on(u.PeriodReported)
 def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Rows) -> None:
+    original = rows.get(period_reports, entry.subject, data.unit, data.period)
     rows.put(
         period_reports,
         cycle=entry.subject,
@@ -50,10 +51,15 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Row
         period=data.period,
         summary=data.summary,
         figures={name: format_points(value) for name, value in data.figures.items()},
-        rx=entry.rx,
+        rx=original["rx"] if original and entry.correction else entry.rx,
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@PERIOD_REPORTS.on_withdrawn(u.PeriodReported)
+def _on_period_report_withdrawn(entry: ProjectedEntry, item: u.PeriodReported, rows: Rows) -> None:
+    rows.delete(period_reports, entry.subject, item.unit, item.period)
 
 
 def period_reports_of(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from services.reporting.columns import (
     code,
@@ -14,6 +14,7 @@ from services.reporting.columns import (
     points,
     position,
     read_model,
+    text,
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.scores import adjustments, findings
@@ -37,6 +38,9 @@ rankings = read_model(
     moment("rx"),
     moment("accepted", "lúc hội nghị chấp nhận", "when accepted"),
     moment("approved", "lúc thông qua", "when approved"),
+    moment("reopened", "lúc mở lại việc chấm điểm", "when scoring was reopened"),
+    text("change_reason", "lý do mở lại hoặc thay thế", "reason for reopening or replacing it"),
+    position("changed_at", "mục mở lại hoặc thay thế", "log position of that reason"),
     event_hash(),
     position(),
     position("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
@@ -93,6 +97,27 @@ def _on_ranking_consolidated(
         )
 
 
+@RANKING.on_withdrawn(u.ScoringClosed)
+def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Rows) -> None:
+    _note_change(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.rx)
+
+
+@RANKING.on(u.ScoreCorrectedV2, fills=False)
+def _on_points_changed(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
+    _note_change(entry, rows, data.reason)
+
+
+def _note_change(
+    entry: ProjectedEntry, rows: Rows, reason: str, reopened: str | None = None
+) -> None:
+    """Store why the latest ranking is being replaced, unless an earlier entry gave the reason."""
+    published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
+    latest = max(published, key=lambda row: row["version"], default=None)
+    if latest is not None and latest["changed_at"] is None:
+        change = {"reopened": reopened, "change_reason": reason, "changed_at": entry.position}
+        rows.put(rankings, **{**latest, **change})
+
+
 @RANKING.on(b.ScoresAccepted)
 def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
     rows.change(
@@ -135,7 +160,12 @@ class RankedUnit:
 
 @dataclass(frozen=True, slots=True)
 class Ranking:
-    """One version of a cycle's ranking. *newest* is false if a later version supersedes it."""
+    """
+    One version of a cycle's ranking. *newest* is false if a later version supersedes it.
+
+    *reopened* is when the authority reopened scoring after this version. *change_reason* says why scoring was
+    reopened or this version replaced, and *changed_at* is the log position of that entry.
+    """
 
     cycle: str
     version: int
@@ -148,6 +178,9 @@ class Ranking:
     rows: list[RankedUnit]
     hash: str
     position: int
+    reopened: str | None = None
+    change_reason: str | None = None
+    changed_at: int | None = None
 
 
 def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
@@ -175,6 +208,9 @@ def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranki
         ],
         hash=head["hash"],
         position=head["position"],
+        reopened=head["reopened"],
+        change_reason=head["change_reason"],
+        changed_at=head["changed_at"],
     )
 
 

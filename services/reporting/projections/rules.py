@@ -117,7 +117,7 @@ RULES = Projection(
     "rules",
     "Quy định, quy chế",
     "Rules",
-    1,
+    2,
     calendars,
     salaries,
     regulations,
@@ -216,6 +216,11 @@ def _on_exception_granted(entry: ProjectedEntry, data: u.ExceptionGranted, rows:
 @RULES.on_withdrawn(b.QuotaSet)
 def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: Rows) -> None:
     rows.delete(quotas, entry.subject, item.title)
+
+
+@RULES.on_withdrawn(u.ExceptionGranted)
+def _on_exception_withdrawn(entry: ProjectedEntry, item: u.ExceptionGranted, rows: Rows) -> None:
+    rows.delete(exceptions, entry.subject, item.unit, item.rule)
 
 
 @RULES.on(b.QuotaSet)

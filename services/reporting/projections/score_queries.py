@@ -119,7 +119,7 @@ class EvidenceFile:
 
 
 def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
-    """Return every file that a unit uploaded or cited in its reports and score sheet, sorted by hash."""
+    """Return every file that a unit uploaded or cited in its reports, score sheet and protests, sorted by hash."""
     stored = {row["sha256"]: row for row in read.rows(evidence, cycle=cycle, unit=unit)}
     cited: dict[str, dict[str, Any]] = {}
     criteria: dict[str, set[str]] = {}
@@ -132,8 +132,13 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
     for criterion, mark in (sheet["marks"] if sheet else {}).items():
         for sha256 in mark["evidence"]:
             criteria.setdefault(sha256, set()).add(criterion)
+    protested = {
+        sha256
+        for row in read.rows(protests, cycle=cycle, unit=unit)
+        for sha256 in row["evidence"] or ()
+    }
     files, signatures = [], signatures_of(read, cycle)
-    for sha256 in sorted({*stored, *cited, *criteria}):
+    for sha256 in sorted({*stored, *cited, *criteria, *protested}):
         row = stored.get(sha256)
         metadata: dict[str, Any] = cited.get(sha256) or dict(row or {})
         uses = [(upload["cycle"], upload["unit"]) for upload in read.rows(evidence, sha256=sha256)]

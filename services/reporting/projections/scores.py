@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
@@ -20,14 +21,13 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.sent_reports import latest_active_report
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
-    from decimal import Decimal
-
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import Row, Rows
 
 reports = read_model(
     "reports",
@@ -86,6 +86,22 @@ findings = read_model(
     moment("rx"),
     position(),
 )
+point_changes = read_model(
+    "point_changes",
+    "Các lần chấm chéo và quyết định về điểm còn hiệu lực",
+    "Findings and decisions on points that are in force",
+    code("cycle", key=True),
+    code("unit", key=True),
+    code("ground", "căn cứ của điểm", "source of the points", key=True),
+    code("name", "mã kiến nghị hoặc tiêu chí", "code of the protest or criterion", key=True),
+    code("criterion"),
+    points("points"),
+    points("value"),
+    text("reason"),
+    text("reference", "tham chiếu", "reference"),
+    moment("rx"),
+    position(),
+)
 adjustments = read_model(
     "adjustments",
     "Điểm thưởng, điểm trừ",
@@ -95,6 +111,7 @@ adjustments = read_model(
     code("adjustment", "mã điểm thưởng, điểm trừ", "code of the adjustment", key=True),
     code("kind"),
     points("points"),
+    points("given", "điểm trước khi trả lời kiến nghị", "points before any protest"),
     text("reason"),
     document("evidence"),
     moment("rx"),
@@ -108,6 +125,8 @@ protests = read_model(
     code("unit", key=True),
     code("protest", "mã kiến nghị", "protest", key=True),
     code("criterion"),
+    code("adjustment", "mã điểm thưởng, điểm trừ", "code of the adjustment"),
+    document("evidence"),
     points("claimed", "điểm kiến nghị", "points claimed"),
     text("reason"),
     code("outcome"),
@@ -134,7 +153,18 @@ teams = read_model(
 )
 
 SCORES = Projection(
-    "scores", "Điểm", "Scores", 2, reports, evidence, sheets, findings, adjustments, protests, teams
+    "scores",
+    "Điểm",
+    "Scores",
+    3,
+    reports,
+    evidence,
+    sheets,
+    findings,
+    point_changes,
+    adjustments,
+    protests,
+    teams,
 )
 
 
@@ -144,30 +174,20 @@ def _format_optional_points(points: Decimal | None) -> str | None:
 
 @SCORES.on(u.ReportSubmittedV2)
 def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
-    rows.put(
-        reports,
-        cycle=entry.subject,
-        unit=data.unit,
-        kind=data.kind,
-        state="submitted",
-        summary=data.summary,
-        figures={name: format_points(value) for name, value in data.figures.items()},
-        evidence=[
-            {"sha256": f.sha256, "bytes": f.bytes, "name": f.name, "criterion": f.criterion}
-            for f in data.evidence
-        ],
-        reason=None,
-        rx=entry.rx,
-        hash=entry.hash,
-        position=entry.position,
-    )
+    _put_current_report(entry, rows, data.unit, data.kind)
+
+
+def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str) -> bool:
+    """Store the latest report that *unit* has not withdrawn, and return whether there is one."""
+    report = latest_active_report(rows, entry.subject, unit, kind)
+    if report is not None:
+        rows.put(reports, **report, state="submitted")
+    return report is not None
 
 
 @SCORES.on(u.ReportWithdrawn)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
-    standing = latest_active_report(rows, entry.subject, data.unit, data.kind)
-    if standing is not None:
-        rows.put(reports, **standing, state="submitted")
+    if _put_current_report(entry, rows, data.unit, data.kind):
         return
     rows.change(
         reports,
@@ -180,6 +200,11 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@SCORES.on_withdrawn(u.ReportWithdrawn)
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+    _put_current_report(entry, rows, item.unit, item.kind)
 
 
 @SCORES.on(u.EvidenceStoredV2)
@@ -224,10 +249,26 @@ def _on_score_sheet_submitted(
     )
 
 
-@SCORES.on(u.CrossCheckPlanned)
-def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> None:
+@SCORES.on_withdrawn(u.ScoreSheetSubmittedV2)
+def _on_score_sheet_withdrawn(
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV2, rows: Rows
+) -> None:
+    rows.delete(sheets, entry.subject, item.unit)
+
+
+@SCORES.on_withdrawn(u.CrossCheckPlanned)
+def _on_plan_withdrawn(entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: Rows) -> None:
+    _delete_teams(entry, rows)
+
+
+def _delete_teams(entry: ProjectedEntry, rows: Rows) -> None:
     for old in rows.where(teams, cycle=entry.subject):
         rows.delete(teams, entry.subject, old["team"])
+
+
+@SCORES.on(u.CrossCheckPlanned)
+def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> None:
+    _delete_teams(entry, rows)
     for team in data.teams:
         rows.put(
             teams,
@@ -247,10 +288,21 @@ def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, ro
 def _on_cross_check_recorded(
     entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows
 ) -> None:
-    for old in rows.where(findings, cycle=entry.subject, unit=data.unit, ground="cross-check"):
-        rows.delete(findings, entry.subject, data.unit, old["criterion"])
+    if entry.correction:
+        _delete_changes(entry, rows, data.unit, ground="cross-check")
     for finding in data.findings:
-        _put_finding(entry, rows, data.unit, finding.criterion, "cross-check", finding)
+        key = (data.unit, "cross-check", finding.criterion)
+        value = _format_optional_points(finding.value)
+        _put_change(
+            entry, rows, key, finding.criterion, finding.points, reason=finding.reason, value=value
+        )
+
+
+@SCORES.on_withdrawn(u.CrossCheckRecordedV2)
+def _on_cross_check_withdrawn(
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV2, rows: Rows
+) -> None:
+    _delete_changes(entry, rows, item.unit, ground="cross-check")
 
 
 @SCORES.on(u.PointsAdjusted)
@@ -262,6 +314,7 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
         adjustment=data.adjustment,
         kind=data.kind,
         points=format_points(data.points),
+        given=format_points(data.points),
         reason=data.reason,
         evidence=list(data.evidence),
         rx=entry.rx,
@@ -269,19 +322,36 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
     )
 
 
-@SCORES.on(u.ScoreProtestedV3)
-def _on_score_protested(entry: ProjectedEntry, data: u.ScoreProtestedV3, rows: Rows) -> None:
-    rows.put(
+@SCORES.on_withdrawn(u.PointsAdjusted)
+def _on_adjustment_withdrawn(entry: ProjectedEntry, item: u.PointsAdjusted, rows: Rows) -> None:
+    rows.delete(adjustments, entry.subject, item.unit, item.adjustment)
+
+
+@SCORES.on(u.ScoreProtestedV3, s.AdjustmentProtested)
+def _on_protested(
+    entry: ProjectedEntry, data: u.ScoreProtestedV3 | s.AdjustmentProtested, rows: Rows
+) -> None:
+    # ``change`` keeps the answer to a protest that is being corrected.
+    rows.change(
         protests,
-        cycle=entry.subject,
-        unit=data.unit,
-        protest=data.protest,
-        criterion=data.criterion,
+        entry.subject,
+        data.unit,
+        data.protest,
+        criterion=data.criterion if isinstance(data, u.ScoreProtestedV3) else None,
+        adjustment=data.adjustment if isinstance(data, s.AdjustmentProtested) else None,
+        evidence=list(data.evidence),
         claimed=format_points(data.claimed),
         reason=data.reason,
         rx=entry.rx,
         position=entry.position,
     )
+
+
+@SCORES.on_withdrawn(u.ScoreProtestedV3, s.AdjustmentProtested)
+def _on_protest_withdrawn(
+    entry: ProjectedEntry, item: u.ScoreProtestedV3 | s.AdjustmentProtested, rows: Rows
+) -> None:
+    rows.delete(protests, entry.subject, item.unit, item.protest)
 
 
 @SCORES.on(u.ProtestResolved)
@@ -298,49 +368,94 @@ def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: R
         answered=entry.rx,
         answered_at=entry.position,
     )
-    points = data.points if data.points is not None or protest is None else None
-    if data.outcome == "upheld" and protest is not None:
+    if protest is None:
+        return
+    _reset_protested_points(entry, rows, protest)
+    if data.outcome == "upheld" and protest["criterion"] is not None:
+        upheld = Decimal(protest["claimed"]) if data.points is None else data.points
+        key = (data.unit, "protest", data.protest)
+        _put_change(entry, rows, key, protest["criterion"], upheld, reason=data.reason)
+
+
+@SCORES.on_withdrawn(u.ProtestResolved)
+def _on_answer_withdrawn(entry: ProjectedEntry, item: u.ProtestResolved, rows: Rows) -> None:
+    answer = dict.fromkeys(("outcome", "points", "answer", "answered", "answered_at"))
+    if protest := rows.get(protests, entry.subject, item.unit, item.protest):
+        rows.put(protests, **{**protest, **answer})
+        _reset_protested_points(entry, rows, protest)
+
+
+def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> None:
+    """Remove the points of the earlier answer in *protest*; an adjustment gets those of its latest upheld protest."""
+    unit, name = protest["unit"], protest["adjustment"]
+    if name is None:
+        _delete_changes(entry, rows, unit, ground="protest", name=protest["protest"])
+    elif adjustment := rows.get(adjustments, entry.subject, unit, name):
+        upheld = rows.where(
+            protests, cycle=entry.subject, unit=unit, adjustment=name, outcome="upheld"
+        )
+        latest = max(upheld, key=lambda row: row["answered_at"], default=None)
         rows.put(
-            findings,
-            cycle=entry.subject,
-            unit=data.unit,
-            criterion=protest["criterion"],
-            points=_format_optional_points(points) or protest["claimed"],
-            reason=data.reason,
-            ground="protest",
-            rx=entry.rx,
-            position=entry.position,
+            adjustments,
+            **{**adjustment, "points": latest["points"] if latest else adjustment["given"]},
         )
 
 
 @SCORES.on(u.ScoreCorrectedV2)
 def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
-    rows.put(
-        findings,
-        cycle=entry.subject,
-        unit=data.unit,
-        criterion=data.criterion,
-        points=format_points(data.points),
-        reason=data.reason,
-        reference=data.reference,
-        ground="correction",
-        rx=entry.rx,
-        position=entry.position,
+    key = (data.unit, "correction", data.criterion)
+    _put_change(
+        entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.reference
     )
 
 
-def _put_finding(
-    entry: ProjectedEntry, rows: Rows, unit: str, criterion: str, ground: str, finding: u.Finding
+@SCORES.on_withdrawn(u.ScoreCorrectedV2)
+def _on_score_correction_withdrawn(
+    entry: ProjectedEntry, item: u.ScoreCorrectedV2, rows: Rows
 ) -> None:
-    rows.put(
-        findings,
-        cycle=entry.subject,
-        unit=unit,
-        criterion=criterion,
-        points=format_points(finding.points),
-        value=_format_optional_points(finding.value),
-        reason=finding.reason,
-        ground=ground,
-        rx=entry.rx,
-        position=entry.position,
-    )
+    _delete_changes(entry, rows, item.unit, ground="correction", name=item.criterion)
+
+
+def _put_change(
+    entry: ProjectedEntry,
+    rows: Rows,
+    key: tuple[str, str, str],
+    criterion: str,
+    points: Decimal,
+    **details: str | None,
+) -> None:
+    """Store a finding or decision under *key* (unit, ground, name), and make it current unless another overrides it."""
+    unit, ground, name = key
+    change = {
+        "cycle": entry.subject,
+        "unit": unit,
+        "ground": ground,
+        "criterion": criterion,
+        "points": format_points(points),
+        "rx": entry.rx,
+        "position": entry.position,
+        **details,
+    }
+    rows.put(point_changes, **change, name=name)
+    current = rows.get(findings, entry.subject, unit, criterion)
+    if current is None or _precedence(change) >= _precedence(current):
+        rows.put(findings, **change)
+
+
+def _delete_changes(entry: ProjectedEntry, rows: Rows, unit: str, **matching: str) -> None:
+    """Delete the matching findings or decisions of *unit*, and make the ones that they overrode current again."""
+    for change in rows.where(point_changes, cycle=entry.subject, unit=unit, **matching):
+        criterion = change["criterion"]
+        rows.delete(point_changes, entry.subject, unit, change["ground"], change["name"])
+        rest = rows.where(point_changes, cycle=entry.subject, unit=unit, criterion=criterion)
+        if current := max(rest, key=_precedence, default=None):
+            rows.put(
+                findings, **{column: current[column] for column in current if column != "name"}
+            )
+        else:
+            rows.delete(findings, entry.subject, unit, criterion)
+
+
+def _precedence(change: Row) -> tuple[bool, int]:
+    """Return the sort key by which a decision overrides the cross-check, and a later decision an earlier one."""
+    return change["ground"] != "cross-check", change["position"]

@@ -1,9 +1,8 @@
 """
 The read model of submitted reports that were not withdrawn, used to restore the previous one on withdrawal.
 
-This is separate from the cycles and scores read models so that their published fingerprints stay valid. It is
-projected before both, because they call :func:`latest_active_report` to find the report that remains after a
-withdrawal.
+It is projected before the cycles and scores read models, because they call :func:`latest_active_report` to
+find the report that remains after a withdrawal.
 """
 
 from __future__ import annotations
@@ -41,12 +40,34 @@ sent_reports = read_model(
     moment("rx"),
     event_hash(),
 )
+withdrawn_reports = read_model(
+    "withdrawn_reports",
+    "Báo cáo rút gần nhất",
+    "Reports withdrawn last",
+    code("cycle", key=True),
+    code("unit", key=True),
+    code("kind", key=True),
+    position(),
+    text("summary"),
+    document("figures"),
+    document("evidence"),
+    moment("rx"),
+    event_hash(),
+)
 
-SENT_REPORTS = Projection("sent-reports", "Báo cáo đã gửi", "Reports sent", 1, sent_reports)
+SENT_REPORTS = Projection(
+    "sent-reports", "Báo cáo đã gửi", "Reports sent", 2, sent_reports, withdrawn_reports
+)
 
 
 @SENT_REPORTS.on(u.ReportSubmittedV2)
 def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+    rx = entry.rx
+    if entry.correction and (
+        original := latest_active_report(rows, entry.subject, data.unit, data.kind)
+    ):
+        rows.delete(sent_reports, entry.subject, data.unit, data.kind, original["position"])
+        rx = original["rx"]
     rows.put(
         sent_reports,
         cycle=entry.subject,
@@ -59,18 +80,27 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows:
             {"sha256": f.sha256, "bytes": f.bytes, "name": f.name, "criterion": f.criterion}
             for f in data.evidence
         ],
-        rx=entry.rx,
+        rx=rx,
         hash=entry.hash,
     )
 
 
 @SENT_REPORTS.on(u.ReportWithdrawn, fills=False)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+    if latest := latest_active_report(rows, entry.subject, data.unit, data.kind):
+        rows.put(withdrawn_reports, **latest)
     while (report := latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
         # Under judge version 1, a withdrawal removes the earlier reports too.
         if entry.judge > 1:
             return
+
+
+@SENT_REPORTS.on_withdrawn(u.ReportWithdrawn)
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+    if report := rows.get(withdrawn_reports, entry.subject, item.unit, item.kind):
+        rows.put(sent_reports, **report)
+        rows.delete(withdrawn_reports, entry.subject, item.unit, item.kind)
 
 
 def latest_active_report(rows: Rows, cycle: str, unit: str, kind: str) -> Row | None:

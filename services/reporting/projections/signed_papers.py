@@ -34,7 +34,7 @@ signed_papers = read_model(
     position(),
 )
 
-SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents", 1, signed_papers)
+SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents", 2, signed_papers)
 
 
 @SIGNED_PAPERS.on(u.PaperAttached)
@@ -49,6 +49,11 @@ def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows)
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@SIGNED_PAPERS.on_withdrawn(u.PaperAttached)
+def _on_paper_withdrawn(entry: ProjectedEntry, item: u.PaperAttached, rows: Rows) -> None:
+    rows.delete(signed_papers, entry.subject, item.event, item.document)
 
 
 @dataclass(frozen=True, slots=True)
