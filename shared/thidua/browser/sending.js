@@ -59,7 +59,8 @@ const CHANGED = {
 /**
  * Sign an event with the unlocked key, send it, and return the receipt with the event's `hash`.
  *
- * `event` is `{ id, type, subject, time, data }`. Its id is generated with its form, and repeated calls with the same id
+ * `event` is `{ id, type, subject, time, data }`, plus the reason as `correction` if it corrects an earlier event.
+ * Its id is generated with its form, and repeated calls with the same id
  * submit one event. `time` defaults to now, by the door's clock if this machine's is wrong. The key's pending events are
  * resolved first. `called` is a label for showing the outcome later.
  *
@@ -149,7 +150,7 @@ export function watchPending(place, open, told) {
 const serviceOf = (type) => type.split(".")[1];
 const eventAndLabel = ({ event, called }) => ({ event, called });
 const outboxId = (origin, id) => `${origin} ${id}`;
-const contentOf = ({ type, subject, data }) => JSON.stringify([type, subject, data]);
+const contentOf = ({ type, subject, correction, data }) => JSON.stringify([type, subject, correction, data]);
 const withKeyLock = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
 
 async function pendingEvents(origin) {

@@ -92,7 +92,7 @@ export async function signDocument(signer, typ, document) {
 }
 
 /** Sign the next event in the key's hash chain, and return its token and the hash that identifies its receipt. */
-export async function signEvent(signer, head, { origin, id, type, subject, time, data }) {
+export async function signEvent(signer, head, { origin, id, type, subject, time, correction, data }) {
   const { token, said } = await signDocument(signer, "thidua-event+jws", {
     specversion: "1.0",
     id,
@@ -104,6 +104,7 @@ export async function signEvent(signer, head, { origin, id, type, subject, time,
     aud: origin,
     seq: head.seq + 1,
     prev: head.hash,
+    correction: correction ?? undefined,
     data,
   });
   need(token.length <= MOST_TOKEN, "event", `at most ${MOST_TOKEN} bytes when signed`, "more");

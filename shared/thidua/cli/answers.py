@@ -236,6 +236,7 @@ def document_of(item: Item) -> dict[str, Any]:
         "state": str(item.state),
         "hash": item.signed.hash if item.signed is not None else None,
         "answer": item.answer,
+        **({} if item.correction is None else {"correction": item.correction}),
     }
 
 

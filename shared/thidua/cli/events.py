@@ -50,7 +50,7 @@ app = typer.Typer(help="Ký và gửi sự kiện. / Sign and send events.", no_
 File = Annotated[
     Path,
     typer.Argument(
-        help='JSON file with "type", "subject", "data" and optionally "id", or an "events" list of these; - for standard input.'
+        help='JSON file with "type", "subject", "data" and optionally "id" and "correction", or an "events" list of these; - for standard input.'
     ),
 ]
 
@@ -167,7 +167,13 @@ def sign_event(
     if prev is not None:
         publisher.heads[service_of(event["type"]) or ""] = ChainHead(seq - 1, prev)
     typer.echo(
-        publisher.sign(event["type"], event["subject"], event["data"], event_id=event.get("id"))
+        publisher.sign(
+            event["type"],
+            event["subject"],
+            event["data"],
+            event_id=event.get("id"),
+            correction=event.get("correction"),
+        )
     )
 
 
@@ -197,7 +203,12 @@ def send_event(
     with closing(client.door):
         queued = [
             client.queue(
-                event["type"], event["subject"], event["data"], event_id=event.get("id"), again=True
+                event["type"],
+                event["subject"],
+                event["data"],
+                event_id=event.get("id"),
+                again=True,
+                correction=event.get("correction"),
             )
             for event in events
         ]

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
-from thidua.client.outbox_store import JOURNAL, UNSENT_STATES, OutboxStore
+from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
 from thidua.clock import format_instant, parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
@@ -84,7 +84,8 @@ class NotDroppableError(RejectError):
 
 
 _SELECT_ITEMS: Final = """
-SELECT e.n, e.id, e.type, e.subject, e.data, e.time, e.service, e.state, e.answer, s.n, s.kid, s.service, s.seq, s.prev, s.hash, s.jws
+SELECT e.n, e.id, e.type, e.subject, e.data, e.time, e.service, e.state, e.answer, s.n, s.kid, s.service, s.seq, s.prev, s.hash, s.jws,
+  e.correction
 FROM events e LEFT JOIN signatures s ON s.hash = e.signed
 """
 _SELECT_SIGNATURES: Final = "SELECT n, kid, service, seq, prev, hash, jws FROM signatures"
@@ -170,20 +171,28 @@ class Outbox:
         )
 
     def queue(
-        self, wire_type: str, subject: str, data: dict[str, Any], *, event_id: str, time: datetime
+        self,
+        wire_type: str,
+        subject: str,
+        data: dict[str, Any],
+        *,
+        event_id: str,
+        time: datetime,
+        correction: str | None = None,
     ) -> Item:
         """
         Store an event for sending. Once this returns, the event survives a killed process or a reboot.
 
         Queueing the same id with the same content again returns the existing event. Raises ``IdUsedError`` if
         the content differs (unless the earlier event was dropped), ``NoTypeError`` if no service handles the
-        type, and ``MalformedError`` if the data is too large.
+        type, and ``MalformedError`` if the data is too large. *correction* is the reason, if the event corrects
+        an earlier one.
         """
         service = service_of(wire_type)
         if service is None:
             raise NoTypeError(wire_type)
         text = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
-        if (size := len(text.encode())) > MOST_DATA:
+        if (size := len(text.encode()) + _size_in_envelope(correction)) > MOST_DATA:
             raise MalformedError(
                 Code.TOO_LARGE,
                 "/data",
@@ -196,7 +205,10 @@ class Outbox:
             ).fetchone()
             if known != (None,):
                 item = _load_item(connection, *known)
-                if item.says(wire_type, subject, json.loads(text)):
+                if (
+                    item.says(wire_type, subject, json.loads(text))
+                    and item.correction == correction
+                ):
                     return item
                 if item.state is not State.DROPPED:
                     raise IdUsedError(event_id)
@@ -208,9 +220,12 @@ class Outbox:
                 format_instant(time),
                 service,
                 State.QUEUED,
+                correction,
             )
+            if correction is not None:
+                connection.execute(f"PRAGMA user_version = {CORRECTIONS_VERSION}")
             cursor = connection.execute(
-                "INSERT INTO events (id, type, subject, data, time, service, state) VALUES (?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO events (id, type, subject, data, time, service, state, correction) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
                 values,
             )
             return _load_item(connection, cursor.lastrowid or 0)
@@ -357,8 +372,12 @@ class Outbox:
             ]
 
 
+def _size_in_envelope(correction: str | None) -> int:
+    return 0 if correction is None else len(json.dumps(correction, ensure_ascii=False).encode())
+
+
 def _item_from_row(row: tuple[Any, ...]) -> Item:
-    n, event_id, wire_type, subject, data, time, service, state, answer, *signed = row
+    n, event_id, wire_type, subject, data, time, service, state, answer, *signed, correction = row
     return Item(
         n,
         event_id,
@@ -370,6 +389,7 @@ def _item_from_row(row: tuple[Any, ...]) -> Item:
         State(state),
         None if signed[0] is None else Version(*signed),
         None if answer is None or state == State.SIGNED else json.loads(answer),
+        correction,
     )
 
 
@@ -424,6 +444,13 @@ def _is_next_link(version: Version, head: ChainHead, publisher: Publisher) -> bo
 
 def _sign_item(item: Item, publisher: Publisher) -> Version:
     head = publisher.heads[item.service]
-    jws = publisher.sign(item.type, item.subject, item.data, time=item.time, event_id=item.id)
+    jws = publisher.sign(
+        item.type,
+        item.subject,
+        item.data,
+        time=item.time,
+        event_id=item.id,
+        correction=item.correction,
+    )
     event_hash = parse_jws(jws).hash
     return Version(item.n, publisher.kid, item.service, head.seq + 1, head.hash, event_hash, jws)

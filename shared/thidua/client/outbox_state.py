@@ -78,6 +78,8 @@ class Item:
     state: State = State.QUEUED
     signed: Version | None = None
     answer: dict[str, Any] | None = None
+    correction: str | None = None
+    """The reason, if the event corrects an earlier one."""
 
     @property
     def is_unsent(self) -> bool:

@@ -35,13 +35,16 @@ JOURNAL: Final = "outbox.jsonl"
 MOVED: Final = "moved-to-sqlite3"
 """The last record of a migrated journal. Release 0.1.0 stops at this record and asks for an upgrade."""
 _SCHEMA_VERSION: Final = 1
+CORRECTIONS_VERSION: Final = 2
+"""The version of an outbox that holds a correction. Release 0.2.0 refuses it, because it would drop the reason."""
 _LOCK_TIMEOUT: Final = 60.0
 """Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
 _SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,
-  service TEXT NOT NULL, state TEXT NOT NULL, signed TEXT REFERENCES signatures (hash), answer TEXT
+  service TEXT NOT NULL, state TEXT NOT NULL, signed TEXT REFERENCES signatures (hash), answer TEXT,
+  correction TEXT
 );
 CREATE INDEX events_by_id ON events (id);
 CREATE INDEX events_unsent ON events (n) WHERE {UNSENT_STATES};
@@ -109,8 +112,10 @@ class OutboxStore:
         if exists and not self._created:
             with closing(_connect(self.path)) as connection:
                 [version] = connection.execute("PRAGMA user_version").fetchone()
-            if version > _SCHEMA_VERSION:
-                raise NewerOutboxError(f"{STORE} {version}")
+                if version > CORRECTIONS_VERSION:
+                    raise NewerOutboxError(f"{STORE} {version}")
+                if version:
+                    _add_correction_column(connection)
             self._created = bool(version)
         self._created = self._created and exists
         return self._created
@@ -145,9 +150,20 @@ def _connect(database: Path | str) -> sqlite3.Connection:
     return connection
 
 
+def _add_correction_column(connection: sqlite3.Connection) -> None:
+    """Add the column that an outbox of release 0.2.0 lacks. That release can still use the file."""
+    query = "SELECT 1 FROM pragma_table_info('events') WHERE name = 'correction'"
+    if connection.execute(query).fetchone() is None:
+        connection.execute("BEGIN IMMEDIATE")
+        # Another process may have added it while this one waited for the lock.
+        if connection.execute(query).fetchone() is None:
+            connection.execute("ALTER TABLE events ADD COLUMN correction TEXT")
+        connection.execute("COMMIT")
+
+
 def _import_journal_state(connection: sqlite3.Connection, journal_state: Holding) -> None:
     connection.executemany(
-        "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL)",
         (
             (
                 item.n,

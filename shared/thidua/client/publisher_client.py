@@ -139,6 +139,7 @@ class PublisherClient:
         event_id: str | None = None,
         check: bool = True,
         again: bool = False,
+        correction: str | None = None,
     ) -> Item:
         """
         Queue an event and try once to send it. Return the item with its receipt, or still queued.
@@ -146,9 +147,17 @@ class PublisherClient:
         Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
         dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
         before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
-        content.
+        content. To correct an earlier event, publish it again and give the reason as *correction*.
         """
-        item = self.queue(wire_type, subject, data, event_id=event_id, check=check, again=again)
+        item = self.queue(
+            wire_type,
+            subject,
+            data,
+            event_id=event_id,
+            check=check,
+            again=again,
+            correction=correction,
+        )
         with suppress(
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
@@ -164,12 +173,18 @@ class PublisherClient:
         event_id: str | None = None,
         check: bool = True,
         again: bool = False,
+        correction: str | None = None,
     ) -> Item:
         """Queue an event for the next flush. Raises the same errors as ``publish``."""
         if check:
-            checked_form(wire_type, subject, data)
+            checked_form(wire_type, subject, data, correction=correction)
         item = self.outbox.queue(
-            wire_type, subject, data, event_id=event_id or str(uuid.uuid4()), time=self.now()
+            wire_type,
+            subject,
+            data,
+            event_id=event_id or str(uuid.uuid4()),
+            time=self.now(),
+            correction=correction,
         )
         if item.state is State.DROPPED and again:
             return self.outbox.reopen(item.n)

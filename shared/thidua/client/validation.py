@@ -12,16 +12,18 @@ import re
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from pydantic import ValidationError
+from pydantic import TypeAdapter, ValidationError
 
 from thidua.contracts import CONTRACTS, Scope, service_of
+from thidua.contracts.base import Reason
 from thidua.contracts.envelope import subject_fits
 from thidua.errors import RejectError
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
 
 _ID: Final = re.compile(r"[A-Za-z0-9._:/-]{1,64}")
-_EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data"})
+_EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", "correction"})
+_REASON: Final[TypeAdapter[str | None]] = TypeAdapter(Reason | None)
 _MAX_SHOWN_LENGTH: Final = 80
 
 
@@ -66,9 +68,11 @@ class FormFaultsError(RejectError):
         self.faults = faults
 
 
-def checked_form(wire_type: str, subject: str, data: Any) -> None:
+def checked_form(wire_type: str, subject: str, data: Any, *, correction: str | None = None) -> None:
     """Validate an event against its schema; raise ``FormFaultsError`` with every error if it is invalid."""
-    errors = form_faults({"type": wire_type, "subject": subject, "data": data})
+    errors = form_faults(
+        {"type": wire_type, "subject": subject, "data": data, "correction": correction}
+    )
     if errors:
         raise FormFaultsError(errors)
 
@@ -100,6 +104,10 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
                 f"expected {_ID.pattern}",
             )
         )
+    try:
+        _REASON.validate_python(event.get("correction"), strict=True)
+    except ValidationError as error:
+        errors += [fault.under("/correction") for fault in faults_in(error)]
     if {"type", "subject", "data"} <= event.keys():
         errors += _contract_errors(event)
     path = first_not_nfc(event)

@@ -525,7 +525,7 @@ def test_a_file_that_something_else_wrote_is_named_and_stays_as_it_is(tmp_path: 
 def test_an_outbox_of_a_later_version_stops_this_one(tmp_path: Path) -> None:
     queue(client(tmp_path, PretendDoor()), "units", "a")
     with closing(sqlite3.connect(tmp_path / STORE)) as tables:
-        tables.execute("PRAGMA user_version = 2")
+        tables.execute("PRAGMA user_version = 3")
     with pytest.raises(NewerOutboxError):
         Outbox(tmp_path)
 

@@ -1,0 +1,89 @@
+"""The reason of a correction reaches the signed event through the outbox, packages and event files."""
+
+from __future__ import annotations
+
+import json
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+from tests.released.opened import unpacked
+from tests.shared.publishing.pretend import (
+    NOW,
+    SUBJECT,
+    TYPES,
+    PretendDoor,
+    client,
+    payload_of,
+    queue,
+)
+from thidua.client.outbox import IdUsedError, Outbox
+from thidua.client.outbox_store import STORE
+from thidua.client.packages import make_package, read_package
+from thidua.client.validation import FormFaultsError
+
+REASON = "Ghi nhầm 20 điểm thay cho 2 điểm"
+
+
+def correct(sender, reason=REASON, *, check=False):
+    return sender.publish(
+        TYPES["units"], SUBJECT, {"unit": "SOA"}, event_id="c", check=check, correction=reason
+    )
+
+
+def stored_version(folder):
+    with closing(sqlite3.connect(folder / STORE)) as connection:
+        return connection.execute("PRAGMA user_version").fetchone()[0]
+
+
+def test_only_a_correction_is_signed_with_the_attribute(tmp_path):
+    sender = client(tmp_path, PretendDoor())
+    queue(sender, "units", "a")
+    correct(sender)
+    ordinary, correction = (payload_of(item.signed.jws) for item in Outbox(tmp_path).items)
+    assert "correction" not in ordinary
+    assert correction["correction"] == REASON
+
+
+def test_the_reason_is_part_of_an_events_content(tmp_path):
+    sender = client(tmp_path, PretendDoor())
+    assert correct(sender).n == correct(sender).n
+    with pytest.raises(IdUsedError):
+        correct(sender, None)
+
+
+def test_an_invalid_reason_is_reported_before_anything_is_queued(tmp_path):
+    with pytest.raises(FormFaultsError, match="/correction: cần ít nhất 5 ký tự"):
+        correct(client(tmp_path, PretendDoor()), "", check=True)
+    assert Outbox(tmp_path).items == []
+
+
+def test_a_package_carries_the_reason(tmp_path):
+    sender = client(tmp_path, PretendDoor())
+    sender.queue(TYPES["units"], SUBJECT, {"unit": "SOA"}, check=False, correction=REASON)
+    make_package(tmp_path / "a.zip", sender.outbox, sender.publisher, now=NOW)
+    [token] = read_package(tmp_path / "a.zip").tokens
+    assert payload_of(token)["correction"] == REASON
+
+
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0"])
+def test_a_released_outbox_takes_a_correction_and_only_then_needs_this_release(release, tmp_path):
+    folder = unpacked("outbox", tmp_path, release)
+    before = Outbox(folder).items
+    assert before
+    assert stored_version(folder) == 1
+
+    Outbox(folder).queue(TYPES["units"], SUBJECT, {}, event_id="c", time=NOW, correction=REASON)
+
+    *earlier, correction = Outbox(folder).items
+    assert (earlier, correction.correction, stored_version(folder)) == (before, REASON, 2)
+
+
+def test_an_event_file_gives_the_reason(desk):
+    path = desk.folder / desk.event()
+    path.write_text(json.dumps({**json.loads(path.read_bytes()), "correction": REASON}))
+    assert payload_of(desk.run("event", "sign", str(path)).out.strip())["correction"] == REASON
+    assert desk.run("event", "send", str(path)).code == 0
+    [event] = json.loads(desk.run("outbox", "list", "--all", "--json").out)["events"]
+    assert event["correction"] == REASON
