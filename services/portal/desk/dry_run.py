@@ -38,13 +38,19 @@ class DryRunResult:
 
 
 def try_event(
-    ledger: Ledger, source: str, subject: str, data: EventData, at: datetime
+    ledger: Ledger,
+    source: str,
+    subject: str,
+    data: EventData,
+    at: datetime,
+    *,
+    correction: str | None = None,
 ) -> DryRunResult:
     """Dry-run *data* as if *source* submitted it at the given time; *data* may be an older version of its type."""
     service = service_of(data.TYPE) or ""
     before = ledger.after(())
     due = _apply_due_events(before, service, subject, at, "before")
-    event = _unsigned_event(source, subject, data, at, "tried")
+    event = _unsigned_event(source, subject, data, at, "tried")._replace(correction=correction)
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):

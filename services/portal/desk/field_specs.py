@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import types
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from decimal import Decimal
 from functools import cache
@@ -16,6 +16,8 @@ from thidua.contracts import base
 from thidua.words.fields import FieldWords, field_words
 
 if TYPE_CHECKING:
+    from pydantic.fields import FieldInfo
+
     from thidua.contracts import EventData
 
 Kind = Literal[
@@ -34,6 +36,7 @@ _KIND_BY_TYPE: Final[dict[object, Kind]] = {
     AwareDatetime: "moment",
     str: "line",
 }
+_COLLECTIONS: Final = frozenset({"lines", "picks", "files", "rows", "keyed"})
 COMMITMENTS: Final = frozenset({"signer", "commitment", "person"})
 
 
@@ -53,6 +56,10 @@ class FieldSpec:
     options: tuple[str, ...] = ()
     parts: tuple[FieldSpec, ...] = ()
     item: FieldSpec | None = None
+    ticked: bool = False
+    """Whether a checkbox starts ticked, because the contract's default is true."""
+    blank_is_empty: bool = False
+    """Whether blank input means an empty list, table or group, because leaving the field out would not."""
 
 
 @cache
@@ -66,9 +73,23 @@ def _model_shapes(
 ) -> tuple[FieldSpec, ...]:
     hints = get_type_hints(model, include_extras=True)
     return tuple(
-        _shape(name, hints[name], event, (*path, name), required=field.is_required())
+        _with_default(
+            _shape(name, hints[name], event, (*path, name), required=field.is_required()), field
+        )
         for name, field in model.model_fields.items()
     )
+
+
+def _with_default(shape: FieldSpec, field: FieldInfo) -> FieldSpec:
+    if shape.kind == "group":
+        return replace(
+            shape, blank_is_empty=shape.required and not any(part.required for part in shape.parts)
+        )
+    default = field.get_default(call_default_factory=True)
+    if shape.kind not in _COLLECTIONS:
+        return replace(shape, ticked=default is True)
+    may_be_empty = not any(getattr(bound, "min_length", 0) for bound in field.metadata)
+    return replace(shape, blank_is_empty=may_be_empty and (shape.required or bool(default)))
 
 
 def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> FieldSpec:

@@ -42,6 +42,8 @@ class UploadedFile(base.Value):
     sha256: base.Sha256
     bytes: Annotated[int, Field(ge=1)] = 1
     name: base.Name = ""
+    recorded: base.EvidenceV2 | None = None
+    """The reference as the log already has it, which is signed again unchanged."""
 
     @property
     def anonymous_name(self) -> str:
@@ -94,14 +96,19 @@ class _FormParser:
         read = {
             shape.name: self.member(shape, at + shape.name, to + shape.name) for shape in shapes
         }
+        for shape in shapes:
+            if shape.blank_is_empty and read[shape.name] is None:
+                read[shape.name] = {} if shape.kind in {"keyed", "group"} else []
         return {name: value for name, value in read.items() if value is not None}
 
     def member(self, shape: FieldSpec, at: str, to: str) -> Any:
         """Return a field's parsed value, or ``None`` if it is blank; *at* is its form name and *to* its path in the event."""
         self.places[to] = at
         match shape.kind:
-            case "secret":
-                return None
+            case "yes":
+                # A hidden "no" accompanies each checkbox, because browsers submit only ticked boxes.
+                answers = [text for text in self.typed.get(at, ()) if text]
+                return "yes" in answers if answers else None
             case "file" | "files":
                 items = shape.item or shape
                 files = [self._file(items, at, text) for text in self.typed.get(at, ()) if text]
@@ -128,7 +135,7 @@ class _FormParser:
 
     def _rows(self, shape: FieldSpec, at: str, to: str) -> list[dict[str, Any]]:
         rows: list[dict[str, Any]] = []
-        for row in self._row_keys(at):
+        for row in row_keys(at, self.typed):
             place, target = f"{at}/{row}", f"{to}/{len(rows)}"
             if row_has_input(shape, place, self.typed):
                 self.places[target] = place
@@ -146,6 +153,8 @@ class _FormParser:
             return None
         if not shape.parts:
             return upload.sha256
+        if upload.recorded is not None:
+            return upload.recorded.model_dump(exclude_none=True)
         return {"sha256": upload.sha256, "bytes": upload.bytes, "name": upload.anonymous_name}
 
     def _share(self, at: str, text: str) -> dict[str, Any] | None:
@@ -158,14 +167,10 @@ class _FormParser:
         if shape.item is None:
             return {}
         values = {
-            key: self.member(shape.item, f"{at}/{key}", f"{to}/{key}") for key in self._row_keys(at)
+            key: self.member(shape.item, f"{at}/{key}", f"{to}/{key}")
+            for key in row_keys(at, self.typed)
         }
         return {key: value for key, value in values.items() if value is not None}
-
-    def _row_keys(self, at: str) -> list[str]:
-        """Return the row indexes or keys submitted under a field, in order."""
-        names = (name[len(at) + 1 :] for name in self.typed if name.startswith(f"{at}/"))
-        return list(dict.fromkeys(name.partition("/")[0] for name in names))[:_MAX_ROWS]
 
     def _scalar(self, kind: str, at: str, text: str) -> Any:
         if not text.strip():
@@ -183,8 +188,12 @@ class _FormParser:
 
 
 def _is_group_omitted(group: FieldSpec, members: Mapping[str, Any]) -> bool:
-    """Return whether an optional group contains only choices, which have defaults and so do not count as input."""
-    written = [part for part in group.parts if part.required and part.kind != "choice"]
+    """Return whether an optional group contains only choices and checkboxes, which always submit a value."""
+    written = [
+        part
+        for part in group.parts
+        if part.required and part.kind not in {"choice", "yes"} and not part.blank_is_empty
+    ]
     return (
         not group.required and bool(written) and all(part.name not in members for part in written)
     )
@@ -193,11 +202,32 @@ def _is_group_omitted(group: FieldSpec, members: Mapping[str, Any]) -> bool:
 def row_has_input(shape: FieldSpec, place: str, typed: FormInput) -> bool:
     """Return whether a table row has input; a row with a required file counts only if the file is attached."""
     files = [part.name for part in shape.parts if part.kind == "file" and part.required]
-    generated = {f"{place}/{part.name}" for part in shape.parts if part.words.made}
-    names = [f"{place}/{name}" for name in files] or [
-        name for name in typed if name.startswith(f"{place}/") and name not in generated
-    ]
-    return any(text.strip() for name in names for text in typed.get(name, ()))
+    if files:
+        return any(text.strip() for name in files for text in typed.get(f"{place}/{name}", ()))
+    return any(_has_input(part, f"{place}/{part.name}", typed) for part in shape.parts)
+
+
+def _has_input(shape: FieldSpec, at: str, typed: FormInput) -> bool:
+    """Return whether the user entered something; hidden values and untouched checkboxes do not count."""
+    if shape.words.made or shape.kind == "secret":
+        return False
+    match shape.kind:
+        case "yes":
+            return any(typed.get(at, ())) and ("yes" in typed[at]) != shape.ticked
+        case "group":
+            return any(_has_input(part, f"{at}/{part.name}", typed) for part in shape.parts)
+        case "rows":
+            return any(row_has_input(shape, f"{at}/{row}", typed) for row in row_keys(at, typed))
+        case "keyed" if shape.item is not None:
+            return any(_has_input(shape.item, f"{at}/{key}", typed) for key in row_keys(at, typed))
+        case _:
+            return any(text.strip() for text in typed.get(at, ()))
+
+
+def row_keys(at: str, typed: FormInput) -> list[str]:
+    """Return the row indexes or keys submitted under a field, in order."""
+    names = (name[len(at) + 1 :] for name in typed if name.startswith(f"{at}/"))
+    return list(dict.fromkeys(name.partition("/")[0] for name in names))[:_MAX_ROWS]
 
 
 def _assign_codes(rows: list[dict[str, Any]], member: str, stem: str) -> None:
@@ -222,8 +252,6 @@ def _parse_scalar(kind: str, text: str) -> Any:
             return day_of(text).isoformat()
         case "moment":
             return parse_local_datetime(text).isoformat()
-        case "yes":
-            return text != "no"
         case _:
             return text_of(text).strip()
 
@@ -286,8 +314,6 @@ def to_form_input(
 
 def _format_field(shape: FieldSpec, value: Any, at: str) -> dict[str, tuple[str, ...]]:
     match shape.kind:
-        case "secret":
-            return {}
         case "file" | "files":
             files = value if isinstance(value, list) else [value]
             return {at: tuple(_format_file(entry) for entry in files)}
@@ -316,10 +342,12 @@ def _format_field(shape: FieldSpec, value: Any, at: str) -> dict[str, tuple[str,
 
 def _format_file(file: Any) -> str:
     """Serialise an event's file reference as a form value."""
-    upload = file if isinstance(file, dict) else {"sha256": file, "name": file[:8]}
+    upload = (
+        {**file, "recorded": file} if isinstance(file, dict) else {"sha256": file, "name": file[:8]}
+    )
     return UploadedFile.model_validate(
         {name: value for name, value in upload.items() if name in UploadedFile.model_fields}
-    ).model_dump_json()
+    ).model_dump_json(exclude_none=True)
 
 
 def format_input(kind: str, value: Any) -> str:

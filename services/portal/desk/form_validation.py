@@ -7,21 +7,22 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.dry_run import DryRunResult, try_event
-from services.portal.desk.field_specs import field_specs
+from services.portal.desk.field_specs import FieldSpec, field_specs
 from services.portal.desk.form_parsing import FieldError, ParsedForm, parse_form
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
+from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from datetime import datetime
 
-    from services.portal.desk.field_specs import FieldSpec
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
+    from thidua.contracts import EventData
     from thidua.deciding import Refused
 
 _ROW_IDENTIFYING_FACTS: Final = ("criterion", "target", "title", "unit")
@@ -38,6 +39,17 @@ _TOO_LONG: Final = (
     "The event exceeds the log's size limit, and this is its longest field. Shorten it, or attach it as a file.",
 )
 _MISSING: Final = ("Cần điền mục này.", "This has to be filled in.")
+CORRECTION: Final = FieldSpec(
+    "correction",
+    "text",
+    FieldWords(
+        "Lý do đính chính",
+        "Reason for the correction",
+        "Nêu rõ chỗ sai. Lý do được công khai.",
+        "State what was wrong. The reason is public.",
+    ),
+)
+"""The form field for the envelope attribute of the same name."""
 
 
 class UnsignedEvent(NamedTuple):
@@ -46,6 +58,15 @@ class UnsignedEvent(NamedTuple):
     type: str
     subject: str
     data: Mapping[str, Any]
+    correction: str | None = None
+
+    def envelope(self) -> dict[str, Any]:
+        """Return the attributes that the browser signs."""
+        return {name: value for name, value in self._asdict().items() if value is not None}
+
+    def parsed(self) -> EventData:
+        """Return the data as its contract's model."""
+        return CONTRACTS[self.type].parse(json.dumps({"data": self.data}).encode())
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,11 +91,12 @@ class FormResult:
 def input_shapes(task: Task) -> tuple[FieldSpec, ...]:
     """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
-    return tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
+    shapes = tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
+    return (*shapes, CORRECTION) if task.is_correction else shapes
 
 
-def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) -> FormResult:
-    """Parse and validate the form input for *task*, then dry-run the event at the given time."""
+def build_event(task: Task, typed: FormInput) -> FormResult:
+    """Return the event that the form input for *task* describes, or its errors."""
     read = parse_form(input_shapes(task), typed)
     offered = task.offer.data
     fixed = {
@@ -82,12 +104,14 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
         for name, value in offered.model_dump(mode="json", exclude_none=True).items()
         if name not in task.offer.asked and name in offered.model_fields_set
     }
-    merged = {**fixed, **_empty_tables(task), **read.data}
+    merged = {**fixed, **read.data}
     data = {name: merged[name] for name in type(offered).model_fields if name in merged}
-    event = UnsignedEvent(offered.TYPE, task.offer.subject, data)
+    event = UnsignedEvent(offered.TYPE, task.offer.subject, data, read.data.get(CORRECTION.name))
     faults = [*read.faults, *_blank_row_errors(task, read)]
+    if task.is_correction and event.correction is None:
+        faults.append(FieldError(CORRECTION.name, *_MISSING))
     invalid_fields = {fault.field for fault in faults}
-    for fault in form_faults(event._asdict()):
+    for fault in form_faults(event.envelope()):
         field_error = _to_field_error(fault, read)
         if field_error.field not in invalid_fields:
             faults.append(field_error)
@@ -101,32 +125,32 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
             if not any(path.startswith(f"{error.field}/") for path in error_fields)
         )
         return FormResult(faults=tuple(specific))
-    payload = json.dumps({"data": data}, ensure_ascii=False).encode()
+    payload = json.dumps(event.envelope(), ensure_ascii=False).encode()
     if len(payload) > _MAX_PAYLOAD_BYTES:
         longest = max(typed, key=lambda name: sum(map(len, typed[name])))
         return FormResult(faults=(FieldError(longest, *_TOO_LONG),))
-    parsed = CONTRACTS[event.type].parse(payload)
     # Serialise through the contract, which writes numbers in the log's canonical format.
-    data = parsed.model_dump(mode="json", exclude_unset=True)
-    tried = try_event(ledger, task.source, event.subject, parsed, at)
+    return FormResult(
+        event._replace(data=event.parsed().model_dump(mode="json", exclude_unset=True))
+    )
+
+
+def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) -> FormResult:
+    """Parse and validate the form input for *task*, then dry-run the event at the given time."""
+    built = build_event(task, typed)
+    if (event := built.event) is None:
+        return built
+    data, parsed = dict(event.data), event.parsed()
+    tried = try_event(ledger, task.source, event.subject, parsed, at, correction=event.correction)
     if tried.refused is not None and tried.refused.code is Code.REWARD_MISMATCH:
         # The user does not enter the reward: it depends on the decision date, and the refusal reports the
         # amount.
         data["reward"] = tried.refused.facts["expected"]
         parsed = parsed.model_copy(update={"reward": data["reward"]})
-        tried = try_event(ledger, task.source, event.subject, parsed, at)
+        tried = try_event(
+            ledger, task.source, event.subject, parsed, at, correction=event.correction
+        )
     return FormResult(event._replace(data=data), tried)
-
-
-def _empty_tables(task: Task) -> dict[str, list[Any]]:
-    """Return empty defaults for required tables that may have no rows, such as a cross-check without changes."""
-    model_fields = type(task.offer.data).model_fields
-    tables = (shape.name for shape in input_shapes(task) if shape.kind == "rows" and shape.required)
-    return {
-        name: []
-        for name in tables
-        if not any(getattr(bound, "min_length", 0) for bound in model_fields[name].metadata)
-    }
 
 
 def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
@@ -147,14 +171,13 @@ def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
     """Yield an error at the first field of each blank row in a required table, because a blank count is not zero."""
     offered = dict(task.offer.data)
     for shape in input_shapes(task):
-        if (
-            shape.kind != "keyed"
-            or not shape.required
-            or shape.item is None
-            or not shape.item.parts
-        ):
+        if shape.kind != "keyed" or not shape.required or shape.item is None:
             continue
         entered = read.data.get(shape.name, {})
+        if not shape.item.parts:
+            if offered[shape.name] and not entered:
+                yield FieldError(shape.name, *_MISSING)
+            continue
         for key in offered[shape.name]:
             if key not in entered:
                 yield FieldError(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)

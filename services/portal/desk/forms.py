@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.form_parsing import pending_files, row_has_input, unused_codes
+from services.portal.desk.form_parsing import pending_files, row_has_input, row_keys, unused_codes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -115,7 +115,12 @@ class FormBuilder:
 
     def fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Return the form fields for *shapes*, with names prefixed by the path *at*."""
-        built = (self.field(entry, at + entry.name) for entry in shapes if entry.kind != "secret")
+        # Nobody can type a commitment, but one that is already in the log is carried along.
+        built = (
+            self.field(entry, at + entry.name)
+            for entry in shapes
+            if entry.kind != "secret" or at + entry.name in self.typed
+        )
         # Omit a keyed table that has no keys.
         return tuple(entry for entry in built if entry.kind != "keyed" or entry.rows)
 
@@ -129,12 +134,15 @@ class FormBuilder:
             label=words.en if self.english else self.own(words.vi),
             help=" ".join(filter(None, (help_, self.notes.get(at)))),
             required=shape.required,
-            given=words.given or bool(words.made),
+            given=words.given or bool(words.made) or shape.kind == "secret",
             typed=self.typed.get(at, ()),
             named=pending_files(self.typed, at),
             fault=self.faults.get(at, ""),
         )
         match shape.kind:
+            case "yes":
+                is_ticked = "yes" in built.typed if any(built.typed) else shape.ticked
+                return replace(built, typed=("yes",) if is_ticked else ())
             case "choice" | "picks":
                 return replace(built, options=self._options(shape, built.typed))
             case "group" if _is_table(shape):
@@ -149,13 +157,9 @@ class FormBuilder:
                 return built
 
     def _table(self, built: Field, shape: FieldSpec) -> Field:
-        shown = [
-            part
-            for part in shape.parts
-            if part.kind != "secret" and f"{shape.name}/{part.name}" not in self.idle
-        ]
+        shown = [part for part in shape.parts if f"{shape.name}/{part.name}" not in self.idle]
         key_column = next((part for part in shown if part.words.given), None)
-        places = _row_keys(built.name, self.typed)
+        places = row_keys(built.name, self.typed)
         if key_column is None or self._lacks_criteria(built.name, key_column, places):
             places = self._with_blank_rows(built.name, shape, places)
         row_writer = self._row_writer(built.name, shape, places)
@@ -173,7 +177,7 @@ class FormBuilder:
         heads = tuple(
             part.words.en if self.english else self.own(part.words.vi)
             for part in (shown if rows and rows[0][0] else selectable)
-            if not (part.words.given or part.words.made)
+            if not (part.words.given or part.words.made or part.kind == "secret")
         )
         return replace(built, heads=heads, rows=tuple(rows))
 
@@ -228,7 +232,7 @@ class FormBuilder:
         names = dict(self.names(shape.words.known or "unit"))
         if shape.options:
             names = {code: self.word(shape.words.codes, code) for code in shape.options}
-        keys = dict.fromkeys((*shape.options, *_row_keys(built.name, self.typed)))
+        keys = dict.fromkeys((*shape.options, *row_keys(built.name, self.typed)))
         parts = item.parts
         rows = tuple(
             (
@@ -270,11 +274,6 @@ def _compact_cells(cells: Iterable[Field]) -> tuple[Field, ...]:
     return tuple(
         replace(child, kind="select") if child.kind == "radio" else child for child in cells
     )
-
-
-def _row_keys(at: str, typed: FormInput) -> list[str]:
-    names = (name[len(at) + 1 :] for name in typed if name.startswith(f"{at}/"))
-    return list(dict.fromkeys(name.partition("/")[0] for name in names))
 
 
 def selected_options(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:

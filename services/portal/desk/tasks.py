@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.replanning import with_replanning_offers
 from services.portal.desk.secret_drafts import split_by_question
@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from datetime import date, datetime
 
     from services.portal.desk.ledger import Ledger
+    from thidua.contracts import EventData
     from thidua.deciding.offers import Offer
 
 URGENT_WITHIN: Final = timedelta(days=7)
@@ -31,6 +32,13 @@ NON_TASK_EVENTS: Final = frozenset(
 """Event types that are not listed as tasks: keys and secret votes have their own pages, the rest are operator commands."""
 
 
+class Original(NamedTuple):
+    """A recorded event that is to be corrected or withdrawn."""
+
+    position: int
+    data: EventData
+
+
 @dataclass(frozen=True, slots=True)
 class Task:
     """
@@ -43,6 +51,13 @@ class Task:
     source: str
     offer: Offer
     until: datetime | None
+    original: Original | None = None
+    """The recorded event that the task corrects or withdraws."""
+
+    @property
+    def is_correction(self) -> bool:
+        """Whether the task publishes its original again with other values."""
+        return self.original is not None and self.original.data.word() == self.event
 
     @property
     def event(self) -> str:
