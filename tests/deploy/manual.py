@@ -38,7 +38,6 @@ BLOCK: Final = re.compile(
 NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "make test-deploy": "this very test",
-    ".venv/bin/python -m tests.faults --docker": "half an hour of faults on a stack of its own",
     "docker compose down -v": "what nobody may do",
     "sudo cat": "a part of a command",
     "thidua status --at door=https://…": "an example of an option",

@@ -114,7 +114,7 @@ def commands(body: str) -> Iterator[tuple[list[str], str | None, int]]:
 def test_what_the_page_tells_a_province_to_do_works_as_it_stands(province: Province) -> None:
     province.authority_says("unit-registered", UNIT)
     for before, language, body in blocks():
-        province.line_is_down = "When the line is down" in before or "stays down" in before
+        province.line_is_down = "is unreachable**" in before or "stays unreachable" in before
         settings = province.folder / "thidua.toml"
         if language == "toml" and settings.exists():
             settings.write_text(settings.read_text(encoding="utf-8") + body, encoding="utf-8")

@@ -13,10 +13,10 @@ if TYPE_CHECKING:
 
 DOCS: Final = Path(__file__).parents[2] / "docs"
 ENGLISH: Final = {
-    Stage.ANSWERED: "Answered, and not in the log",
-    Stage.FILE: "About files and drafts",
-    Stage.FORM: "The form is wrong: in the log as a hash, without its values",
-    Stage.RULE: "A rule says no: in the log with the event and the reason",
+    Stage.ANSWERED: "Rejected requests, which are not logged",
+    Stage.FILE: "Errors with files and drafts",
+    Stage.FORM: "Schema errors, logged as a hash without the event's values",
+    Stage.RULE: "Rule violations, logged with the event and the reason",
 }
 VIETNAMESE: Final = {
     Stage.ANSWERED: "Trả lời ngay, không ghi vào sổ",
@@ -36,10 +36,10 @@ def refusals_pages() -> dict[Path, str]:
 
 def _english() -> Iterator[str]:
     yield from ("# Refusals", "")
-    yield "Every reason for which an event, a file or a draft is not accepted. Codes are permanent. The door has them with all their words at `/v1/refusals`."
-    yield "“Again” says that the same bytes may succeed later. `make golden` writes this page. In Vietnamese: [Lý do từ chối](vi/ly-do-tu-choi.md)."
+    yield "This page lists every reason for refusing an event, a file or a draft. The codes never change. `GET /v1/refusals` returns them with their full messages."
+    yield "“Retry” marks refusals after which the same request may succeed later. `make golden` generates this page. In Vietnamese: [Lý do từ chối](vi/ly-do-tu-choi.md)."
     for stage, title in ENGLISH.items():
-        yield from ("", f"## {title}", "", "| code | status | again | what it says | what to do |")
+        yield from ("", f"## {title}", "", "| Code | Status | Retry | Message | What to do |")
         yield "| --- | --- | --- | --- | --- |"
         for one in CATALOGUE.values():
             if one.stage is stage:

@@ -26,13 +26,13 @@ def events_page() -> str:
 def _lines() -> Iterator[str]:
     yield "# Events"
     yield ""
-    yield "What may stand in the log, by the service that judges it. Each name leads to a complete example that shows every member. The schema, with"
-    yield "limits and allowed values: `GET /v1/event-types/<type>` at the door, or `services/asyncapi.json`. When an event is accepted: [rules](rules.md)."
+    yield "This page lists every event type, grouped by the service that decides it. Each name links to a complete example with every field. The schemas, with"
+    yield "limits and allowed values, are at `GET /v1/event-types/<type>` and in `services/asyncapi.json`. The [rules](rules.md) explain when an event is accepted."
     yield ""
-    yield "The subject is a cycle (`<authority>/<cluster>/<year>`) or the authority's registry (`<authority>`). `make golden` writes this page."
+    yield "An event's subject is either a cycle (`<authority>/<cluster>/<year>`) or the authority's registry (`<authority>`). `make golden` generates this page."
     for service in SERVICES:
         yield from ("", f"## {service}", "")
-        yield "| event | Vietnamese name | subject | published by | what it says |"
+        yield "| Event | Vietnamese name | Subject | Published by | Meaning |"
         yield "| --- | --- | --- | --- | --- |"
         kinds = dict.fromkeys(event_of(n) for n, one in CONTRACTS.items() if one.service == service)
         yield from (_row(kind) for kind in kinds if kind is not None)
