@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain import JUDGE, Cycle
 from tests.units import year_2020 as year
-from tests.units.scenarios import assert_refused, joined
+from tests.units.scenarios import assert_refused, joined, log_opened
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -181,3 +181,11 @@ def whole_year() -> tuple[Event, ...]:
     ):
         assert isinstance(story.when(at, source, data), Recorded)
     return tuple(story.events)
+
+
+def at_version(story: Story[Cycle], version: int) -> Story[Cycle]:
+    """Return a copy of *story* in which the pledges service decides by judge *version*."""
+    other, at = story.branch(), story.events[-1].rx
+    other.given(at, MINISTRY, log_opened())
+    other.given(at, MINISTRY, u.JudgeActivatedV2(service="pledges", version=version, at_once=True))
+    return other

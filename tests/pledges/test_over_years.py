@@ -18,6 +18,7 @@ from tests.pledges.scenarios import (
     accept,
     answer,
     assert_refused,
+    at_version,
     carried,
     left,
     opened_year,
@@ -101,7 +102,7 @@ def test_each_year_has_results_of_its_own_and_no_other_pledge() -> None:
     accept(story, "2021-04-01 08:00", "/units/LCA", ahead, NEXT)
     unknown = result("LCA", "muc-khac", as_of=date(2021, 3, 31))
     assert_refused(story.when("2021-04-01 08:00", "/units/LCA", unknown, NEXT), Code.TARGET_UNKNOWN)
-    another = story.when("2021-04-01 08:00", CHAIR, drafted(2023), NEXT)
+    another = at_version(story, 2).when("2021-04-01 08:00", CHAIR, drafted(2023), NEXT)
     assert_refused(another, Code.STATE_FORBIDS, state="pledge opened")
 
 

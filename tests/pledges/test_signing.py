@@ -14,6 +14,7 @@ from tests.pledges.scenarios import (
     accept,
     answer,
     assert_refused,
+    at_version,
     carried,
     concluded,
     conclusions,
@@ -98,7 +99,7 @@ def test_a_closed_year_takes_no_more_of_its_pledge() -> None:
 # --- drafts -------------------------------------------------------------------------------------
 
 
-def test_a_draft_is_replaced_by_its_next_version_until_it_is_opened() -> None:
+def test_a_draft_is_replaced_by_its_next_version_and_in_version_2_only_until_it_is_opened() -> None:
     story = registry()
     story.given("2020-01-10 08:00", MINISTRY, u.CycleOpened())
     story.given("2019-11-21 08:00", MINISTRY, carried("chair", "LCH"), "BVHTTDL/BGPB/2019")
@@ -113,7 +114,7 @@ def test_a_draft_is_replaced_by_its_next_version_until_it_is_opened() -> None:
 
     assert isinstance(opening, p.PledgeOpened)
     assert opening.version == 2
-    late = story.when(AT, CHAIR, draft(3))
+    late = at_version(story, 2).when(AT, CHAIR, draft(3))
     assert_refused(late, Code.STATE_FORBIDS, state="pledge opened", needed="draft")
 
 
@@ -241,7 +242,7 @@ def test_nobody_signs_what_is_not_open_or_concluded() -> None:
     assert_refused(
         unopened.when(AT, "/units/SLA", signed("SLA")), Code.PLEDGE_NOT_OPEN, state="not opened"
     )
-    again = concluded().when("2020-03-21 08:00", "/units/SLA", signed("SLA"))
+    again = at_version(concluded(), 2).when("2020-03-21 08:00", "/units/SLA", signed("SLA"))
     assert_refused(again, Code.PLEDGE_NOT_OPEN, state="concluded")
 
 
@@ -257,11 +258,13 @@ def test_a_department_outside_the_cluster_does_not_sign() -> None:
     assert_refused(judgement, Code.NOT_MEMBER, unit="TQU", year=2020)
 
 
-def test_a_member_that_joined_after_the_opening_is_not_on_the_roll() -> None:
+def test_in_version_2_a_member_that_joined_after_the_opening_is_not_on_the_roll() -> None:
     story = opened()
     story.given(AT, MINISTRY, year.unit("TQU", "Tuyên Quang"))
     story.given(AT, MINISTRY, joined("TQU", date(2020, 3, 20)))
-    assert_refused(story.when(AT, "/units/TQU", signed("TQU")), Code.NOT_ON_ROLL, unit="TQU")
+    assert_refused(
+        at_version(story, 2).when(AT, "/units/TQU", signed("TQU")), Code.NOT_ON_ROLL, unit="TQU"
+    )
     answer(story, UNITS)
     assert len(conclusions(story)) == 1
 

@@ -35,6 +35,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         p.PledgeSigned,
         p.PledgeContinued,
         p.PledgeConcluded,
+        p.PledgeDraftedV2,
         *(kind for kind in Withdrawal.__subclasses__() if kind.SCOPE == "cycle"),
     }
 )
@@ -165,6 +166,8 @@ def _apply_event(  # noqa: PLR0911 - one return per event
         case p.PledgeConcluded(signed=signed, declined=declined):
             pledge = Pledge(evidence.event, frozenset(signed), frozenset(declined))
             return replace(considered, pledge=pledge)
+        case p.PledgeDraftedV2() if considered.signatures or considered.pledge:
+            return replace(considered, signatures={}, pledge=None)
         case u.RankingConsolidatedV2():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
         case u.RulebookAdoptedV2():

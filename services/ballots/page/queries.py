@@ -137,7 +137,9 @@ def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str,
 
 
 def _unit_name(registry: Registry, unit: str, day: date) -> str:
-    names = [name for name in registry.units[unit].names if name.valid_from <= day]
+    # A unit that was registered by mistake may have been withdrawn after the roll was fixed.
+    history = registry.units[unit].names if unit in registry.units else ()
+    names = [name for name in history if name.valid_from <= day]
     return names[-1].name_vi if names else unit
 
 

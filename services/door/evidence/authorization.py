@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from datetime import date
 from typing import TYPE_CHECKING
 
 from services.door.admission import NotAdmittedError
 from services.door.statements import verify_statement
 from thidua.client.evidence import DownloadStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
+from thidua.deciding.registry import Frame, year_period
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Fact
@@ -75,8 +75,10 @@ class EvidenceAuthorizer:
 
     def _is_member(self, unit: str, subject: str) -> bool:
         """Return whether a unit belongs to a cycle's cluster, either today or at the end of the cycle's year."""
-        authority, cluster, year = subject.split("/")
+        authority, cluster, _ = subject.split("/")
         registry = self._door.receipts.registry(authority)
         now_ms = self._door.receipts.clock_ms if self._door.sandbox else self._clock.now_ms()
-        days = (local_day(from_ms(now_ms)), date(int(year), 12, 31))
-        return registry is not None and any(unit in registry.members(cluster, day) for day in days)
+        if registry is None:
+            return False
+        days = (local_day(from_ms(now_ms)), year_period(registry, Frame(subject))[1])
+        return any(unit in registry.members(cluster, day) for day in days)

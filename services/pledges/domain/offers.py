@@ -6,6 +6,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from services.pledges.domain.derived_events import pledge_members
 from services.pledges.domain.state import cycle_with_targets
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
@@ -38,7 +39,7 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterat
     yield from _inspection_offers(cycle, unit, today)
     registry, before = view.registry(subject), view.cycle(cycle.frame.before)
     chair = acting_chair(registry, cycle.frame, before.frame, today, view.version)
-    members = registry.members(cycle.frame.cluster, today)
+    members = pledge_members(registry, cycle.frame, today, view.version)
     chair_offers = _chair_offers(cycle, before, members, until, today)
     yield from chair_offers if unit == chair else may_too(chair_offers)
 
@@ -163,7 +164,7 @@ def _draft_offer(
     """Return the action that drafts the next pledge version, based on the current draft or else last year's."""
     input_fields = frozenset({"theme", "text", "targets", "until"})
     base = cycle.draft or before.draft
-    version = 1 if cycle.draft is None else cycle.draft.data.version + 1
+    version = cycle.version + 1
     if base is None:
         target = p.TargetV2(
             target="chi-tieu-1", name_vi=TEXT, measure=TEXT, value=Decimal(0), sense="at-least"
@@ -180,4 +181,4 @@ def _draft_offer(
         if cycle.draft is None:
             changed["until"] = None
         draft = base.data.model_copy(update=changed)
-    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.draft is None)
+    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.version == 0)

@@ -5,19 +5,25 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date
+from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
+from thidua.contracts import units as u
 from thidua.contracts.base import next_year
+from thidua.contracts.remedies import withdrawn
+from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import evolve_frame
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from thidua.deciding import View
 
-TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(get_args(p.PledgesEvent))
+TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
+    {*get_args(p.PledgesEvent), u.ScoringClosed, u.CycleEventWithdrawn}
+)
 """Event types whose data changes this service's state, in addition to those that every service tracks."""
 
 
@@ -46,7 +52,9 @@ class Cycle:
     ``opened`` is the event that opened the pledge for signing (or continued a multi-year pledge), with its
     roll; ``opened_by`` is that event's hash. ``concluded`` is true once every unit that could answer has
     signed or declined. ``results`` holds the date of the current result by unit and target, and ``examples``
-    the good examples by name.
+    the good examples by name. ``revisions`` lists this year's revised values of each target. ``replaced`` is
+    true once a draft has replaced an opened pledge. ``followed`` pairs an example with each stage of its
+    follow-up, and ``adopted`` with each unit that adopted it.
     """
 
     frame: Frame
@@ -62,11 +70,23 @@ class Cycle:
     results: Mapping[tuple[str, str], date] = field(default_factory=dict)
     examples: Mapping[str, p.ExampleReported] = field(default_factory=dict)
     inspections: Mapping[str, Inspection] = field(default_factory=dict)
+    revisions: Mapping[str, tuple[Decimal, ...]] = field(default_factory=dict)
+    replaced: bool = False
+    followed: frozenset[tuple[str, str]] = frozenset()
+    adopted: frozenset[tuple[str, str]] = frozenset()
+    scoring_closed: bool = False
 
     @property
     def in_force(self) -> bool:
         """Whether the pledge is in force: every member has answered, or it was submitted to the authority."""
         return self.concluded or self.sent
+
+    @property
+    def version(self) -> int:
+        """The version of the opened pledge, else of the latest draft, else 0."""
+        if self.opened is not None:
+            return self.opened.version
+        return 0 if self.draft is None else self.draft.data.version
 
     @property
     def term(self) -> tuple[int, int]:
@@ -88,26 +108,126 @@ def start(subject: str) -> Cycle:
 
 
 def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
-    """Return the cycle with the targets that apply to it; a multi-year pledge stores them in its first year."""
+    """Return the cycle with its targets as last revised; a multi-year pledge stores them in its first year."""
     cycle = view.cycle(subject)
-    if not isinstance(cycle.opened, p.PledgeContinued):
-        return cycle
-    draft = view.cycle(next_year(subject, cycle.opened.first)).draft
-    targets = draft.data.targets if draft is not None else ()
-    return replace(cycle, targets={target.target: target for target in targets})
+    years, targets = [cycle], dict(cycle.targets)
+    if isinstance(cycle.opened, p.PledgeContinued):
+        earlier = range(cycle.opened.first, cycle.frame.year)
+        years = [*(view.cycle(next_year(subject, year)) for year in earlier), cycle]
+        draft = years[0].draft
+        targets = {} if draft is None else {item.target: item for item in draft.data.targets}
+    for year in years:
+        for name, values in year.revisions.items():
+            if name in targets:
+                targets[name] = targets[name].model_copy(update={"value": values[-1]})
+    return replace(cycle, targets=targets)
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - one line per event
+def evolve(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying the recorded *event*, without validating it again."""
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
         cycle = replace(cycle, frame=frame)
     if event.subject != cycle.frame.subject:
         return cycle
+    if isinstance(event.data, Withdrawal):
+        item = withdrawn(event.data)
+        return (None if item is None else without(cycle, item)) or cycle
+    if event.correction is not None:
+        cycle = _before_correction(cycle, event.data)
+    return _apply_event(cycle, event)
+
+
+def without(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - one line per event
+    """Return *cycle* without *item*, of which only the key fields are read; ``None`` if it is not in force."""
+    match item:
+        case u.ScoringClosed():
+            return replace(cycle, scoring_closed=False)
+        case p.MovementLaunched() if cycle.launched:
+            return replace(cycle, launched=False)
+        case p.PledgeSigned(unit=unit) if unit in cycle.signed:
+            return replace(cycle, signed=tuple(code for code in cycle.signed if code != unit))
+        case p.PledgeDeclined(unit=unit) if unit in cycle.declined:
+            return replace(cycle, declined=tuple(code for code in cycle.declined if code != unit))
+        case p.PledgeSent() if cycle.sent and isinstance(cycle.opened, p.PledgeOpened):
+            return replace(cycle, sent=False)
+        case p.TargetRevisedV2(target=name) if name in cycle.revisions:
+            earlier = cycle.revisions[name][:-1]
+            revisions = (
+                {**cycle.revisions, name: earlier} if earlier else omit(cycle.revisions, name)
+            )
+            return replace(cycle, revisions=revisions)
+        case p.TargetResultReportedV2(unit=unit, target=name) if (unit, name) in cycle.results:
+            results = omit(cycle.results, (unit, name))
+            return replace(cycle, results=results)
+        case p.ExampleReported(example=name) if (
+            name in cycle.examples and cycle.examples[name].unit == item.unit
+        ):
+            examples = omit(cycle.examples, name)
+            followed = frozenset(note for note in cycle.followed if note[0] != name)
+            return replace(cycle, examples=examples, followed=followed)
+        case p.ExampleFollowed(example=name, stage=stage) if (name, stage) in cycle.followed:
+            return replace(cycle, followed=cycle.followed - {(name, stage)})
+        case p.ExampleAdopted(example=name, unit=unit) if (name, unit) in cycle.adopted:
+            return replace(cycle, adopted=cycle.adopted - {(name, unit)})
+        case p.InspectionPlanned() | p.InspectionRecorded() | p.ShortcomingMended() if (
+            item.inspection in cycle.inspections
+        ):
+            return _without_inspection_step(cycle, item)
+        case _:
+            return None
+
+
+def _before_correction(cycle: Cycle, data: EventData) -> Cycle:
+    """Remove the original of a correction where applying the correction would otherwise add a second item."""
+    is_appended = isinstance(data, p.PledgeSigned | p.PledgeDeclined | p.TargetRevisedV2)
+    return (without(cycle, data) if is_appended else None) or cycle
+
+
+def _without_inspection_step(
+    cycle: Cycle, item: p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
+) -> Cycle | None:
+    inspections = dict(cycle.inspections)
+    inspection = inspections.pop(item.inspection)
+    record = inspection.record
+    if isinstance(item, p.InspectionRecorded):
+        if record is None or record.unit != item.unit:
+            return None
+        inspections[item.inspection] = replace(inspection, record=None)
+    elif isinstance(item, p.ShortcomingMended):
+        found = (
+            {(finding.shortcoming, finding.of) for finding in record.shortcomings}
+            if record
+            else set()
+        )
+        if item.shortcoming not in inspection.mended or (item.shortcoming, item.unit) not in found:
+            return None
+        mended = inspection.mended - {item.shortcoming}
+        inspections[item.inspection] = replace(inspection, mended=mended)
+    return replace(cycle, inspections=inspections)
+
+
+def _apply_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one line per event
     data = event.data
     match data:
+        case u.ScoringClosed():
+            return replace(cycle, scoring_closed=True)
         case p.MovementLaunched():
             return replace(cycle, launched=True)
+        case p.PledgeDraftedV2() if cycle.opened is not None:
+            # Nobody has agreed to the new text, so signing starts again.
+            return replace(
+                cycle,
+                draft=Draft(data, event.hash),
+                replaced=True,
+                opened=None,
+                targets={},
+                revisions={},
+                signed=(),
+                declined=(),
+                concluded=False,
+                sent=False,
+            )
         case p.PledgeDraftedV2():
             return replace(cycle, draft=Draft(data, event.hash))
         case p.PledgeOpened():
@@ -129,10 +249,17 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - one li
             return replace(cycle, concluded=True)
         case p.PledgeSent():
             return replace(cycle, sent=True)
+        case p.TargetRevisedV2(target=name, value=value):
+            values = (*cycle.revisions.get(name, ()), value)
+            return replace(cycle, revisions={**cycle.revisions, name: values})
         case p.TargetResultReportedV2(unit=unit, target=name, as_of=day):
             return replace(cycle, results={**cycle.results, (unit, name): day})
         case p.ExampleReported(example=name):
             return replace(cycle, examples={**cycle.examples, name: data})
+        case p.ExampleFollowed(example=name, stage=stage):
+            return replace(cycle, followed=cycle.followed | {(name, stage)})
+        case p.ExampleAdopted(example=name, unit=unit):
+            return replace(cycle, adopted=cycle.adopted | {(name, unit)})
         case p.InspectionPlanned(inspection=name):
             return replace(cycle, inspections={**cycle.inspections, name: Inspection(data)})
         case p.InspectionRecorded() | p.ShortcomingMended() if data.inspection in cycle.inspections:

@@ -61,8 +61,7 @@ class _Page(DeskPages):
             visit = self.visit(code, read)
             ledger, now = visit.ledger, visit.now
             of_year = require_found(cycle_of(read, cycle), cycle)
-            authority, cluster, _ = cycle.split("/")
-            members = ledger.registry(authority).members(cluster, local_day(now))
+            members = ledger.members(cycle, local_day(now))
             names = Names(ledger, read, visit.speech, cycle, now)
             chair_tasks = [
                 item

@@ -63,9 +63,12 @@ class _Page(DeskPages):
                 )
             visit = self.visit(code, read)
             of_year = require_found(cycle_of(read, cycle), cycle)
-            authority, cluster, _ = cycle.split("/")
-            registry = visit.ledger.registry(authority)
-            members = registry.members(cluster, local_day(visit.now))
+            registry, today = visit.ledger.registry(of_year.authority), local_day(visit.now)
+            members = tuple(
+                unit
+                for unit in visit.ledger.members(cycle, today)
+                if registry.units[unit].exists(today)
+            )
             view = conference_view(read, cycle, members)
             tasks_by_step = group_by_step(visit.tasks(visit.now), cycle, view)
             first = next_required_task(tasks_by_step, view)

@@ -110,9 +110,7 @@ class Names:
     def units(self) -> Mapping[str, str]:
         """The names of the cluster's members, or of all units in the registry."""
         registry = self._ledger.registry(self._subject.partition("/")[0])
-        codes = (
-            registry.members(self.cycle.split("/")[1], self._day) if self.cycle else registry.units
-        )
+        codes = self._ledger.members(self.cycle, self._day) if self.cycle else registry.units
         return {code: self._speech.name(code) for code in codes}
 
     @cached_property

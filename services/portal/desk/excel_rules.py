@@ -7,8 +7,9 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.organisations import terms_of
 from services.reporting.projections.pledge_queries import Pledge, pledge
-from services.reporting.projections.rules import regulation, rulebook
+from services.reporting.projections.rules import cycle_regulation, rulebook
 from services.reporting.projections.unit_queries import members, names
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import pledges as p
@@ -25,14 +26,15 @@ def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
         return None
     book, drafted, unit_names = rulebook(read, cycle), pledge(read, cycle), names(read)
     # A cycle may be opened before its year starts.
-    day = max(parse_instant(summary.opened).astimezone(LOCAL).date(), date(summary.year, 1, 1))
+    first_day = date(summary.year, terms_of(read, cycle).first_month, 1)
+    day = max(parse_instant(summary.opened).astimezone(LOCAL).date(), first_day)
     units = members(read, summary.authority, summary.cluster, day)
     try:
         return rules_of(
             kind,
             cycle,
             rulebook=book.rules if book else None,
-            regulation=regulation(read, summary.authority, summary.year),
+            regulation=cycle_regulation(read, summary.cycle),
             pledge=_pledge_as_event(drafted) if drafted else None,
             revised={},
             units=tuple(

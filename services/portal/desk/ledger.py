@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
@@ -20,6 +20,7 @@ from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import recorded_event
+from thidua.deciding.registry import Frame, year_members
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
     from thidua.contracts import Event
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding import Judge
-    from thidua.deciding.registry import Frame, Registry
+    from thidua.deciding.registry import Registry
     from thidua.tlog.tiles import TileFolder
 
 log = structlog.get_logger(__name__)
@@ -82,6 +83,11 @@ class Ledger:
         """Return the cycle state that all judges share."""
         frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
         return frame
+
+    def members(self, subject: str, day: date) -> tuple[str, ...]:
+        """Return the members of a cycle's year as the units judge sees them on *day*."""
+        frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
+        return year_members(self.registry(frame.authority), frame, day, version)
 
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """Return a cycle's cross-check plan and a mapping from each checked unit to its team."""

@@ -41,9 +41,10 @@ def with_replanning_offers(
 def _revised_plan(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPlanned | None:
     """Return the plan with merged units replaced by their successors, or ``None`` if no replanning is needed."""
     plan, checked = ledger.cross_checks(subject)
-    authority, cluster, _ = subject.split("/")
-    registry, day = ledger.registry(authority), local_day(at)
-    members = registry.members(cluster, day)
+    registry, day = ledger.registry(subject.partition("/")[0]), local_day(at)
+    members = tuple(
+        unit for unit in ledger.members(subject, day) if registry.units[unit].exists(day)
+    )
     if plan is None or not any(_is_stuck(team, members, checked) for team in plan.teams):
         return None
     successors = {}

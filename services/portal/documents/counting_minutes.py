@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.projections.ballot_queries import Ballot, BallotDetails, ballot_details
 from services.reporting.projections.conferences import Conference, conferences_of
-from services.reporting.projections.rules import regulation, rulebook
+from services.reporting.projections.rules import cycle_regulation, rulebook
 from services.reporting.projections.secret_queries import (
     CheckedTrackers,
     checked_trackers,
@@ -119,9 +119,8 @@ def counting_minutes(
     conferences = [
         each for each in conferences_of(read, cycle) if each.conference == summary.conference
     ]
-    authority, _, year = cycle.split("/")
     rules = rulebook(read, cycle, summary.rulebook)
-    issued = regulation(read, authority, int(year))
+    issued = cycle_regulation(read, cycle)
     bases = [each.basis for each in (issued, rules and rules.rules) if each]
     return CountingMinutes(
         cycle=cycle,

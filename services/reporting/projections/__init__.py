@@ -6,6 +6,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.awards import AWARDS
 from services.reporting.projections.ballots import BALLOTS
 from services.reporting.projections.classes import CLASSES
+from services.reporting.projections.cluster_rules import CLUSTER_RULES
 from services.reporting.projections.commendations import COMMENDATIONS
 from services.reporting.projections.conferences import CONFERENCES
 from services.reporting.projections.cycles import CYCLES
@@ -43,6 +44,7 @@ ALL: tuple[Projection, ...] = (
     UNITS,
     RULES,
     WORKED_DAYS,
+    CLUSTER_RULES,
     REQUIREMENTS,
     SENT_REPORTS,
     CYCLES,

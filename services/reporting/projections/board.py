@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from datetime import date, timedelta
+from dataclasses import dataclass, field, replace
+from datetime import date
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from services.reporting.projections.awards import proposals
+from services.reporting.projections.cluster_rules import extensions
 from services.reporting.projections.cycles import milestones_of, steps, suspended_units
 from services.reporting.projections.organisations import terms_of
-from services.reporting.projections.rules import regulation
+from services.reporting.projections.rules import cycle_regulation, days_late
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import members
 from thidua.clock import local_day, parse_instant
@@ -87,20 +88,35 @@ class PendingStep:
 
 
 @dataclass(frozen=True, slots=True)
+class Extension:
+    """A deadline that the authority extended for one cycle, with its new last day."""
+
+    deadline: str
+    last_day: str
+    reason: str
+    position: int
+
+
+@dataclass(frozen=True, slots=True)
 class Board:
-    """A cycle's progress board on a given day: each unit's steps, and the outstanding steps by urgency."""
+    """
+    A cycle's progress board on a given day: each unit's steps, and the outstanding steps by urgency.
+
+    ``days_late`` lists the milestones that the cluster reached after their deadline. ``extensions`` lists the
+    deadlines that the authority has extended for this cycle.
+    """
 
     cycle: str
     today: str
     rows: list[BoardRow]
     next: list[PendingStep]
+    days_late: dict[str, int] = field(default_factory=dict)
+    extensions: list[Extension] = field(default_factory=list)
 
 
 def last_valid_day(deadline: Deadline | None) -> date | None:
     """Return the last day that meets *deadline*, or ``None`` if there is no deadline."""
-    if deadline is None:
-        return None
-    return deadline.date - timedelta(days=1) if deadline.kind == "before" else deadline.date
+    return None if deadline is None else deadline.last_day
 
 
 def board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
@@ -108,7 +124,7 @@ def board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
     authority, cluster, year = cycle.split("/")
     moment = now or last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
-    rules = regulation(read, authority, int(year))
+    rules = cycle_regulation(read, cycle)
     deadlines = rules.deadlines if rules else None
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
     terms = terms_of(read, cycle)
@@ -137,9 +153,18 @@ def board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
         )
         for unit in units
     ]
-    reached_milestones = {milestone.milestone for milestone in milestones_of(read, cycle)}
+    reached = {milestone.milestone: milestone.first for milestone in milestones_of(read, cycle)}
+    late = {step: days_late(read, cycle, name, reached.get(step)) for step, name in _CLUSTER_STEPS}
     return Board(
-        cycle, today.isoformat(), rows, _pending_steps(rows, deadlines, reached_milestones, today)
+        cycle,
+        today.isoformat(),
+        rows,
+        _pending_steps(rows, deadlines, set(reached), today),
+        {step: days for step, days in late.items() if days},
+        [
+            Extension(row["deadline"], row["last_day"], row["reason"], row["position"])
+            for row in read.rows(extensions, cycle=cycle)
+        ],
     )
 
 

@@ -248,6 +248,29 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
     _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
 
 
+@CYCLES.on(p.PledgeDraftedV2, fills=False)
+def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) -> None:
+    """Clear the answers and milestones of an opened pledge that the draft replaces."""
+    for row in rows.where(steps, cycle=entry.subject, step="pledge"):
+        rows.delete(steps, entry.subject, row["unit"], "pledge")
+    for kind in (p.PledgeOpened, p.PledgeContinued, p.PledgeConcluded):
+        rows.delete(milestones, entry.subject, MILESTONES[kind])
+
+
+@CYCLES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
+def _on_pledge_answer_withdrawn(
+    entry: ProjectedEntry, item: p.PledgeSigned | p.PledgeDeclined, rows: Rows
+) -> None:
+    rows.delete(steps, entry.subject, item.unit, "pledge")
+
+
+@CYCLES.on_withdrawn(p.PledgeSent, p.MovementLaunched)
+def _on_pledge_milestone_withdrawn(
+    entry: ProjectedEntry, item: p.PledgeSent | p.MovementLaunched, rows: Rows
+) -> None:
+    rows.delete(milestones, entry.subject, MILESTONES[type(item)])
+
+
 @CYCLES.on(u.ReportSubmittedV2)
 def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
     _record_step(entry, rows, data.unit, _report_step_name(data.kind))

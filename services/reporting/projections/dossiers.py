@@ -22,8 +22,8 @@ from services.reporting.projections.awards import awards_of
 from services.reporting.projections.board import last_valid_day
 from services.reporting.projections.rules import (
     calendar_years,
+    cycle_regulation,
     holidays,
-    regulation,
     worked_weekends,
 )
 from services.reporting.projections.timeline import last_arrival_time
@@ -214,7 +214,7 @@ class Dossier:
 def dossiers_of(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> list[Dossier]:
     """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
     authority, _, year = cycle.split("/")
-    rules = regulation(read, authority, int(year))
+    rules = cycle_regulation(read, cycle)
     days_off, worked_days = holidays(read, authority), worked_weekends(read, authority)
     published = calendar_years(read, authority)
     moment = now or last_arrival_time(read)

@@ -62,7 +62,7 @@ adoptions = read_model(
 )
 
 EXAMPLES = Projection(
-    "examples", "Điển hình tiên tiến", "Good examples", 1, examples, followings, adoptions
+    "examples", "Điển hình tiên tiến", "Good examples", 2, examples, followings, adoptions
 )
 
 
@@ -74,6 +74,8 @@ def _on_example_reported(entry: ProjectedEntry, data: p.ExampleReported, rows: R
 
 @EXAMPLES.on(p.ExampleFollowed)
 def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: Rows) -> None:
+    if entry.correction is not None:
+        _delete_notes(rows, entry.subject, example=data.example, stage=data.stage)
     rows.put(
         followings,
         cycle=entry.subject,
@@ -90,6 +92,27 @@ def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: R
 def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
     rows.put(adoptions, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+
+
+@EXAMPLES.on_withdrawn(p.ExampleReported)
+def _on_example_withdrawn(entry: ProjectedEntry, item: p.ExampleReported, rows: Rows) -> None:
+    rows.delete(examples, entry.subject, item.example)
+    _delete_notes(rows, entry.subject, example=item.example)
+
+
+@EXAMPLES.on_withdrawn(p.ExampleFollowed)
+def _on_follow_up_withdrawn(entry: ProjectedEntry, item: p.ExampleFollowed, rows: Rows) -> None:
+    _delete_notes(rows, entry.subject, example=item.example, stage=item.stage)
+
+
+@EXAMPLES.on_withdrawn(p.ExampleAdopted)
+def _on_adoption_withdrawn(entry: ProjectedEntry, item: p.ExampleAdopted, rows: Rows) -> None:
+    rows.delete(adoptions, entry.subject, item.example, item.unit)
+
+
+def _delete_notes(rows: Rows, cycle: str, **equals: str) -> None:
+    for row in rows.where(followings, cycle=cycle, **equals):
+        rows.delete(followings, cycle, row["example"], row["position"])
 
 
 @dataclass(frozen=True, slots=True)

@@ -57,7 +57,7 @@ remedies = read_model(
 )
 
 INSPECTIONS = Projection(
-    "inspections", "Kiểm tra phong trào", "Inspections of the movement", 1, inspections, remedies
+    "inspections", "Kiểm tra phong trào", "Inspections of the movement", 2, inspections, remedies
 )
 
 
@@ -77,6 +77,22 @@ def _on_inspection_recorded(entry: ProjectedEntry, data: p.InspectionRecorded, r
 def _on_shortcoming_mended(entry: ProjectedEntry, data: p.ShortcomingMended, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
     rows.put(remedies, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+
+
+@INSPECTIONS.on_withdrawn(p.InspectionPlanned)
+def _on_plan_withdrawn(entry: ProjectedEntry, item: p.InspectionPlanned, rows: Rows) -> None:
+    rows.delete(inspections, entry.subject, item.inspection)
+
+
+@INSPECTIONS.on_withdrawn(p.InspectionRecorded)
+def _on_result_withdrawn(entry: ProjectedEntry, item: p.InspectionRecorded, rows: Rows) -> None:
+    cleared = dict.fromkeys(("held_on", "result", "shortcomings", "document", "recorded_at"))
+    rows.change(inspections, entry.subject, item.inspection, **cleared)
+
+
+@INSPECTIONS.on_withdrawn(p.ShortcomingMended)
+def _on_fix_withdrawn(entry: ProjectedEntry, item: p.ShortcomingMended, rows: Rows) -> None:
+    rows.delete(remedies, entry.subject, item.inspection, item.shortcoming)
 
 
 @dataclass(frozen=True, slots=True)

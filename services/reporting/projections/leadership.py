@@ -10,7 +10,7 @@ from services.reporting.columns import code, number, position, read_model, text
 from services.reporting.projection import Projection
 from services.reporting.projections.officers import officer_frame
 from services.reporting.projections.organisations import organisation
-from services.reporting.projections.rules import regulation
+from services.reporting.projections.rules import cycle_regulation
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.units import memberships, units
 from thidua.clock import local_day
@@ -137,14 +137,15 @@ def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
             )
             for row in read.rows(memberships, authority=authority, cluster=cluster)
         ),
-        regulations={int(year): rules} if (rules := regulation(read, authority, int(year))) else {},
+        regulations={int(year): rules} if (rules := cycle_regulation(read, cycle)) else {},
         organisations={(cluster, int(year)): organised} if organised else {},
     )
     frame = officer_frame(read, cycle)
     previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}")
     row = read.one(judge_versions, service="ballots")
-    chair = acting_chair(registry, frame, previous_frame, today, row["version"] if row else 1)
-    deputy = acting_deputy(registry, frame, previous_frame, today)
+    version = row["version"] if row else 1
+    chair = acting_chair(registry, frame, previous_frame, today, version)
+    deputy = acting_deputy(registry, frame, previous_frame, today, version)
     elected = frame.chair or previous_frame.chair
     replaced = elected.unit if elected is not None and elected.unit != chair else None
     return ActingOfficers(chair, None if deputy == chair else deputy, replaced)

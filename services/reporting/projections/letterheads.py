@@ -24,7 +24,7 @@ letterheads = read_model(
     position(),
 )
 
-LETTERHEADS = Projection("letterheads", "Tiêu đề văn bản", "Letterheads", 1, letterheads)
+LETTERHEADS = Projection("letterheads", "Tiêu đề văn bản", "Letterheads", 2, letterheads)
 
 
 @LETTERHEADS.on(u.LetterheadSet)
@@ -37,6 +37,13 @@ def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows)
         symbol=data.symbol,
         position=entry.position,
     )
+
+
+@LETTERHEADS.on_withdrawn(u.LetterheadSet, u.UnitRegisteredV2)
+def _on_letterhead_withdrawn(
+    _entry: ProjectedEntry, item: u.LetterheadSet | u.UnitRegisteredV2, rows: Rows
+) -> None:
+    rows.delete(letterheads, item.unit)
 
 
 class Letterhead(NamedTuple):

@@ -29,7 +29,7 @@ organisations = read_model(
     position(),
 )
 
-ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation", 1, organisations)
+ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation", 2, organisations)
 
 
 @ORGANISATIONS.on(u.ClusterOrganised)
@@ -43,6 +43,11 @@ def _on_cluster_organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows:
         basis=data.basis,
         position=entry.position,
     )
+
+
+@ORGANISATIONS.on_withdrawn(u.ClusterOrganised)
+def _on_organisation_withdrawn(entry: ProjectedEntry, item: u.ClusterOrganised, rows: Rows) -> None:
+    rows.delete(organisations, entry.subject, item.cluster, item.year)
 
 
 def organisation(

@@ -15,6 +15,7 @@ from services.reporting.projections.pledges import (
     revisions,
     signatures,
 )
+from services.reporting.projections.rules import days_late
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
@@ -82,7 +83,8 @@ class Pledge:
     The pledge of a cycle, with its signatures and targets.
 
     ``state`` is ``drafted``, ``opened``, ``concluded`` or ``sent``. ``version`` is the draft version that the
-    state refers to. ``term`` is the range of years of a multi-year pledge.
+    state refers to. ``term`` is the range of years of a multi-year pledge. ``days_late`` is the
+    number of days by which the pledge was sent after its deadline.
     """
 
     cycle: str
@@ -101,6 +103,7 @@ class Pledge:
     hash: str | None
     position: int | None
     term: Term | None = None
+    days_late: int = 0
 
     @property
     def signed(self) -> list[str]:
@@ -136,6 +139,7 @@ def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
         hash=draft["hash"] if draft else None,
         position=draft["position"] if draft else None,
         term=term,
+        days_late=days_late(read, cycle, "pledge_sent", row["sent"]),
     )
 
 
@@ -165,9 +169,14 @@ def _read_targets(
 ) -> list[PledgeTarget]:
     if draft is None:
         return []
-    revised = read.rows(revisions, cycle=cycle)
     reported = read.rows(results, cycle=cycle)
     year = int(cycle.rpartition("/")[2])
+    # A revision of a multi-year pledge stays in force in the following years.
+    revised = [
+        row
+        for covered in range(year if term is None else term.first, year + 1)
+        for row in read.rows(revisions, cycle=next_year(cycle, covered))
+    ]
     earlier_sums = _sum_earlier_results(
         read, cycle, range(term.first, year) if term is not None else range(0)
     )

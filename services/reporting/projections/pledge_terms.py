@@ -30,7 +30,7 @@ terms = read_model(
     position(),
 )
 
-PLEDGE_TERMS = Projection("pledge-terms", "Giao ước nhiều năm", "Multi-year pledges", 1, terms)
+PLEDGE_TERMS = Projection("pledge-terms", "Giao ước nhiều năm", "Multi-year pledges", 2, terms)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,9 @@ class Term:
 
 @PLEDGE_TERMS.on(p.PledgeDraftedV2, fills=False)
 def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
-    if data.until is not None:
+    if data.until is None:
+        rows.delete(terms, entry.subject, data.version)
+    else:
         _put_term(entry, data.version, entry.year, data.until, rows)
 
 

@@ -111,7 +111,7 @@ launches = read_model(
 )
 
 PLEDGES = Projection(
-    "pledges", "Giao ước", "Pledges", 1, pledges, drafts, signatures, revisions, results, launches
+    "pledges", "Giao ước", "Pledges", 2, pledges, drafts, signatures, revisions, results, launches
 )
 
 
@@ -143,7 +143,11 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Row
         hash=entry.hash,
         position=entry.position,
     )
-    if rows.get(pledges, entry.subject) is None:
+    current = rows.get(pledges, entry.subject)
+    if current is None or current["opened"] is not None:
+        # A draft that replaces an opened pledge starts again; signatures are kept by version.
+        for row in rows.where(revisions, cycle=entry.subject):
+            rows.delete(revisions, entry.subject, row["target"], row["position"])
         rows.put(pledges, cycle=entry.subject, state="drafted", version=data.version)
 
 
@@ -233,6 +237,9 @@ def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: R
 
 @PLEDGES.on(p.PledgeSent)
 def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
+    if entry.correction is not None:
+        rows.change(pledges, entry.subject, document=data.document)
+        return
     rows.change(
         pledges,
         entry.subject,
@@ -245,6 +252,8 @@ def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> No
 
 @PLEDGES.on(p.TargetRevisedV2)
 def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Rows) -> None:
+    if entry.correction is not None:
+        _delete_latest_revision(entry, data, rows)
     rows.put(
         revisions,
         cycle=entry.subject,
@@ -272,3 +281,38 @@ def _on_target_result_reported(
         rx=entry.rx,
         position=entry.position,
     )
+
+
+@PLEDGES.on_withdrawn(p.MovementLaunched)
+def _on_launch_withdrawn(entry: ProjectedEntry, _item: p.MovementLaunched, rows: Rows) -> None:
+    rows.delete(launches, entry.subject)
+
+
+@PLEDGES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
+def _on_answer_withdrawn(
+    entry: ProjectedEntry, item: p.PledgeSigned | p.PledgeDeclined, rows: Rows
+) -> None:
+    for row in rows.where(pledges, cycle=entry.subject):
+        rows.delete(signatures, entry.subject, row["version"], item.unit)
+
+
+@PLEDGES.on_withdrawn(p.PledgeSent)
+def _on_sending_withdrawn(entry: ProjectedEntry, _item: p.PledgeSent, rows: Rows) -> None:
+    for row in rows.where(pledges, cycle=entry.subject):
+        state = "opened" if row["concluded"] is None else "concluded"
+        rows.change(pledges, entry.subject, state=state, sent=None, document=None, sent_at=None)
+
+
+@PLEDGES.on_withdrawn(p.TargetResultReportedV2)
+def _on_result_withdrawn(entry: ProjectedEntry, item: p.TargetResultReportedV2, rows: Rows) -> None:
+    rows.delete(results, entry.subject, item.target, item.unit)
+
+
+@PLEDGES.on_withdrawn(p.TargetRevisedV2)
+def _on_revision_withdrawn(entry: ProjectedEntry, item: p.TargetRevisedV2, rows: Rows) -> None:
+    _delete_latest_revision(entry, item, rows)
+
+
+def _delete_latest_revision(entry: ProjectedEntry, item: p.TargetRevisedV2, rows: Rows) -> None:
+    revised = rows.where(revisions, cycle=entry.subject, target=item.target)
+    rows.delete(revisions, entry.subject, item.target, max(row["position"] for row in revised))

@@ -27,7 +27,7 @@ requirements = read_model(
 )
 
 REQUIREMENTS = Projection(
-    "requirements", "Thành phần hồ sơ", "Required dossier documents", 1, requirements
+    "requirements", "Thành phần hồ sơ", "Required dossier documents", 2, requirements
 )
 
 
@@ -43,6 +43,13 @@ def _on_dossier_requirements_set(
         basis=data.basis,
         position=entry.position,
     )
+
+
+@REQUIREMENTS.on_withdrawn(u.DossierRequirementsSet)
+def _on_requirements_withdrawn(
+    entry: ProjectedEntry, item: u.DossierRequirementsSet, rows: Rows
+) -> None:
+    rows.delete(requirements, entry.subject, item.year)
 
 
 def required_documents(read: ReadSnapshot, cycle: str) -> tuple[u.RequiredPaper, ...] | None:

@@ -19,14 +19,19 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.cluster_rules import extensions, group_regulations
+from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.deciding.registry import Frame, Registry, regulation_of
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.base import Deadline
+    from thidua.contracts.rulebook import DeadlineName
 
 calendars = read_model(
     "calendars",
@@ -126,7 +131,7 @@ RULES = Projection(
     quotas,
     movements,
 )
-WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days", 1, worked_days)
+WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days", 2, worked_days)
 """The projection of make-up working days, separate from ``RULES`` so that its published fingerprints stay valid."""
 
 
@@ -167,22 +172,42 @@ def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows
     )
 
 
-@RULES.on(u.RegulationIssuedV3)
+@RULES.on(u.RegulationIssuedV3, fills=False)
 def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: Rows) -> None:
-    # Omit these fields when unset, because the first release published titles without them.
-    unset_fields = {
-        index: {name for name in ("kind_vi", "authority_vi") if getattr(title, name) is None}
-        for index, title in enumerate(data.titles)
-    }
+    if data.group is not None:
+        return
     rows.put(
         regulations,
         authority=entry.subject,
         year=data.year,
-        body=data.model_dump_json(exclude={"titles": unset_fields}),
+        body=data.model_dump_json(),
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@RULES.on_withdrawn(u.CalendarPublishedV2)
+def _on_calendar_withdrawn(entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: Rows) -> None:
+    rows.delete(calendars, entry.subject, item.year)
+
+
+@WORKED_DAYS.on_withdrawn(u.CalendarPublishedV2)
+def _on_worked_days_withdrawn(
+    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: Rows
+) -> None:
+    rows.delete(worked_days, entry.subject, item.year)
+
+
+@RULES.on_withdrawn(u.BaseSalarySet)
+def _on_base_salary_withdrawn(entry: ProjectedEntry, item: u.BaseSalarySet, rows: Rows) -> None:
+    rows.delete(salaries, entry.subject, format_log_time(item.valid_from))
+
+
+@RULES.on_withdrawn(u.RegulationIssuedV3)
+def _on_regulation_withdrawn(entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: Rows) -> None:
+    if item.group is None:
+        rows.delete(regulations, entry.subject, item.year)
 
 
 @RULES.on(u.RulebookAdoptedV2)
@@ -261,9 +286,34 @@ class Rulebook:
 
 
 def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV3 | None:
-    """Return the authority's regulation for a year, or ``None`` if it has issued none."""
+    """Return the authority's general regulation for a year, or ``None`` if it has issued none."""
     row = read.one(regulations, authority=authority, year=year)
     return None if row is None else u.RegulationIssuedV3.model_validate_json(row["body"])
+
+
+def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | None:
+    """Return the regulation in force for *cycle* as the judges see it: its group's or the general one, with extensions."""
+    extended = {
+        row["deadline"]: date.fromisoformat(row["last_day"])
+        for row in read.rows(extensions, cycle=cycle)
+    }
+    frame = Frame(cycle, extensions=extended)
+    general = regulation(read, frame.authority, frame.year)
+    groups = {
+        (frame.year, row["cluster_group"]): u.RegulationIssuedV3.model_validate_json(row["body"])
+        for row in read.rows(group_regulations, authority=frame.authority, year=frame.year)
+    }
+    by_year = {} if general is None else {frame.year: general}
+    return regulation_of(
+        Registry(frame.authority, regulations=by_year, group_regulations=groups), frame
+    )
+
+
+def days_late(read: ReadSnapshot, cycle: str, name: DeadlineName, rx: str | None) -> int:
+    """Return by how many days an event that arrived at *rx* missed the cycle's deadline *name*; 0 if it did not."""
+    rules = cycle_regulation(read, cycle)
+    deadline: Deadline | None = None if rules is None else getattr(rules.deadlines, name)
+    return 0 if rx is None or deadline is None else deadline.days_late(local_day(parse_instant(rx)))
 
 
 def rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rulebook | None:
@@ -303,15 +353,13 @@ def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
 
 def conferring_bodies(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the conferring body by title code, for titles that the cluster's own authority does not confer."""
-    authority, _, year = cycle.split("/")
-    rules = regulation(read, authority, int(year))
+    rules = cycle_regulation(read, cycle)
     titles = rules.titles if rules else ()
     return {title.code: title.authority_vi for title in titles if title.authority_vi}
 
 
 def title_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:
     """Return the names of the titles in a cycle's regulation, by title code."""
-    authority, _, year = cycle.split("/")
-    rules = regulation(read, authority, int(year))
+    rules = cycle_regulation(read, cycle)
     titles = rules.titles if rules else ()
     return {title.code: title.name_en if english else title.name_vi for title in titles}

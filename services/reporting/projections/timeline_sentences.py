@@ -30,6 +30,7 @@ _LABEL_GROUPS: Final = {
     "reason": ("closed by", "revote"),
     "result": ("appraisal",),
     "rule": ("rule",),
+    "deadline": ("deadline",),
 }
 """The label groups in ``WORDS`` that may apply to each field of an event's data."""
 _FIELDS_WITHOUT_SEPARATORS: Final = frozenset(

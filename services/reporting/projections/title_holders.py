@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.awards import awards
-from services.reporting.projections.rules import regulation
+from services.reporting.projections.rules import cycle_regulation
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -33,7 +33,7 @@ def current_title_holders(read: ReadSnapshot, cycles: Iterable[Cycle]) -> list[T
     """
     holders: dict[str, TitleHolders] = {}
     for cycle in sorted(cycles, key=lambda candidate: -candidate.year):
-        rules = regulation(read, cycle.authority, cycle.year)
+        rules = cycle_regulation(read, cycle.cycle)
         conferred = [
             row for row in read.rows(awards, cycle=cycle.cycle) if row["state"] != "refused"
         ]

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from services.reporting.columns import code, day, position, read_model, text
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.units import unit_changes
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
@@ -28,17 +29,38 @@ unit_kinds = read_model(
     position(),
 )
 
-UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 1, unit_kinds)
+UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 2, unit_kinds)
 
 
 @UNIT_KINDS.on(u.UnitRegisteredV2, fills=False)
 def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
+    if entry.correction is not None:
+        # The start date is part of the key and may have been corrected.
+        renamed = {
+            row["position"] for row in rows.where(unit_changes, unit=data.unit, change="renamed")
+        }
+        for row in rows.where(unit_kinds, unit=data.unit):
+            if row["position"] not in renamed:
+                rows.delete(unit_kinds, data.unit, row["valid_from"])
     _put_unit_kind(entry, data, rows)
 
 
 @UNIT_KINDS.on(u.UnitRenamedV2, fills=False)
 def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+    if entry.correction is not None:
+        rows.delete(unit_kinds, data.unit, format_log_time(data.valid_from))
     _put_unit_kind(entry, data, rows)
+
+
+@UNIT_KINDS.on_withdrawn(u.UnitRegisteredV2)
+def _on_unit_withdrawn(_entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: Rows) -> None:
+    for row in rows.where(unit_kinds, unit=item.unit):
+        rows.delete(unit_kinds, item.unit, row["valid_from"])
+
+
+@UNIT_KINDS.on_withdrawn(u.UnitRenamedV2)
+def _on_name_withdrawn(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: Rows) -> None:
+    rows.delete(unit_kinds, item.unit, format_log_time(item.valid_from))
 
 
 def _put_unit_kind(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import code, day, digest, document, position, read_model, text
@@ -12,7 +13,8 @@ from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import Row, Rows
+    from thidua.deciding.registry import Restructuring
 
 authorities = read_model(
     "authorities",
@@ -106,7 +108,7 @@ UNITS = Projection(
     "units",
     "Đơn vị",
     "Units",
-    2,
+    3,
     authorities,
     clusters,
     units,
@@ -146,29 +148,37 @@ def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows)
 
 @UNITS.on(u.UnitRegisteredV2)
 def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
-    rows.put(
+    if entry.correction is None:
+        rows.put(units, unit=data.unit, into=[], predecessors=[])
+    for change in rows.where(unit_changes, unit=data.unit, change="registered"):
+        _delete_name(rows, change)
+    rows.change(
         units,
-        unit=data.unit,
+        data.unit,
         authority=entry.subject,
         kind=data.kind,
         province=data.province,
         valid_from=format_log_time(data.valid_from),
-        into=[],
-        predecessors=[],
         position=entry.position,
     )
-    _put_unit_name(entry, data, rows)
+    # A renaming from the unit's first day takes precedence over a corrected registration.
+    if rows.get(unit_names, data.unit, format_log_time(data.valid_from)) is None:
+        _put_unit_name(entry, data, rows)
     _put_unit_change(entry, rows, data.unit, "registered", data.valid_from, data.basis)
 
 
 @UNITS.on(u.UnitRenamedV2)
 def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+    if entry.correction is not None:
+        _delete_renaming(entry, data, rows)
     _put_unit_name(entry, data, rows)
     _put_unit_change(entry, rows, data.unit, "renamed", data.valid_from, data.basis)
 
 
 @UNITS.on(u.UnitMerged)
 def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> None:
+    if entry.correction is not None:
+        _undo_restructuring(entry, data, rows)
     for merged in data.units:
         rows.change(units, merged, ended=format_log_time(data.on), into=[data.into])
         _put_unit_change(entry, rows, merged, "merged", data.on, data.basis, (data.into,))
@@ -178,6 +188,8 @@ def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> No
 
 @UNITS.on(u.UnitSplit)
 def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None:
+    if entry.correction is not None:
+        _undo_restructuring(entry, data, rows)
     parent: dict[str, Any] = {"into": list(data.into)}
     if not data.continues:
         parent["ended"] = format_log_time(data.on)
@@ -190,6 +202,8 @@ def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None
 
 @UNITS.on(u.UnitDissolved)
 def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows) -> None:
+    if entry.correction is not None:
+        _undo_restructuring(entry, data, rows)
     into = [data.receiving] if data.receiving else []
     rows.change(units, data.unit, ended=format_log_time(data.on), into=into)
     _put_unit_change(entry, rows, data.unit, "dissolved", data.on, data.basis, tuple(into))
@@ -197,12 +211,14 @@ def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows)
 
 @UNITS.on(u.MembershipStarted)
 def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, rows: Rows) -> None:
+    original = None if entry.correction is None else _delete_membership(entry, data, rows)
     rows.put(
         memberships,
         authority=entry.subject,
         cluster=data.cluster,
         unit=data.unit,
         valid_from=format_log_time(data.valid_from),
+        last_day=None if original is None else original["last_day"],
         basis=data.basis,
         position=entry.position,
     )
@@ -210,6 +226,8 @@ def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, row
 
 @UNITS.on(u.MembershipEnded)
 def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: Rows) -> None:
+    if entry.correction is not None:
+        _reopen_membership(entry, data, rows)
     open_memberships = rows.where(
         memberships, authority=entry.subject, cluster=data.cluster, unit=data.unit, last_day=None
     )
@@ -237,6 +255,96 @@ def _on_personal_data_erased(entry: ProjectedEntry, data: u.PersonalDataErased, 
         return
     for row in rows.where(delegates, unit=data.unit, commitment=data.commitment):
         rows.put(delegates, **{**row, "erased_at": entry.position})
+
+
+@UNITS.on_withdrawn(u.ClusterFormed)
+def _on_cluster_withdrawn(entry: ProjectedEntry, item: u.ClusterFormed, rows: Rows) -> None:
+    rows.delete(clusters, entry.subject, item.cluster)
+
+
+@UNITS.on_withdrawn(u.UnitRegisteredV2)
+def _on_unit_withdrawn(_entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: Rows) -> None:
+    for change in rows.where(unit_changes, unit=item.unit):
+        _delete_name(rows, change)
+    rows.delete(units, item.unit)
+
+
+@UNITS.on_withdrawn(u.DelegateAppointed)
+def _on_delegate_withdrawn(_entry: ProjectedEntry, item: u.DelegateAppointed, rows: Rows) -> None:
+    rows.delete(delegates, item.unit, item.delegate)
+
+
+@UNITS.on_withdrawn(u.MembershipStarted)
+def _on_membership_withdrawn(entry: ProjectedEntry, item: u.MembershipStarted, rows: Rows) -> None:
+    _delete_membership(entry, item, rows)
+
+
+def _delete_renaming(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: Rows) -> None:
+    on = format_log_time(item.valid_from)
+    for change in rows.where(unit_changes, unit=item.unit, change="renamed", on=on):
+        _delete_name(rows, change)
+
+
+def _delete_name(rows: Rows, change: Row) -> None:
+    """Delete a registration or renaming from a unit's history, together with the name that it gave."""
+    rows.delete(unit_changes, change["unit"], change["position"])
+    name = rows.get(unit_names, change["unit"], change["on"])
+    if name is not None and name["position"] == change["position"]:
+        rows.delete(unit_names, change["unit"], change["on"])
+
+
+def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows) -> None:
+    match item:
+        case u.UnitMerged():
+            key = {"unit": item.into, "change": "took-over", "on": format_log_time(item.on)}
+        case u.UnitSplit():
+            key = {"unit": item.unit, "change": "split", "on": format_log_time(item.on)}
+        case u.UnitDissolved():
+            key = {"unit": item.unit, "change": "dissolved"}
+    for original in rows.where(unit_changes, **key):
+        for change in rows.where(unit_changes, position=original["position"]):
+            rows.delete(unit_changes, change["unit"], change["position"])
+            _restore_lineage(rows, change)
+
+
+def _restore_lineage(rows: Rows, undone: Row) -> None:
+    """Compute a unit's end, successors and predecessors from the changes that remain after *undone*."""
+    unit = undone["unit"]
+    if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
+        units, unit=unit, ended=undone["on"]
+    ):
+        rows.change(units, unit, ended=None)
+    rows.change(units, unit, into=[], predecessors=[])
+    for change in sorted(rows.where(unit_changes, unit=unit), key=itemgetter("position")):
+        match change["change"]:
+            case "merged" | "dissolved":
+                rows.change(units, unit, ended=change["on"], into=change["others"])
+            case "split":
+                rows.change(units, unit, into=change["others"])
+            case "took-over" | "split-from":
+                _add_predecessors(rows, unit, change["others"])
+
+
+def _delete_membership(
+    entry: ProjectedEntry, item: u.MembershipStarted | u.MembershipEnded, rows: Rows
+) -> Row:
+    """Delete and return the unit's latest membership of the cluster."""
+    latest = rows.where(memberships, authority=entry.subject, cluster=item.cluster, unit=item.unit)[
+        -1
+    ]
+    rows.delete(memberships, entry.subject, item.cluster, item.unit, latest["valid_from"])
+    return latest
+
+
+def _reopen_membership(entry: ProjectedEntry, item: u.MembershipEnded, rows: Rows) -> None:
+    rows.put(memberships, **{**_delete_membership(entry, item, rows), "last_day": None})
+
+
+UNITS.on_withdrawn(u.UnitRenamedV2)(_delete_renaming)
+UNITS.on_withdrawn(u.UnitMerged)(_undo_restructuring)
+UNITS.on_withdrawn(u.UnitSplit)(_undo_restructuring)
+UNITS.on_withdrawn(u.UnitDissolved)(_undo_restructuring)
+UNITS.on_withdrawn(u.MembershipEnded)(_reopen_membership)
 
 
 def _put_unit_name(

@@ -23,6 +23,7 @@ def personal_data_erased(
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CYCLE, "given": data.cycle})
     erased = (data.unit, data.commitment)
     delegates = {(unit, committed) for (unit, _), committed in context.registry.delegates.items()}
+    delegates |= context.registry.former_delegates
     commitments = (
         delegates if data.cycle is None else view.cycle(data.cycle).persons(context.version)
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final, assert_never, cast
 
 from services.units.domain import (
@@ -16,6 +17,7 @@ from services.units.domain import (
     periods,
     protests,
     ranking,
+    registry_remedies,
     regulation,
     remedies,
     reports,
@@ -36,6 +38,7 @@ from thidua.contracts import classes as c
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
+from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import (
     Judge,
     Judgement,
@@ -62,7 +65,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
         context = registry_context(event, view, rx)
-        return check_registry_publisher(context) or _judge_registry_event(data, context, view)
+        return check_registry_publisher(context) or _judge_registry_change(data, context, view)
     year_context = cycle_context(event, view, rx)
     checked = (
         year_context
@@ -80,6 +83,20 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         year_context.day,
         view.version,
     )
+
+
+def _judge_registry_change(
+    data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
+) -> Judgement:
+    """Decide a registry event as a correction or by its ordinary rule; no amendment may contradict a ranking."""
+    if context.event.correction is not None:
+        rule = partial(_judge_registry_event, data, view=view)
+        return registry_remedies.correction(data, context, view, rule)
+    judgement = _judge_registry_event(data, context, view)
+    is_amendment = type(data) in {u.RegulationIssuedV3, u.ClusterOrganised}
+    if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
+        return registry_remedies.check_rankings_kept(data, context, view) or judgement
+    return judgement
 
 
 def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
@@ -140,6 +157,8 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return clusters.membership_started(data, context)
         case u.MembershipEnded():
             return clusters.membership_ended(data, context)
+        case u.RegistryEventWithdrawn():
+            return registry_remedies.withdrawal(data, context, view)
         case _:
             assert_never(data)
 

@@ -41,7 +41,8 @@ _MINIMAL_REGULATION: Final = {
 def registry_offers(context: RegistryContext) -> Iterator[Offer]:
     """Yield the candidate registry actions of a key owner or of the authority."""
     yield from _own_key_offers(context)
-    for (unit, _), commitment in context.registry.delegates.items():
+    delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
+    for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
         if (unit, commitment) not in context.registry.erased:
             yield erasure_offer(context.registry.authority, unit, commitment)
     if context.event.unit is not None:
@@ -115,6 +116,11 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
         for regulation in _regulation_drafts(context, year):
             missing = current and year not in registry.regulations
             yield _form_offer(regulation, context, "year", owed=missing)
+        for group in registry.group_regulations.values():
+            if group.year == year:
+                yield _form_offer(
+                    group.model_copy(update={"basis": TEXT}), context, "year", "group"
+                )
     # A year's awards are decided in the following year.
     for year in sorted(registry.regulations):
         if year >= today.year - 1:
@@ -135,8 +141,10 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
             else deadline.model_copy(update={"date": _add_year(deadline.date)})
             for name, deadline in before.deadlines
         }
+        # A regulation from before judge version 3 refuses late submissions without anyone having chosen that.
+        late = before.late if "late" in before.model_fields_set else "record"
         moved = before.deadlines.model_copy(update=deadlines)
-        yield before.model_copy(update={"year": year, "deadlines": moved})
+        yield before.model_copy(update={"year": year, "deadlines": moved, "late": late})
     yield u.RegulationIssuedV3.model_validate({**_MINIMAL_REGULATION, "year": year})
 
 

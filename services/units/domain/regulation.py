@@ -13,7 +13,7 @@ from services.units.domain.event_context import (
 )
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding.registry import Frame, regulation_of
+from thidua.deciding.registry import Frame, Registry, regulation_of
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -61,16 +61,24 @@ def regulation_issued(
     data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """Validate a year's regulation; once a ranking exists, the parts that it depends on cannot be amended."""
-    before = context.registry.regulations.get(data.year)
+    registry = context.registry
+    before = (
+        registry.regulations.get(data.year)
+        if data.group is None
+        else registry.group_regulations.get((data.year, data.group))
+    )
     if before == data:
         return Refused(Code.ALREADY_DONE, {"what": Fact.REGULATION_OF_YEAR(data.year)})
-    if error := _find_regulation_error(data):
+    if error := _find_regulation_error(data) or _find_deadline_error(data, context):
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
+    if context.version >= data.SINCE:
+        # From this version, the judge protects the rankings of exactly those clusters whose rules change.
+        return _check_group(data, registry) or Recorded()
     # Judge version 1 refused every amendment after a ranking, although laws also change late in the year.
     ranking_unaffected = (
         context.version > 1
         and before is not None
-        and _ranking_inputs(before) == _ranking_inputs(data)
+        and ranking_inputs(before) == ranking_inputs(data)
     )
     needed = Fact.NO_RANKING_OF_THE_YEAR if context.version == 1 else Fact.RANKED_RULES_KEPT
     for cluster in () if ranking_unaffected else sorted(context.registry.clusters):
@@ -123,7 +131,7 @@ def dossier_requirements_set(data: u.DossierRequirementsSet, context: RegistryCo
     return Recorded()
 
 
-def _ranking_inputs(data: u.RegulationIssuedV3) -> tuple[object, ...]:
+def ranking_inputs(data: u.RegulationIssuedV3) -> tuple[object, ...]:
     """Return the parts of a regulation on which the year's ranking, eligibility and ballots depend."""
     due = data.deadlines
     titles = tuple(
@@ -145,14 +153,38 @@ def _find_regulation_error(data: u.RegulationIssuedV3) -> str | None:
         share = getattr(data.council, name)
         if share.needed(data.council.members) > data.council.members:
             return Fact[f"COUNCIL_{name.upper()}_TOO_HIGH"]
-    return _find_deadline_error(data)
+    if bool(data.clusters) == (data.group is None):
+        return Fact.GROUP_NEEDS_CLUSTERS
+    return None
 
 
-def _find_deadline_error(data: u.RegulationIssuedV3) -> str | None:
+def _check_group(data: u.RegulationIssuedV3, registry: Registry) -> Refused | None:
+    """Refuse a group that names an unknown cluster, or one that already has a group regulation for the year."""
+    if unknown := [cluster for cluster in data.clusters if cluster not in registry.clusters]:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": unknown[0]})
+    grouped = (
+        cluster
+        for other in registry.group_regulations.values()
+        if other.year == data.year and other.group != data.group
+        for cluster in other.clusters
+    )
+    if twice := first_duplicate((*data.clusters, *grouped)):
+        return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_GROUP, "given": twice})
+    return None
+
+
+def _find_deadline_error(data: u.RegulationIssuedV3, context: RegistryContext) -> str | None:
+    last_year = data.year + 1
+    if context.version >= data.SINCE:
+        # A deadline may fall in the calendar year after the cycle ends, and a school year ends a year later.
+        registry = context.registry
+        clusters = data.clusters or registry.clusters
+        if any(registry.organised(code, data.year).first_month > 1 for code in clusters):
+            last_year += 1
     for name, deadline in data.deadlines:
         if deadline is None:
             continue
-        if deadline.date.year not in {data.year - 1, data.year, data.year + 1}:
+        if not data.year - 1 <= deadline.date.year <= last_year:
             return Fact.DEADLINE_OUTSIDE_YEAR(name, deadline.date, data.year)
         if deadline.counts == "sent" and name in {
             "registration",

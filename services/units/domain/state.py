@@ -19,7 +19,12 @@ from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame
 
-_PLEDGE_EVENTS: Final = (p.PledgeSigned, p.ExampleReported, p.ExampleAdopted)
+_PLEDGE_EVENTS: Final = (
+    p.PledgeSigned,
+    p.ExampleReported,
+    p.ExampleAdopted,
+    p.PledgeEventWithdrawn,
+)
 TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(u.UnitsCycleEvent), b.CountingBoardElected, *_PLEDGE_EVENTS}
 )
@@ -278,6 +283,8 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return replace(cycle, examples=examples, signers=cycle.signers | commitments)
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
+        case p.PledgeEventWithdrawn() as withdrawal:
+            return _without_example(cycle, withdrawn(withdrawal))
         case b.CountingBoardElected(members=board):
             commitments = {
                 (member.unit, member.commitment)
@@ -388,3 +395,14 @@ def _ground(protest: Protest) -> Ground:
 def _with_change(cycle: Cycle, key: tuple[str, Ground, str], target: str, points: Decimal) -> Cycle:
     """Return *cycle* with *points* for *target* as the latest decision."""
     return replace(cycle, changes={**omit(cycle.changes, key), key: (target, points)})
+
+
+def _without_example(cycle: Cycle, item: EventData | None) -> Cycle:
+    """Return *cycle* without a withdrawn example or adoption; commitments stay, so that names can still be erased."""
+    match item:
+        case p.ExampleReported(example=name):
+            return replace(cycle, examples=omit(cycle.examples, name))
+        case p.ExampleAdopted(unit=unit, example=name):
+            return replace(cycle, learned=cycle.learned - {(name, unit)})
+        case _:
+            return cycle

@@ -26,6 +26,7 @@ from thidua.contracts.base import (
     Value,
     Year,
 )
+from thidua.contracts.withdrawal import Withdrawal
 
 
 class MovementApproved(EventData):
@@ -64,7 +65,7 @@ class Target(Value):
 
 
 class PledgeDrafted(EventData):
-    """The pledge's text and targets; a later draft replaces an earlier one until it is opened for signing."""
+    """The pledge's text and targets; a later draft replaces an earlier one, whose signatures then lapse."""
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-drafted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
@@ -323,6 +324,18 @@ class ShortcomingMended(EventData):
     evidence: tuple[EvidenceV2, ...] = ()
 
 
+class PledgeEventWithdrawn(Withdrawal):
+    """
+    An event of the pledges service that should not have been published, such as a signature, is withdrawn.
+
+    *event* is the short name of its type, and *item* gives the fields that identify it. The original stays in
+    the log.
+    """
+
+    TYPE: ClassVar[str] = "thidua.pledges.pledge-event-withdrawn.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
+
+
 PledgesCycleEvent = (
     MovementLaunched
     | PledgeDraftedV2
@@ -340,5 +353,6 @@ PledgesCycleEvent = (
     | InspectionPlanned
     | InspectionRecorded
     | ShortcomingMended
+    | PledgeEventWithdrawn
 )
 PledgesEvent = MovementApproved | PledgesCycleEvent

@@ -528,6 +528,18 @@ class MembershipEnded(RegistryEvent):
     basis: LegalBasis
 
 
+class RegistryEventWithdrawn(Withdrawal, RegistryEvent):
+    """
+    A registry event that should not have been published, such as a wrong membership, is withdrawn.
+
+    *event* is the short name of its type, and *item* gives the fields that identify it. The original stays in
+    the log.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.registry-event-withdrawn.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+
+
 class CycleOpened(EventData):
     """A cycle (one year of a cluster) is opened for events; this may happen in the previous year."""
 
@@ -1014,6 +1026,7 @@ UnitsRegistryEvent = (
     | ClusterOrganised
     | MembershipStarted
     | MembershipEnded
+    | RegistryEventWithdrawn
 )
 UnitsCycleEvent = (
     CycleOpened

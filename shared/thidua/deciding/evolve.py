@@ -16,6 +16,7 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
+from thidua.deciding.registry_items import latest_membership, restructured, without
 
 OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
     {
@@ -44,7 +45,7 @@ _OFFICER_STATUS: Final = {
 }
 
 
-def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - a flat dispatch
+def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
@@ -126,8 +127,32 @@ def _without_officer_step(frame: Frame, office: str, unit: str, status: str) -> 
     return rebuilt
 
 
-def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
+def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
+    data = event.data
+    if isinstance(data, u.RegistryEventWithdrawn):
+        item = withdrawn(data)
+        return (None if item is None else without(registry, item)) or registry
+    if event.correction is None:
+        return _apply_registry_event(registry, event)
+    match data:
+        case u.UnitRegisteredV2():
+            # The unit keeps its later names, its end and its lineage.
+            old, name = registry.units[data.unit], _name(data)
+            changed = {"kind": data.kind, "province": data.province, "valid_from": data.valid_from}
+            return _with_units(registry, replace(old, names=(name, *old.names[1:]), **changed))
+        case u.MembershipStarted():
+            latest = latest_membership(registry, data.cluster, data.unit)
+            memberships = tuple(
+                replace(m, valid_from=data.valid_from) if m is latest else m
+                for m in registry.memberships
+            )
+            return replace(registry, memberships=memberships)
+        case _:
+            return _apply_registry_event(without(registry, data) or registry, event)
+
+
+def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     data = event.data
     match data:
         case u.LogOpened():
@@ -165,35 +190,16 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901
         case u.DossierRequirementsSet():
             return replace(registry, papers={**registry.papers, data.year: data})
         case u.UnitRegisteredV2():
-            name = Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
-            unit = Unit(data.unit, data.kind, data.province, data.valid_from, (name,))
+            unit = Unit(data.unit, data.kind, data.province, data.valid_from, (_name(data),))
             return _with_units(registry, unit)
         case u.UnitRenamedV2():
-            name = Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
             unit = registry.units[data.unit]
-            names = tuple(sorted((*unit.names, name), key=lambda n: n.valid_from))
+            names = tuple(sorted((*unit.names, _name(data)), key=lambda n: n.valid_from))
             return _with_units(registry, replace(unit, names=names))
-        case u.UnitMerged():
-            into = registry.units[data.into]
-            ended = [
-                replace(registry.units[code], ended=data.on, into=(data.into,))
-                for code in data.units
-            ]
-            successor = replace(into, predecessors=(*into.predecessors, *data.units))
-            return _with_units(registry, *ended, successor)
-        case u.UnitSplit():
-            unit = registry.units[data.unit]
-            parent = replace(unit, into=data.into, ended=unit.ended if data.continues else data.on)
-            new_units = [registry.units[code] for code in data.into]
-            children = [
-                replace(child, predecessors=(*child.predecessors, data.unit)) for child in new_units
-            ]
-            return _with_units(registry, parent, *children)
-        case u.UnitDissolved():
-            successors = (data.receiving,) if data.receiving else ()
-            return _with_units(
-                registry, replace(registry.units[data.unit], ended=data.on, into=successors)
-            )
+        case u.LetterheadSet():
+            return replace(registry, letterheads=registry.letterheads | {data.unit})
+        case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
+            return restructured(registry, data)
         case u.KeyRegisteredV2():
             key = Key(data.kid, data.owner, data.alg, data.spki, use=data.use)
             return replace(registry, keys={**registry.keys, key.kid: key})
@@ -238,6 +244,10 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:  # noqa: C901
             return replace(registry, movements={**registry.movements, data.year: data})
         case _:
             return registry
+
+
+def _name(data: u.UnitRegisteredV2 | u.UnitRenamedV2) -> Name:
+    return Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
 
 
 def _with_judge(registry: Registry, data: u.JudgeActivatedV2) -> Registry:

@@ -226,6 +226,22 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Cơ quan chủ trì gia hạn được từng thời hạn cho riêng một cụm.",
             "The authority can extend a deadline for one cluster.",
         ),
+        Change(
+            "Quy định, cách tổ chức của cụm đã xếp hạng được sửa sau khi mở lại việc chấm điểm; thời hạn theo được năm học.",
+            "The rules and organisation of a ranked cluster can be amended once scoring is reopened; deadlines follow school years.",
+        ),
+        Change(
+            "Giao ước đã mở ký nhưng chưa gửi được thay bằng bản mới, và các đơn vị ký lại.",
+            "A pledge that is open for signing but not sent can be replaced by a new version, which members sign again.",
+        ),
+        Change(
+            "Đơn vị mới vào cụm ký được giao ước đang thực hiện; giao ước nhiều năm không ai ký thì không chuyển tiếp.",
+            "A new member can sign a running pledge; a multi-year pledge that nobody signed does not continue.",
+        ),
+        Change(
+            "Quá hạn gửi giao ước, đơn vị đã ký vẫn báo cáo được kết quả chỉ tiêu.",
+            "After the deadline for sending the pledge, its signatories can report results even if it was not sent.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -83,6 +83,8 @@ class Membership:
         return self.valid_from <= day and (self.last_day is None or day <= self.last_day)
 
 
+Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
+
 _YEAR_MEMBERS_SINCE: Final = 3
 _PREPARE_KEY_EVENT_TYPES: Final = wire_names(u.KeyRotated)
 
@@ -118,6 +120,8 @@ class Registry:
     active judge version, and ``binding`` the services whose version applies from the very next entry.
     ``regulations`` holds each year's general regulation and ``group_regulations`` those for groups of
     clusters, by year and group; :func:`regulation_of` returns the one that applies to a cycle.
+    ``restructurings`` lists the mergers, splits and dissolutions in force, and ``letterheads`` the units that
+    have one. ``former_delegates`` keeps the commitments of withdrawn delegates, so that they can be erased.
     """
 
     authority: str
@@ -146,6 +150,9 @@ class Registry:
     papers: Mapping[int, u.DossierRequirementsSet] = field(default_factory=dict)
     organisations: Mapping[tuple[str, int], Organisation] = field(default_factory=dict)
     group_regulations: Mapping[tuple[int, str], u.RegulationIssuedV3] = field(default_factory=dict)
+    restructurings: tuple[Restructuring, ...] = ()
+    letterheads: frozenset[str] = frozenset()
+    former_delegates: frozenset[tuple[str, str]] = frozenset()
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:
         """Return the sorted codes of a cluster's member units on *day*."""

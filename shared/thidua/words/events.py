@@ -86,6 +86,11 @@ _ROWS: Final = {
         "{who} gia hạn “{deadline}” đến hết ngày {last_day}: {reason}",
         "{who} extended the deadline “{deadline}” until {last_day}: {reason}",
     ),
+    "units.registry-event-withdrawn": (
+        "rút lại nội dung trong danh mục",
+        "{who} rút lại “{event}”: {reason}",
+        "{who} withdrew “{event}”: {reason}",
+    ),
     "units.dossier-requirements-set": (
         "quy định thành phần hồ sơ",
         "{who} quy định thành phần hồ sơ đề nghị khen thưởng năm {year}: {basis}",
@@ -762,6 +767,11 @@ _ROWS: Final = {
         "ghi kết quả kiểm tra phong trào",
         "{unit} ghi kết quả kiểm tra phong trào thi đua: {result}",
         "{unit} recorded an inspection of the movement: {result}",
+    ),
+    "pledges.pledge-event-withdrawn": (
+        "rút lại nội dung về giao ước, phong trào",
+        "{who} rút lại “{event}”: {reason}",
+        "{who} withdrew “{event}”: {reason}",
     ),
     "pledges.shortcoming-mended": (
         "báo cáo khắc phục sau kiểm tra",

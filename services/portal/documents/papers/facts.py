@@ -29,7 +29,7 @@ from services.reporting.projections.ballot_queries import nominations_of
 from services.reporting.projections.cycles import steps
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.letterheads import letterhead
-from services.reporting.projections.rules import regulation, rulebook
+from services.reporting.projections.rules import cycle_regulation, rulebook
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import members, names
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
@@ -118,7 +118,7 @@ class DocumentData:
     @cached_property
     def regulation(self) -> u.RegulationIssuedV3 | None:
         """The authority's regulation for the year."""
-        return regulation(self.read, self.authority, self.year)
+        return cycle_regulation(self.read, self.cycle)
 
     @cached_property
     def rulebook(self) -> Rulebook | None:
@@ -132,10 +132,11 @@ class DocumentData:
 
     @cached_property
     def units(self) -> list[str]:
-        """The member units on the date of the latest entry, or at the end of the year if that is earlier."""
-        last = local_day(self.now)
-        last = min(last, self.formatter.terms.last_day(self.year))
-        return members(self.read, self.authority, self.cycle.split("/")[1], last)
+        """The member units on the date of the latest entry, or on the nearest day of the cycle's year."""
+        terms = self.formatter.terms
+        first, last = date(self.year, terms.first_month, 1), terms.last_day(self.year)
+        day = min(max(local_day(self.now), first), last)
+        return members(self.read, self.authority, self.cycle.split("/")[1], day)
 
     @cached_property
     def awards(self) -> list[Award]:

@@ -1,0 +1,127 @@
+"""The events that the pledges service derives: continuing, opening and concluding the pledge."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from typing import Final
+
+from services.pledges.domain.state import Cycle
+from thidua.clock import start_of_local_day
+from thidua.contracts import pledges as p
+from thidua.deciding import (
+    Own,
+    View,
+)
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    acting_chair,
+    local_day,
+    year_members,
+)
+
+REVISED_RULES: Final = 3
+"""The judge version from which a pledge can be replaced, and signed by a member that joins later."""
+
+
+def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+    """
+    Return the derived events that are due: continuing, opening or concluding the pledge.
+
+    A multi-year pledge continues as soon as a further year is opened. A draft is opened for signing once the
+    year has a chair, whether elected at a conference or carried over; the ballots service records both. An
+    open pledge is concluded when every unit that has not answered has merged, ended or left the cluster.
+    """
+    cycle = view.cycle(subject)
+    if not cycle.frame.opened or cycle.frame.closed:
+        return ()
+    registry, day = view.registry(subject), local_day(rx)
+    if cycle.opened is None:
+        before = view.cycle(cycle.frame.before)
+        return _continuation_events(cycle, before, registry, day, view.version) or _opening_events(
+            cycle, before.frame, registry, day, view.version
+        )
+    if (
+        cycle.concluded
+        or not cycle.answered
+        or units_yet_to_answer(cycle, registry, day, view.version)
+    ):
+        return ()
+    return (Own(conclusion(cycle.opened, cycle.signed, cycle.declined), subject, cycle.opened_by),)
+
+
+def alarm(view: View[Cycle], subject: str) -> datetime | None:
+    """Return when the last unit that has not answered the pledge stops being a member, or ``None``."""
+    cycle = view.cycle(subject)
+    if cycle.frame.closed or cycle.opened is None or cycle.concluded or not cycle.answered:
+        return None
+    registry = view.registry(subject)
+    waiting = set(cycle.opened.members) - cycle.answered
+    last_days = {m.last_day for m in registry.memberships if m.unit in waiting and m.last_day}
+    ends = {day + timedelta(days=1) for day in last_days}
+    ends |= {unit.ended for unit in registry.units.values() if unit.code in waiting and unit.ended}
+    days_without_waiting = (
+        day for day in sorted(ends) if not units_yet_to_answer(cycle, registry, day, view.version)
+    )
+    first = next(days_without_waiting, None)
+    return None if first is None else start_of_local_day(first)
+
+
+def pledge_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
+    """Return the year's members that have not ceased to exist by *day*, including those that begin with the year."""
+    members = year_members(registry, frame, day, version)
+    return tuple(unit for unit in members if day < (registry.units[unit].ended or date.max))
+
+
+def _continuation_events(
+    cycle: Cycle, before: Cycle, registry: Registry, day: date, version: int
+) -> tuple[Own, ...]:
+    """Return the event that continues last year's pledge if its term covers this year; new signatures stay possible."""
+    frame, opened, (first, until) = cycle.frame, before.opened, before.term
+    members = pledge_members(registry, frame, day, version)
+    if opened is None or until < frame.year or not before.in_force or not members:
+        return ()
+    if cycle.replaced or (version >= REVISED_RULES and not before.signed):
+        return ()
+    continued = p.PledgeContinued(
+        version=opened.version,
+        draft=opened.draft,
+        first=first,
+        until=until,
+        members=members,
+        signed=tuple(unit for unit in members if unit in before.signed),
+    )
+    return (Own(continued, frame.subject, before.opened_by),)
+
+
+def _opening_events(
+    cycle: Cycle, before: Frame, registry: Registry, day: date, version: int
+) -> tuple[Own, ...]:
+    frame, draft, officer = cycle.frame, cycle.draft, cycle.frame.chair
+    if draft is None or officer is None or officer.status == "refused":
+        return ()
+    members = pledge_members(registry, frame, day, version)
+    chair: str | None = officer.unit
+    if version > 1 and chair not in members:
+        chair = acting_chair(registry, frame, before, day, version)
+    if not members or chair is None:
+        return ()
+    opened = p.PledgeOpened(
+        version=draft.data.version, draft=draft.event, chair=chair, members=members
+    )
+    return (Own(opened, frame.subject, draft.event),)
+
+
+def units_yet_to_answer(
+    cycle: Cycle, registry: Registry, day: date, version: int
+) -> frozenset[str]:
+    """Return the units that may still answer the pledge on *day*: on its roll, still members, and without an answer."""
+    roll = cycle.opened.members if cycle.opened is not None else ()
+    members = pledge_members(registry, cycle.frame, day, version)
+    return frozenset(roll).intersection(members) - cycle.answered
+
+
+def conclusion(
+    opened: p.PledgeOpened | p.PledgeContinued, signed: tuple[str, ...], declined: tuple[str, ...]
+) -> p.PledgeConcluded:
+    return p.PledgeConcluded(version=opened.version, signed=signed, declined=declined)

@@ -1,0 +1,51 @@
+"""Rules for withdrawing the events of a cycle's pledge, good examples and inspections."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, cast
+
+from services.pledges.domain.state import Cycle, without
+from thidua.contracts import pledges as p
+from thidua.contracts.remedies import withdrawn
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from thidua.contracts import Event, EventData, Role
+
+
+def withdrawal(
+    data: p.PledgeEventWithdrawn, event: Event, cycle: Cycle, roles: frozenset[Role]
+) -> Judgement:
+    """Validate a withdrawal: the item is in force, and neither a ranking nor a later event depends on it."""
+    item = cast("EventData", withdrawn(data))
+    if refusal := check_withdrawer(event, item, roles):
+        return refusal
+    if without(cycle, item) is None:
+        return unknown_item(item)
+    match item:
+        case p.PledgeSigned() | p.PledgeDeclined() | p.ExampleAdopted():
+            return check_scoring_open(cycle) or Recorded()
+        case p.ExampleReported(example=name):
+            if adopters := sorted(unit for example, unit in cycle.adopted if example == name):
+                return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
+    return check_inspection_unused(item, cycle) or Recorded()
+
+
+def check_scoring_open(cycle: Cycle) -> Refused | None:
+    """Refuse a change that would alter the ranking or the eligibility that follows from it."""
+    if not cycle.scoring_closed:
+        return None
+    return state_fault(Fact.RANKING_OF(cycle.frame.subject), Fact.SCORING_REOPENED_FIRST)
+
+
+def check_inspection_unused(item: EventData, cycle: Cycle) -> Refused | None:
+    """Refuse a remedy for an inspection's plan or result while the next step of that inspection is in force."""
+    match item:
+        case p.InspectionPlanned(inspection=name) if cycle.inspections[name].record is not None:
+            return state_fault(Fact.INSPECTION_HAS_RESULT, Fact.WITHDRAWN_FIRST)
+        case p.InspectionRecorded(inspection=name) if cycle.inspections[name].mended:
+            return state_fault(Fact.INSPECTION_HAS_FIX, Fact.WITHDRAWN_FIRST)
+        case _:
+            return None

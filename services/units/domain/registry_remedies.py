@@ -1,0 +1,197 @@
+"""Rules for correcting and withdrawing registry events, and the protection of published rankings."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, cast
+
+from services.units.domain.regulation import ranking_inputs
+from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn
+from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.deciding.evolve import evolve_registry
+from thidua.deciding.registry import Frame, Registry, regulation_of, roles_held, year_members
+from thidua.deciding.registry_items import latest_membership, units_of, without
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from services.units.domain.event_context import RegistryContext
+    from services.units.domain.state import Cycle
+    from thidua.contracts import EventData
+
+_FIRST_YEAR: Final = 1990
+"""The earliest year that an event can name. A view cannot list cycles, so they are looked up by year."""
+
+
+def withdrawal(
+    data: u.RegistryEventWithdrawn, context: RegistryContext, view: View[Cycle]
+) -> Judgement:
+    """Validate a withdrawal: the item is in force, and nothing else in the registry or a cycle needs it."""
+    item, registry = cast("EventData", withdrawn(data)), context.registry
+    roles = roles_held(context.event.source, registry, None, None, context.day)
+    if refusal := check_withdrawer(context.event, item, roles):
+        return refusal
+    after = without(registry, item)
+    if after is None:
+        return unknown_item(item)
+    if isinstance(item, u.UnitRenamedV2) and item.valid_from == after.units[item.unit].valid_from:
+        return state_fault(Fact.RENAMED_ON_FIRST_DAY, Fact.CORRECTION_INSTEAD)
+    dependant = next(_dependants(item, after, context, view), None)
+    if dependant is not None:
+        return state_fault(dependant, Fact.UNDONE_BY_AUTHORITY)
+    return check_rankings_kept(item, context, view) or Recorded()
+
+
+def correction(
+    data: EventData,
+    context: RegistryContext,
+    view: View[Cycle],
+    ordinary_rule: Callable[[RegistryContext], Judgement],
+) -> Judgement:
+    """Validate a correction by the *ordinary_rule* of its type, against the registry without the original."""
+    registry = context.registry
+    rest = without(registry, data)
+    if rest is None:
+        return unknown_item(data)
+    registries = tuple(rest if other is registry else other for other in context.all)
+    judgement = ordinary_rule(context._replace(registry=rest, all=registries))
+    if isinstance(judgement, Refused):
+        return judgement
+    return (
+        _check_start_date(data, registry) or check_rankings_kept(data, context, view) or judgement
+    )
+
+
+def check_rankings_kept(
+    item: EventData, context: RegistryContext, view: View[Cycle]
+) -> Refused | None:
+    """Refuse the event about *item* if it changes the members or the rules of a ranking that is in force."""
+    before = context.registry
+    after = evolve_registry(before, context.event)
+    if isinstance(item, u.RegulationIssuedV3):
+        frames = (_frame(before, cluster, item.year) for cluster in sorted(before.clusters))
+        changed = (frame for frame in frames if _rules_differ(before, after, frame))
+        ranked = (frame for frame in changed if view.cycle(frame.subject).scoring_closed)
+    else:
+        frames = (
+            _frame(before, cluster, year)
+            for cluster in _clusters_with_other_members(before, after)
+            for year in _years(context)
+        )
+        ranked = (frame for frame in frames if _contradicts_ranking(after, frame, context, view))
+    frame = next(ranked, None)
+    if frame is None:
+        return None
+    return state_fault(Fact.RANKING_OF(frame.subject), Fact.SCORING_REOPENED_FIRST)
+
+
+def _rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:
+    old, new = regulation_of(before, frame), regulation_of(after, frame)
+    return (old and ranking_inputs(old)) != (new and ranking_inputs(new))
+
+
+def _contradicts_ranking(
+    after: Registry, frame: Frame, context: RegistryContext, view: View[Cycle]
+) -> bool:
+    """Return whether the change removes a member that the cycle's ranking lists, or adds one that it does not."""
+    old, new = (
+        set(year_members(registry, frame, context.day, context.version))
+        for registry in (context.registry, after)
+    )
+    if old == new:
+        return False
+    cycle = view.cycle(frame.subject)
+    if not cycle.scoring_closed or cycle.ranking is None:
+        return False
+    listed = {*(row.unit for row in cycle.ranking.rows), *cycle.ranking.left_out}
+    return bool((old - new) & listed or new - old - listed)
+
+
+def _clusters_with_other_members(before: Registry, after: Registry) -> list[str]:
+    """Return the clusters whose memberships, member units or organisation differ between two registries."""
+    units = {code for code, unit in before.units.items() if after.units.get(code) != unit}
+    memberships = set(before.memberships).symmetric_difference(after.memberships)
+    memberships |= {m for m in before.memberships if m.unit in units}
+    organised = {
+        key[0]
+        for key in (*before.organisations, *after.organisations)
+        if before.organisations.get(key) != after.organisations.get(key)
+    }
+    return sorted(organised | {m.cluster for m in memberships})
+
+
+def _dependants(
+    item: EventData, after: Registry, context: RegistryContext, view: View[Cycle]
+) -> Iterator[str]:
+    """Yield whatever would refer to nothing once *item* is withdrawn."""
+    match item:
+        case u.UnitRegisteredV2(unit=code):
+            yield from _unit_dependants(code, context.registry)
+        case u.ClusterFormed(cluster=code):
+            yield from (
+                Fact.HAS_MEMBERSHIP(m.unit, code) for m in after.memberships if m.cluster == code
+            )
+            yield from (
+                Fact.HAS_ORGANISATION(code, year) for of, year in after.organisations if of == code
+            )
+            groups = after.group_regulations.values()
+            yield from (
+                Fact.HAS_REGULATION(code, rules.year) for rules in groups if code in rules.clusters
+            )
+            subjects = (_frame(after, code, year).subject for year in _years(context))
+            yield from (
+                Fact.CYCLE_IS_OPENED(name) for name in subjects if view.cycle(name).frame.opened
+            )
+        case u.RegulationIssuedV3(year=year):
+            for cluster in sorted(after.clusters):
+                frame = _frame(after, cluster, year)
+                if regulation_of(after, frame) is None:
+                    cycle = view.cycle(frame.subject)
+                    if cycle.participations or cycle.frame.rulebook is not None:
+                        yield Fact.CYCLE_NEEDS_REGULATION(frame.subject)
+
+
+def _unit_dependants(code: str, registry: Registry) -> Iterator[str]:
+    yield from (
+        Fact.HAS_MEMBERSHIP(code, m.cluster) for m in registry.memberships if m.unit == code
+    )
+    if any(code in units_of(change) for change in registry.restructurings):
+        yield Fact.HAS_RESTRUCTURING(code)
+    keys = registry.keys.values()
+    if any((key.owner, key.status) == (f"/units/{code}", "active") for key in keys):
+        yield Fact.HAS_ACTIVE_KEY(code)
+    if any(unit == code for unit, _ in registry.delegates):
+        yield Fact.HAS_DELEGATE(code)
+    if code in registry.direct:
+        yield Fact.HAS_REDIS_ACCESS(code)
+
+
+def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
+    """Refuse a corrected start of a unit or a membership that is later than something recorded about it."""
+    match data:
+        case u.UnitRegisteredV2(unit=code):
+            days = [
+                *(name.valid_from for name in registry.units[code].names[1:]),
+                *(m.valid_from for m in registry.memberships if m.unit == code),
+                *(change.on for change in registry.restructurings if code in units_of(change)),
+            ]
+        case u.MembershipStarted():
+            latest = latest_membership(registry, data.cluster, data.unit)
+            days = [] if latest is None or latest.last_day is None else [latest.last_day]
+        case _:
+            return None
+    if not days or data.valid_from <= min(days):
+        return None
+    facts = {"given": str(data.valid_from), "expected": Fact.UNTIL_DAY(min(days))}
+    return Refused(Code.DATE_INVALID, facts)
+
+
+def _frame(registry: Registry, cluster: str, year: int) -> Frame:
+    return Frame(f"{registry.authority}/{cluster}/{year}")
+
+
+def _years(context: RegistryContext) -> range:
+    return range(_FIRST_YEAR, context.day.year + 2)

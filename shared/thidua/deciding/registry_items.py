@@ -1,0 +1,132 @@
+"""The inverse of registry events: a registry without one withdrawn or corrected item."""
+
+from __future__ import annotations
+
+from functools import reduce
+from typing import TYPE_CHECKING
+
+from thidua.contracts import units as u
+from thidua.contracts.remedies import item_of
+from thidua.deciding.frozen import omit, replace
+
+if TYPE_CHECKING:
+    from thidua.contracts import EventData
+    from thidua.deciding.registry import Membership, Registry, Restructuring
+
+
+def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911 - a flat dispatch
+    """Return *registry* without *item*, of which only the key fields are read; ``None`` if it is not in force."""
+    match item:
+        case u.AuthorityEstablished(authority=code) if code in registry.authorities:
+            return replace(registry, authorities=omit(registry.authorities, code))
+        case u.CalendarPublishedV2(year=year) if year in registry.calendars:
+            calendars, worked = omit(registry.calendars, year), omit(registry.worked, year)
+            return replace(registry, calendars=calendars, worked=worked)
+        case u.BaseSalarySet(valid_from=day) if day in dict(registry.salaries):
+            return replace(registry, salaries=tuple(omit(dict(registry.salaries), day).items()))
+        case u.RegulationIssuedV3(year=year, group=None) if year in registry.regulations:
+            return replace(registry, regulations=omit(registry.regulations, year))
+        case u.RegulationIssuedV3(year=year, group=str(group)) if (
+            year,
+            group,
+        ) in registry.group_regulations:
+            groups = omit(registry.group_regulations, (year, group))
+            return replace(registry, group_regulations=groups)
+        case u.DossierRequirementsSet(year=year) if year in registry.papers:
+            return replace(registry, papers=omit(registry.papers, year))
+        case u.UnitRegisteredV2(unit=code) if code in registry.units:
+            units, letterheads = omit(registry.units, code), registry.letterheads - {code}
+            return replace(registry, units=units, letterheads=letterheads)
+        case u.UnitRenamedV2() if item.unit in registry.units:
+            return _without_name(registry, item)
+        case u.LetterheadSet(unit=code) if code in registry.letterheads:
+            return replace(registry, letterheads=registry.letterheads - {code})
+        case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
+            return _without_restructuring(registry, item)
+        case u.DelegateAppointed(unit=code, delegate=name) if (code, name) in registry.delegates:
+            former = registry.former_delegates | {(code, registry.delegates[code, name])}
+            delegates = omit(registry.delegates, (code, name))
+            return replace(registry, delegates=delegates, former_delegates=former)
+        case u.ClusterFormed(cluster=code) if code in registry.clusters:
+            return replace(registry, clusters=omit(registry.clusters, code))
+        case u.ClusterOrganised(cluster=code, year=year) if (code, year) in registry.organisations:
+            return replace(registry, organisations=omit(registry.organisations, (code, year)))
+        case u.MembershipStarted() | u.MembershipEnded():
+            return _without_membership_event(registry, item)
+        case _:
+            return None
+
+
+def latest_membership(registry: Registry, cluster: str, unit: str) -> Membership | None:
+    """Return the most recent membership of *unit* in *cluster*, the only one that remedies can change."""
+    memberships = [m for m in registry.memberships if (m.cluster, m.unit) == (cluster, unit)]
+    return memberships[-1] if memberships else None
+
+
+def restructured(registry: Registry, change: Restructuring) -> Registry:
+    """Return *registry* after a merger, split or dissolution."""
+    units = dict(registry.units)
+    match change:
+        case u.UnitMerged():
+            for code in change.units:
+                units[code] = replace(units[code], ended=change.on, into=(change.into,))
+            into = units[change.into]
+            units[into.code] = replace(into, predecessors=(*into.predecessors, *change.units))
+        case u.UnitSplit():
+            parent = units[change.unit]
+            ended = parent.ended if change.continues else change.on
+            units[parent.code] = replace(parent, into=change.into, ended=ended)
+            for code in change.into:
+                predecessors = (*units[code].predecessors, change.unit)
+                units[code] = replace(units[code], predecessors=predecessors)
+        case u.UnitDissolved():
+            successors = (change.receiving,) if change.receiving else ()
+            units[change.unit] = replace(units[change.unit], ended=change.on, into=successors)
+    return replace(registry, units=units, restructurings=(*registry.restructurings, change))
+
+
+def units_of(change: Restructuring) -> tuple[str, ...]:
+    """Return every unit that a merger, split or dissolution names."""
+    match change:
+        case u.UnitMerged():
+            return (*change.units, change.into)
+        case u.UnitSplit():
+            return (change.unit, *change.into)
+        case u.UnitDissolved():
+            return (change.unit,) if change.receiving is None else (change.unit, change.receiving)
+
+
+def _without_name(registry: Registry, item: u.UnitRenamedV2) -> Registry | None:
+    unit = registry.units[item.unit]
+    registered, *later = unit.names
+    names = (registered, *(name for name in later if name.valid_from != item.valid_from))
+    if names == unit.names:
+        return None
+    return replace(registry, units={**registry.units, unit.code: replace(unit, names=names)})
+
+
+def _without_restructuring(registry: Registry, item: Restructuring) -> Registry | None:
+    """Reset every unit's end and lineage, then apply the other restructurings again."""
+    key = type(item), item_of(item)
+    others = [old for old in registry.restructurings if (type(old), item_of(old)) != key]
+    if len(others) == len(registry.restructurings):
+        return None
+    units = {
+        code: replace(unit, ended=None, into=(), predecessors=())
+        for code, unit in registry.units.items()
+    }
+    return reduce(restructured, others, replace(registry, units=units, restructurings=()))
+
+
+def _without_membership_event(
+    registry: Registry, item: u.MembershipStarted | u.MembershipEnded
+) -> Registry | None:
+    latest = latest_membership(registry, item.cluster, item.unit)
+    if latest is None:
+        return None
+    others = tuple(m for m in registry.memberships if m is not latest)
+    if isinstance(item, u.MembershipStarted):
+        return replace(registry, memberships=others)
+    if latest.last_day is None:
+        return None
+    return replace(registry, memberships=(*others, replace(latest, last_day=None)))
