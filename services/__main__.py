@@ -1,8 +1,8 @@
 """
-Starts one process of the system, or all of them: ``python -m services run door|units|ballots|pledges|reporting|all``.
+The launcher of the system's processes: ``python -m services run door|units|ballots|pledges|reporting|all``.
 
-``all`` starts each as an operating system process and stops them together. Reporting can also run as three processes:
-``projector``, ``archive`` and ``web``.
+``all`` starts each as an operating system process and stops them together. Reporting can also run as three
+processes: ``projector``, ``archive`` and ``web``.
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ PROCESSES: Final = {
     "pledges": "services.pledges.app:create_app",
     "reporting": "services.combined:create_app",
 }
-"""Every process by name, and what makes its app."""
+"""The application factory of each process, by name."""
 
 APART: Final = {
     "projector": "services.reporting.app:create_projector",
     "archive": "services.archive.app:create_archive",
     "web": "services.portal.app:create_web",
 }
-"""Reporting's parts as processes of their own, instead of ``reporting``."""
+"""The application factories for running ``reporting`` as three separate processes."""
 
 PORTS: Final = {
     "door": 8081,
@@ -51,7 +51,7 @@ PORTS: Final = {
     "projector": 8085,
     "archive": 8086,
 }
-"""Where each listens when nothing else is said."""
+"""The default port of each process."""
 
 app = typer.Typer(add_completion=False, no_args_is_help=True, help=__doc__)
 
@@ -72,25 +72,25 @@ def run(
     host: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",
     port: Annotated[int | None, typer.Option(help="Port to listen on.")] = None,
 ) -> None:
-    """Run one process until it is told to stop."""
+    """Run one process until it receives a stop signal."""
     if name == "all":
         raise typer.Exit(_run_all())
-    makers = {**PROCESSES, **APART}
-    if name not in makers:
-        known = ", ".join((*makers, "all"))
+    factories = {**PROCESSES, **APART}
+    if name not in factories:
+        known = ", ".join((*factories, "all"))
         raise typer.BadParameter(f"{name!r}: chọn một trong / choose one of: {known}")
     collect_seldom()
-    import uvicorn  # noqa: PLC0415 - what is loaded before is looked through again and again
-    from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - the same
+    import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
+    from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above
 
-    from thidua.service.http_heads import HeadsInTime  # noqa: PLC0415 - the same
-    from thidua.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - the same
-    from thidua.service.logs import set_up  # noqa: PLC0415 - the same
+    from thidua.service.http_heads import HeadsInTime  # noqa: PLC0415 - as above
+    from thidua.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - as above
+    from thidua.service.logs import set_up  # noqa: PLC0415 - as above
 
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:
-        module, _, maker = makers[name].partition(":")
-        asgi = getattr(import_module(module), maker)()
+        module, _, factory = factories[name].partition(":")
+        asgi = getattr(import_module(module), factory)()
     except SettingsError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(2) from None
@@ -116,25 +116,25 @@ def run(
 def provision(
     folder: Annotated[Path, typer.Argument(help="Folder of the secrets.")],
     owned: Annotated[
-        bool, typer.Option(help="Hand each file to the user of its container; only root can.")
+        bool, typer.Option(help="Make each container's user the owner of its files; requires root.")
     ] = True,
     origin: Annotated[
         str | None,
         typer.Option(
-            help="The log's name in the settings; refused when another log was founded here.",
+            help="The configured log name; fails if a different log was initialised here.",
             envvar="THIDUA_ORIGIN",
         ),
     ] = None,
     redis: Annotated[
-        str, typer.Option(help="Where a Redis elsewhere answers.", envvar="REDIS_ADDRESS")
+        str, typer.Option(help="Address of an external Redis.", envvar="REDIS_ADDRESS")
     ] = "",
     postgres: Annotated[
-        str, typer.Option(help="Where a PostgreSQL elsewhere answers.", envvar="POSTGRES_ADDRESS")
+        str, typer.Option(help="Address of an external PostgreSQL.", envvar="POSTGRES_ADDRESS")
     ] = "",
 ) -> None:
-    """Tạo khóa và mật khẩu còn thiếu. / Make the keys and passwords that are missing, and the access list."""
-    from services.tools.operations.provision import Provision, check_name  # noqa: PLC0415 - a process that runs needs none of it
-    from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - nor of this
+    """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
+    from services.tools.operations.provision import Provision, check_name  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
     try:
         if origin:
@@ -148,27 +148,27 @@ def provision(
 
 
 def _run_all() -> int:
-    """Runs all processes until one of them ends or a signal arrives, then stops the others."""
+    """Run all processes until one exits or a signal arrives, then stop the others."""
     door, page = (f"http://127.0.0.1:{PORTS[name]}" for name in ("door", "ballots"))
-    reached = {"THIDUA_DOOR_URL": door, "THIDUA_PAGE_ORIGINS": page, "THIDUA_VOTING_PAGE": page}
-    environment = {**reached, **os.environ}
+    urls = {"THIDUA_DOOR_URL": door, "THIDUA_PAGE_ORIGINS": page, "THIDUA_VOTING_PAGE": page}
+    environment = {**urls, **os.environ}
     children = [
         subprocess.Popen([sys.executable, "-m", "services", "run", name], env=environment)
         for name in PROCESSES
     ]
 
     def stop(*_: object) -> None:
-        _end(children)
+        _terminate(children)
 
     signal.signal(signal.SIGTERM, stop)
     signal.signal(signal.SIGINT, stop)
     while all(child.poll() is None for child in children):
         time.sleep(0.2)
-    _end(children)
+    _terminate(children)
     return max(abs(child.wait()) for child in children) and 1
 
 
-def _end(children: Sequence[subprocess.Popen[bytes]]) -> None:
+def _terminate(children: Sequence[subprocess.Popen[bytes]]) -> None:
     for child in children:
         if child.poll() is None:
             child.terminate()

@@ -127,7 +127,7 @@ def test_an_alarm_is_not_lifted_while_the_fault_stands(
     place.holds(still(place.log.entries))
     told = place.lift()
     assert told.exit_code == 1
-    assert "the fault still stands" in told.output
+    assert "the fault persists" in told.output
     assert place.alarm is not None
     assert not (place.folder / ALARMS).exists()
 

@@ -94,7 +94,7 @@ def _faults(stack: Stack, keeper: str) -> Iterator[Fault]:
     )
     yield Fault(
         "the one site is away",
-        "people cannot send",
+        "users cannot submit",
         partial(stack.compose, "stop", "site"),
         partial(stack.compose, "start", "site"),
     )

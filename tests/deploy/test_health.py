@@ -95,7 +95,7 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
             "90 % of its memory",
         ),
         (replace(WELL, figures=figures(redis_writes_ok=0)), "cannot write to its disk"),
-        (replace(WELL, figures=figures(evidence_blocked=1)), "evidence cannot be stored"),
+        (replace(WELL, figures=figures(evidence_blocked=1)), "evidence files cannot be stored"),
         (replace(WELL, figures=figures(direct_streams_stuck=1)), "own streams are stuck"),
         (replace(WELL, figures=figures(clock_offset_seconds=-3)), "a clock is wrong"),
         (

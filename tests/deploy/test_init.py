@@ -118,7 +118,11 @@ def test_a_name_that_no_log_may_have_is_refused_before_anything_is_made(
     ("words", "origin", "named"),
     [
         ((), "X", "không dùng được / not usable: origin"),
-        (("--founded-at", "hôm qua"), "sandbox/so.test/p0", "cần thời điểm / a moment is needed"),
+        (
+            ("--founded-at", "hôm qua"),
+            "sandbox/so.test/p0",
+            "cần thời điểm / a timestamp is needed",
+        ),
     ],
     ids=["origin", "moment"],
 )

@@ -1,1 +1,1 @@
-"""Backups of a whole system: made while it runs, checked byte for byte, and brought back into an empty one."""
+"""Commands that back up a running system, verify a backup, and restore it into an empty system."""

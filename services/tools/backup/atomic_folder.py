@@ -1,4 +1,4 @@
-"""A folder written under another name and renamed when all of it is on disk: there whole, or not at all."""
+"""Atomic creation of a folder: written under a temporary name and renamed once it is completely on disk."""
 
 from __future__ import annotations
 
@@ -23,25 +23,25 @@ FILE: Final = 0o600
 
 
 class TargetThereError(RejectError):
-    """Something stands where a folder is to be written; nothing was changed."""
+    """The target folder already exists; nothing was changed."""
 
-    remedy = "Chọn tên mới, ví dụ theo ngày. / Choose a new name, such as the day."
+    remedy = "Chọn tên mới, ví dụ theo ngày. / Choose a new name, such as today's date."
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: đã có / exists already; nothing was written")
 
 
 class BeingWrittenError(RetryError):
-    """Another process writes the same folder."""
+    """Another process is writing the same folder."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: đang được ghi / is being written by another process")
 
 
 class NoRoomError(StopError):
-    """The disk has less room than is needed."""
+    """The disk does not have enough free space."""
 
-    remedy = "Dọn chỗ hoặc chọn đĩa khác. / Make room, or choose another disk."
+    remedy = "Dọn chỗ hoặc chọn đĩa khác. / Free some space, or choose another disk."
 
     def __init__(self, folder: Path, needed: int, free: int) -> None:
         super().__init__(
@@ -50,17 +50,18 @@ class NoRoomError(StopError):
 
 
 class NotWrittenError(StopError):
-    """The disk gives other bytes than were written."""
+    """A file read back from disk differs from what was written."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path}: đĩa trả về byte khác / reads as other bytes than were written")
+        super().__init__(f"{path}: đĩa trả về byte khác / differs from what was written")
 
 
 class Draft:
     """
-    The folder *target* while it is written; only its owner may read it.
+    A context manager that writes the folder *target* under a temporary name, readable only by its owner.
 
-    A draft that a killed process left behind is begun anew; leaving the block without ``finish`` takes it away.
+    Leftovers of a killed process are cleared on entry. Leaving the block without calling ``finish`` deletes
+    the draft.
     """
 
     def __init__(self, target: Path) -> None:
@@ -70,7 +71,7 @@ class Draft:
         self._lock: int | None = None
 
     def __enter__(self) -> Self:
-        """Begin; raises :class:`TargetThereError` or :class:`BeingWrittenError`."""
+        """Create and lock the temporary folder, or raise :class:`TargetExistsError` or :class:`BeingWrittenError`."""
         if os.path.lexists(self.target):
             raise TargetThereError(self.target)
         self.target.parent.mkdir(parents=True, exist_ok=True)
@@ -81,61 +82,61 @@ class Draft:
         except OSError:
             os.close(self._lock)
             raise BeingWrittenError(self.target) from None
-        for left in self.folder.iterdir():
-            shutil.rmtree(left) if left.is_dir() else left.unlink()
+        for leftover in self.folder.iterdir():
+            shutil.rmtree(leftover) if leftover.is_dir() else leftover.unlink()
         return self
 
     def __exit__(
         self,
         kind: type[BaseException] | None,
         error: BaseException | None,
-        where: TracebackType | None,
+        traceback: TracebackType | None,
     ) -> None:
-        """Take away what was not finished."""
+        """Delete an unfinished draft and release the lock."""
         if self._lock is not None:
             shutil.rmtree(self.folder, ignore_errors=True)
             os.close(self._lock)
 
-    def room(self, needed: int) -> None:
-        """Raise :class:`NoRoomError` unless so many bytes and a tenth more are free."""
+    def check_space(self, needed: int) -> None:
+        """Raise :class:`NoRoomError` unless *needed* bytes plus 10 % are free."""
         free = shutil.disk_usage(self.folder).free
         if free < needed + needed // 10:
             raise NoRoomError(self.target, needed, free)
 
     def copy(self, source: Path, relative: str) -> str:
-        """Copy a file; its SHA-256."""
-        path = self._place(relative)
+        """Copy a file into the draft and return its SHA-256."""
+        path = self._prepare_path(relative)
         digest, size = hashlib.sha256(), 0
-        with source.open("rb") as given, path.open("xb", buffering=0) as file:
-            while piece := given.read(PIECE):
-                file.write(piece)
-                digest.update(piece)
-                size += len(piece)
-        self._note(path, relative, size, digest.hexdigest())
+        with source.open("rb") as reader, path.open("xb", buffering=0) as file:
+            while chunk := reader.read(PIECE):
+                file.write(chunk)
+                digest.update(chunk)
+                size += len(chunk)
+        self._record_file(path, relative, size, digest.hexdigest())
         return digest.hexdigest()
 
     def drop(self, relative: str) -> None:
-        """Leave out a file that was copied."""
+        """Remove a previously copied file from the draft."""
         (self.folder / relative).unlink()
-        self.files = [one for one in self.files if one.path != relative]
+        self.files = [entry for entry in self.files if entry.path != relative]
 
     def write(self, relative: str, content: bytes) -> None:
-        """Write a file."""
-        path = self._place(relative)
+        """Write *content* to a new file in the draft."""
+        path = self._prepare_path(relative)
         path.write_bytes(content)
-        self._note(path, relative, len(content), hashlib.sha256(content).hexdigest())
+        self._record_file(path, relative, len(content), hashlib.sha256(content).hexdigest())
 
     def finish(self, manifest: Manifest | KeysManifest) -> str:
-        """Bring everything to disk, read it back, and rename the folder; the manifest's SHA-256."""
+        """Sync and verify every file, rename the folder to its final name, and return the manifest's SHA-256."""
         raw = manifest.model_dump_json(indent=1).encode()
         self.write(MANIFEST, raw)
         self.write(SUM, sum_line(raw).encode())
         folders = {self.folder}
-        for one in self.files:
-            path = self.folder / one.path
+        for entry in self.files:
+            path = self.folder / entry.path
             with path.open("rb") as file:
                 os.fsync(file.fileno())
-            if size_and_sha256(path) != (one.bytes, one.sha256):
+            if size_and_sha256(path) != (entry.bytes, entry.sha256):
                 raise NotWrittenError(path)
             folders.update(parent for parent in path.parents if parent.is_relative_to(self.folder))
         sync_folders(folders)
@@ -145,11 +146,11 @@ class Draft:
         sync_folders([self.target.parent])
         return hashlib.sha256(raw).hexdigest()
 
-    def _place(self, relative: str) -> Path:
+    def _prepare_path(self, relative: str) -> Path:
         path = self.folder / relative
         path.parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
         return path
 
-    def _note(self, path: Path, relative: str, size: int, sha256: str) -> None:
+    def _record_file(self, path: Path, relative: str, size: int, sha256: str) -> None:
         path.chmod(FILE)
         self.files.append(HeldFile(path=relative, bytes=size, sha256=sha256))

@@ -1,4 +1,4 @@
-"""Checking a backup by itself: every file by hash, the archive to its checkpoint, every entry by signature and judge."""
+"""Offline verification of a backup: file hashes, the archive against its checkpoint, and each entry's signature and verdict."""
 
 from __future__ import annotations
 
@@ -40,10 +40,10 @@ _STORED: Final = wire_names(EvidenceStoredV2)
 @dataclass(frozen=True, slots=True)
 class Checked:
     """
-    A backup that holds.
+    A backup that passed verification.
 
-    ``equal`` are the read models whose fingerprints were built anew and are those of the backup; ``unlike`` those of
-    another shape than this release's, which cannot be compared.
+    ``equal`` lists the read models whose rebuilt fingerprints match the backup's. ``unlike`` lists those
+    whose schema differs from this release's, so that they cannot be compared.
     """
 
     manifest: Manifest
@@ -55,17 +55,18 @@ class Checked:
 
 def check(folder: Path, policy: Policy, *, figures: bool = True) -> Checked:
     """
-    Check a backup against a policy that was got on another way; without *figures* no read model is built anew.
+    Verify a backup against a trust policy that was obtained independently of it.
 
-    Raises :class:`BackupFaultError` and what ``verified`` raises, naming the file or position.
+    Read models are rebuilt and compared only if *figures* is true. Raises :class:`BackupFaultError` or an
+    archive verification error that names the file or log position.
     """
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
     restoration = verified(folder / ARCHIVE, policy)
     if (manifest.origin, manifest.log.sealed) != (restoration.origin, restoration.sealed):
-        given = f"{manifest.origin} {manifest.log.sealed}"
+        actual = f"{manifest.origin} {manifest.log.sealed}"
         expected = f"{restoration.origin} {restoration.sealed}"
-        raise BackupFaultError(MANIFEST, expected, given)
+        raise BackupFaultError(MANIFEST, expected, actual)
     beyond = read_beyond(read_inside(folder, REDIS, MOST_BYTES))
     for position, raw in enumerate(beyond.entries, restoration.sealed + 1):
         try:
@@ -73,29 +74,31 @@ def check(folder: Path, policy: Policy, *, figures: bool = True) -> Checked:
         except EntryError as error:
             raise BackupFaultError(f"{REDIS} {position}", "an entry", str(error)) from None
     if restoration.kept.position != manifest.log.position:
-        given = str(restoration.kept.position)
-        raise BackupFaultError(REDIS, f"{manifest.log.position} entries", given)
-    equal, unlike = _compared(manifest.figures if figures else None, restoration)
-    _evidence(folder, manifest, restoration)
+        actual = str(restoration.kept.position)
+        raise BackupFaultError(REDIS, f"{manifest.log.position} entries", actual)
+    equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
+    _check_evidence(folder, manifest, restoration)
     return Checked(manifest, restoration, beyond, equal, unlike)
 
 
 def pages_of(restoration: Restoration, after: int, most: int) -> list[tuple[int, bytes]]:
-    """The log as rebuilding asks for it."""
+    """Return up to *most* log entries following position *after*, for rebuilding the read models."""
     return list(islice(restoration.entries(after), most))
 
 
-def _compared(
+def _compare_read_models(
     figures: HeldFigures | None, restoration: Restoration
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     if figures is None:
         return (), ()
     if figures.position > restoration.kept.position:
-        given = str(figures.position)
-        raise BackupFaultError("figures", f"at most position {restoration.kept.position}", given)
-    here = shapes()
-    built = fingerprints_at(lambda *of: pages_of(restoration, *of), figures.position)
-    unlike = sorted(name for name, shape in figures.shapes.items() if here.get(name) != shape)
+        actual = str(figures.position)
+        raise BackupFaultError("figures", f"at most position {restoration.kept.position}", actual)
+    current_shapes = shapes()
+    built = fingerprints_at(lambda *page: pages_of(restoration, *page), figures.position)
+    unlike = sorted(
+        name for name, shape in figures.shapes.items() if current_shapes.get(name) != shape
+    )
     equal = sorted(figures.fingerprints.keys() - set(unlike))
     for name in equal:
         if built[name] != figures.fingerprints[name]:
@@ -105,23 +108,23 @@ def _compared(
     return tuple(equal), tuple(unlike)
 
 
-def _evidence(folder: Path, manifest: Manifest, restoration: Restoration) -> None:
-    """Every file of evidence has its hash, and none is missing of which the log says that it is stored."""
+def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) -> None:
+    """Check that each evidence file is named after its hash and that every file the log records as stored is present."""
     files = folder / EVIDENCE / "files"
-    held = {path.name for path in files.rglob("*") if path.is_file()}
-    for one in manifest.files:
-        name = one.path.rpartition("/")[2]
-        if one.path.startswith(f"{EVIDENCE}/files/") and name != one.sha256:
-            raise BackupFaultError(one.path, f"sha256 {name}", one.sha256)
+    present = {path.name for path in files.rglob("*") if path.is_file()}
+    for file in manifest.files:
+        name = file.path.rpartition("/")[2]
+        if file.path.startswith(f"{EVIDENCE}/files/") and name != file.sha256:
+            raise BackupFaultError(file.path, f"sha256 {name}", file.sha256)
     if manifest.evidence is None:
         return
-    for position, sha256 in _said_to_be_stored(restoration):
-        if sha256 not in held:
+    for position, sha256 in _evidence_recorded_as_stored(restoration):
+        if sha256 not in present:
             where = f"{EVIDENCE} {sha256}"
             raise BackupFaultError(where, f"stored (position {position})", "không có / is missing")
 
 
-def _said_to_be_stored(restoration: Restoration) -> Iterator[tuple[int, str]]:
+def _evidence_recorded_as_stored(restoration: Restoration) -> Iterator[tuple[int, str]]:
     for position, raw in restoration.entries(0):
         entry = json.loads(raw)
         if "jws" not in entry or "refused" in entry:

@@ -1,4 +1,4 @@
-"""``thidua backup``: a backup of the whole system made while it runs, or checked."""
+"""``thidua backup``: the command that backs up a running system or verifies an existing backup."""
 
 from __future__ import annotations
 
@@ -44,25 +44,26 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 MIB = 1 << 20
-_NOT_NOTED = (
+_NOT_RECORDED = (
     "Redis không ghi nhận bản sao lưu, sổ không tự cắt được. / "
-    "Redis took no note of this backup; the log is not trimmed by it."
+    "Redis did not record this backup, so the log will not be trimmed up to it."
 )
 
 Target = Annotated[Path, typer.Argument(help="Folder of the backup.", show_default=False)]
 ArchiveDir = Annotated[
-    Path | None, typer.Option(help="The archive's folder; else THIDUA_ARCHIVE_DIR.")
+    Path | None, typer.Option(help="The archive's folder. Default: THIDUA_ARCHIVE_DIR.")
 ]
 DatabaseUrl = Annotated[
-    str | None, typer.Option(help="The read models; else THIDUA_DATABASE_URL or its _FILE.")
+    str | None,
+    typer.Option(help="URL of the read-model database. Default: THIDUA_DATABASE_URL or its _FILE."),
 ]
 EvidenceDir = Annotated[
-    Path | None, typer.Option(help="The folder of evidence; else THIDUA_EVIDENCE_FOLDER.")
+    Path | None, typer.Option(help="The folder of evidence files. Default: THIDUA_EVIDENCE_FOLDER.")
 ]
 
 
 class BackupSettings(Settings):
-    """Where the parts of a running system are."""
+    """The locations of a running system's data."""
 
     archive_dir: Path = Path("thidua-archive")
     evidence_folder: Path | None = None
@@ -70,17 +71,17 @@ class BackupSettings(Settings):
     vault_url: SecretStr | None = None
 
     @classmethod
-    def found(cls, **given: object) -> BackupSettings:
-        """Those given, and the environment's where nothing is given."""
-        return cls.model_validate({name: value for name, value in given.items() if value})
+    def with_overrides(cls, **overrides: object) -> BackupSettings:
+        """Build the settings from *overrides*, falling back to the environment for empty values."""
+        return cls.model_validate({name: value for name, value in overrides.items() if value})
 
     @property
     def evidence(self) -> Path | None:
-        """The folder in which files of evidence are kept; none when they are in a bucket."""
+        """The folder of evidence files, or ``None`` if they are stored in a bucket."""
         return None if self.evidence_bucket else self.evidence_folder
 
     def engine(self) -> Engine | None:
-        """The database of the read models; ``None`` for a file of SQLite that is not there."""
+        """Open the read-model database, or return ``None`` if it is an SQLite file that does not exist."""
         url = make_url(self.database_url.get_secret_value())
         is_file = url.get_backend_name() == "sqlite"
         if is_file and not Path(url.database or "").exists():
@@ -92,23 +93,23 @@ def backup(
     folder: Target,
     *,
     check_only: Annotated[
-        bool, typer.Option("--check", help="Check the backup that is there; nothing is written.")
+        bool, typer.Option("--check", help="Verify an existing backup instead of creating one.")
     ] = False,
     keys: Annotated[
         Path | None,
-        typer.Option(help="Copy the keys here: another place than the backup's, a new folder."),
+        typer.Option(help="Copy the keys to this new folder, which must be outside the backup."),
     ] = None,
     secrets: Annotated[
         Path | None,
         typer.Option(
-            help="Where keys and passwords are: deploy/secrets; else HOME.",
+            help="Folder of keys and passwords, such as deploy/secrets. Default: HOME.",
             envvar="THIDUA_SECRETS_DIR",
         ),
     ] = None,
     configuration: Annotated[
         list[Path] | None,
         typer.Option(
-            help="A file of settings without secrets, such as .env; any number of them.",
+            help="A settings file without secrets to include, such as .env. May be repeated.",
             envvar="THIDUA_CONFIGURATION",
         ),
     ] = None,
@@ -123,7 +124,8 @@ def backup(
     """
     Sao lưu cả hệ thống khi đang chạy, hoặc kiểm một bản. / Back up the whole running system, or check a backup.
 
-    The folder must be new; it is there whole or not at all. Keys never go into it: --keys names another place.
+    The folder must not exist yet and is created atomically. Keys are never included: use --keys to copy them
+    elsewhere.
     """
     with said():
         if check_only:
@@ -134,26 +136,30 @@ def backup(
                 raise TargetThereError(target)
         if keys is not None:
             apart(folder, keys)
-        settings = BackupSettings.found(
+        settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
             evidence_folder=evidence,
             database_url=database_url,
             redis_url=redis_url,
         )
-        known = known_policy(policy, home, settings.archive_dir)
-        kept = [path for path in (home / RECORD, policy) if path is not None and path.exists()]
+        trust_policy = known_policy(policy, home, settings.archive_dir)
+        public_files = [
+            path for path in (home / RECORD, policy) if path is not None and path.exists()
+        ]
         engine = settings.engine()
-        files = (*kept, *(configuration or ()))
+        files = (*public_files, *(configuration or ()))
         try:
-            manifest, sha256 = asyncio.run(made(settings, known, folder, engine, files))
+            manifest, sha256 = asyncio.run(made(settings, trust_policy, folder, engine, files))
         finally:
             if engine is not None:
                 engine.dispose()
         mark_made(folder, manifest, sha256)
-        locked = None if keys is None else make_keys(secrets or home, keys, known.log.name)
+        keys_manifest = (
+            None if keys is None else make_keys(secrets or home, keys, trust_policy.log.name)
+        )
     document = {"folder": str(folder), "sha256": sha256, **manifest.model_dump(exclude={"files"})}
-    show(document, _lines(folder, manifest, sha256, keys, locked), as_json=as_json)
+    show(document, _backup_report(folder, manifest, sha256, keys, keys_manifest), as_json=as_json)
 
 
 async def made(
@@ -163,7 +169,7 @@ async def made(
     engine: Engine | None,
     configuration: tuple[Path, ...] = (),
 ) -> tuple[Manifest, str]:
-    """A backup of what *settings* name, written to a folder; its manifest, and that one's SHA-256."""
+    """Back up the system that *settings* describe to *folder*; return the manifest and its SHA-256."""
     client = new_client(settings.redis_url.get_secret_value())
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -177,24 +183,24 @@ async def made(
             vault=settings.vault_url is not None,
             configuration=configuration,
         )
-        manifest, sha256 = await make(sources, folder, WallClock().now(), _say_wait)
+        manifest, sha256 = await make(sources, folder, WallClock().now(), _report_waiting)
         try:
             await sources.log.note_backup(manifest.log.checkpoint)
         except (NoPermissionError, ReadOnlyError):
-            typer.echo(_NOT_NOTED, err=True)
+            typer.echo(_NOT_RECORDED, err=True)
         return manifest, sha256
     finally:
         await client.aclose()
 
 
-def _say_wait(archive: Path) -> None:
+def _report_waiting(archive: Path) -> None:
     typer.echo(f"{archive}: chờ mã xác nhận đầu tiên / waiting for the first checkpoint", err=True)
 
 
 def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> None:
-    known = known_policy(policy, home, folder)
+    trust_policy = known_policy(policy, home, folder)
     try:
-        checked = check(folder, known)
+        checked = check(folder, trust_policy)
     except ArchiveFaultError:
         mark_proven(folder, "fails", WallClock().now())
         raise
@@ -207,37 +213,37 @@ def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> N
         "equal": checked.equal,
         "unlike": checked.unlike,
     }
-    show(document, _found(folder, checked), as_json=as_json)
+    show(document, _check_report(folder, checked), as_json=as_json)
 
 
-def _found(folder: Path, checked: Checked) -> Iterator[str]:
+def _check_report(folder: Path, checked: Checked) -> Iterator[str]:
     manifest, counts = checked.manifest, checked.restoration.rejudging.counts
     yield f"ĐÚNG / HOLDS   {folder}"
-    yield from _held(manifest)
+    yield from _contents_report(manifest)
     yield f"chữ ký / signatures         {counts.signatures}"
     yield f"số liệu khớp / equal        {len(checked.equal)}"
     for name in checked.unlike:
-        yield f"  ? {name}: bản khác, không so được / of another release, not compared"
+        yield f"  ? {name}: bản khác, không so được / from another release, not compared"
 
 
-def _lines(
+def _backup_report(
     folder: Path,
     manifest: Manifest,
     sha256: str,
     keys: Path | None,
-    locked: KeysManifest | None,
+    keys_manifest: KeysManifest | None,
 ) -> Iterator[str]:
     yield f"ĐÃ SAO LƯU / BACKED UP   {folder}"
-    yield from _held(manifest)
-    if locked is None:
+    yield from _contents_report(manifest)
+    if keys_manifest is None:
         yield "khóa / keys                 KHÔNG SAO / NOT COPIED: --keys"
     else:
-        names = ", ".join(one.path for one in locked.files)
+        names = ", ".join(file.path for file in keys_manifest.files)
         yield f"khóa / keys                 {keys}: {names}"
     yield f"mã băm, ghi ra giấy / fingerprint, write it down: {sha256}"
 
 
-def _held(manifest: Manifest) -> Iterator[str]:
+def _contents_report(manifest: Manifest) -> Iterator[str]:
     log, figures = manifest.log, manifest.figures
     yield f"sổ / log                    {manifest.origin}"
     yield f"vị trí / position           {log.position} (đã niêm / sealed {log.sealed})"

@@ -1,9 +1,10 @@
 """
-Making a backup while everything runs: what cannot be made again, each part read after all that it must not be behind.
+Creation of a consistent backup while the system is running.
 
-The archive's checkpoint first, the read models' fingerprints next, then Redis at one moment, then the archive's
-files, which never change, and evidence last: a file is stored before the log hears of it. Read models are not copied:
-they follow from the log on any database, and their fingerprints prove that they do.
+Each part is read after every part that it must not lag behind: the archive's checkpoint first, then the read
+models' fingerprints, an atomic snapshot of Redis, the archive's immutable files, and finally the evidence
+files, which are stored before the log records them. Read models are not copied: they can be rebuilt from the
+log on any database, and their fingerprints verify the result.
 """
 
 from __future__ import annotations
@@ -67,23 +68,23 @@ ARCHIVE: Final = "archive"
 EVIDENCE: Final = "evidence"
 CONFIGURATION: Final = "configuration"
 SEAL_SECONDS: Final = 120.0
-LOOK_SECONDS: Final = 0.1
+POLL_SECONDS: Final = 0.1
 
 
 class OtherLogError(StopError):
-    """Redis holds another log than the archive, or none."""
+    """Redis contains no log, or a different log from the archive's."""
 
-    def __init__(self, expected: str, given: str | None) -> None:
-        super().__init__(f"Redis: cần / expected {expected}, có / holds {given or '–'}")
+    def __init__(self, expected: str, actual: str | None) -> None:
+        super().__init__(f"Redis: cần / expected {expected}, có / found {actual or '–'}")
 
 
 class NotSealedError(StopError):
-    """The archive has no checkpoint, and none came."""
+    """The archive has no checkpoint, and none appeared before the timeout."""
 
     remedy = (
         "Xem --archive hoặc THIDUA_ARCHIVE_DIR, và archive (reporting) có đang chạy không; bản cũ chưa có kho lưu thì khởi động bản mới "
-        "trước. / See --archive or THIDUA_ARCHIVE_DIR, and whether archive (reporting) runs; a release from before the archive is "
-        "replaced first, then backed up."
+        "trước. / Check --archive or THIDUA_ARCHIVE_DIR, and that archive (reporting) is running. If the release predates the archive, "
+        "upgrade it first and then back up."
     )
 
     def __init__(self, folder: Path) -> None:
@@ -94,32 +95,34 @@ class NotSealedError(StopError):
 
 
 class SecretInsideError(RejectError):
-    """A file of configuration holds what belongs to the keys."""
+    """A configuration file contains a key or a password."""
 
     remedy = "Dùng --secrets và --keys. / Use --secrets with --keys."
 
     def __init__(self, path: Path) -> None:
         super().__init__(
             f"{path}: có khóa hay mật khẩu, không được nằm trong bản sao lưu / "
-            "holds a key or a password, which no backup may"
+            "contains a key or a password, which must not be in a backup"
         )
 
 
 class SamePlaceError(RejectError):
-    """Keys were to be written into the backup, or the backup among the keys."""
+    """The folder for the keys is inside the backup folder, or the reverse."""
 
     def __init__(self, keys: Path) -> None:
         super().__init__(
-            f"{keys}: khóa phải nằm nơi khác bản sao lưu / keys must lie elsewhere than the backup"
+            f"{keys}: khóa phải nằm nơi khác bản sao lưu / keys must be stored outside the backup"
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Sources:
     """
-    What is backed up: the log and its archive, held to *policy*; the read models' *engine* for their fingerprints.
+    The data to back up.
 
-    *evidence* is the store's folder, *bucket* where it is instead; *configuration* are files without secrets.
+    The log and its archive are verified against *policy*; *engine* provides the read models' fingerprints.
+    *evidence* is the evidence folder, and *bucket* the object store used instead of one. *configuration*
+    lists files without secrets.
     """
 
     log: RedisLog
@@ -139,39 +142,39 @@ async def make(
     on_wait: Callable[[Path], None] = lambda _archive: None,
 ) -> tuple[Manifest, str]:
     """
-    Write a backup to *target*, which appears when all of it is on disk; its manifest, and the manifest's SHA-256.
+    Write a backup to *target* atomically; return the manifest and its SHA-256.
 
-    A log that was just founded is not sealed yet: *on_wait* is told before its first checkpoint is waited for.
-    Raises ``TargetThereError``, ``BeingWrittenError``, ``NoRoomError``, ``ArchiveFaultError`` and
-    :class:`NotSealedError`; nothing is there then.
+    A newly initialised log has no checkpoint yet, so *on_wait* is called before waiting for the first one.
+    Raises ``TargetThereError``, ``BeingWrittenError``, ``NoRoomError``, ``ArchiveFaultError`` or
+    :class:`NotSealedError`, in which case nothing is written.
     """
     for path in sources.configuration:
         if without_secrets(text := path.read_text(encoding="utf-8")) != text:
             raise SecretInsideError(path)
-    held = (await sources.log.meta()).get("origin")
-    if held != sources.policy.log.name:
-        raise OtherLogError(sources.policy.log.name, held)
-    await _sealed_once(sources.archive, on_wait)
+    origin = (await sources.log.meta()).get("origin")
+    if origin != sources.policy.log.name:
+        raise OtherLogError(sources.policy.log.name, origin)
+    await _wait_for_checkpoint(sources.archive, on_wait)
     with Draft(target) as draft:
         public = archive_folder(sources.archive)
-        checkpoint, final = await asyncio.to_thread(_newest, public, sources.policy)
-        figures = await asyncio.to_thread(_figures, sources.engine)
+        checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
+        figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
         beyond = await take_beyond(sources.log, checkpoint.size)
         return await asyncio.to_thread(
             _write, draft, sources, (checkpoint, final), figures, beyond, now
         )
 
 
-async def _sealed_once(archive: Path, on_wait: Callable[[Path], None]) -> None:
-    """Return when the archive has its first checkpoint."""
-    deadline, told = time.monotonic() + SEAL_SECONDS, False
+async def _wait_for_checkpoint(archive: Path, on_wait: Callable[[Path], None]) -> None:
+    """Wait until the archive has its first checkpoint."""
+    deadline, reported = time.monotonic() + SEAL_SECONDS, False
     while not (archive_folder(archive) / CHECKPOINT).exists():
         if time.monotonic() > deadline:
             raise NotSealedError(archive)
-        if not told:
+        if not reported:
             on_wait(archive)
-            told = True
-        await asyncio.sleep(LOOK_SECONDS)
+            reported = True
+        await asyncio.sleep(POLL_SECONDS)
 
 
 def _write(
@@ -185,13 +188,13 @@ def _write(
     checkpoint, final = sealed
     public = archive_folder(sources.archive)
     members = list(members_of(public, checkpoint.size))
-    stored = list(_stored(sources.evidence)) if sources.evidence else []
-    draft.room(sum(map(_bytes_of, (*(public / one for one in members), *stored))))
+    stored = list(_evidence_files(sources.evidence)) if sources.evidence else []
+    draft.check_space(sum(map(_file_size, (*(public / member for member in members), *stored))))
     copy_members(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
-    absent = list(_absent(sources, figures))
+    absent = list(_omissions(sources, figures))
     evidence = 0
     for path in stored:
         relative = f"{EVIDENCE}/{path.relative_to(sources.evidence or path).as_posix()}"
@@ -224,7 +227,11 @@ def _write(
 
 
 def members_of(public: Path, size: int) -> Iterator[str]:
-    """The files that a tree of *size* and the trees before it need, with what was signed of them, but no checkpoint."""
+    """
+    Yield the archive paths needed for the Merkle tree of *size* entries and earlier trees.
+
+    The signed notes of those trees are included; the current checkpoint file is not.
+    """
     level = 0
     while count := size >> (LEVEL_BITS * level):
         yield from _tiles(public, partial(tile_path, level), count)
@@ -235,7 +242,7 @@ def members_of(public: Path, size: int) -> Iterator[str]:
 
 
 def copy_members(draft: Draft, public: Path, members: Iterable[str]) -> None:
-    """Copy these files of an archive that shrinks meanwhile: what goes before its turn is read where it is now."""
+    """Copy archive files while the archive may be compacted; a file removed meanwhile is read from its new location."""
     for relative in members:
         try:
             draft.copy(public / relative, f"{ARCHIVE}/{relative}")
@@ -245,9 +252,10 @@ def copy_members(draft: Draft, public: Path, members: Iterable[str]) -> None:
 
 def make_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     """
-    Copy all files under *source* to *target*, readable by their owner alone; raises as :func:`make` does.
+    Copy all files under *source* to *target*, readable only by their owner.
 
-    The record of the founding goes with the keys: a backup is held to it, so it must come on another way.
+    The genesis record is kept with the keys: backups are verified against it, so it must be stored separately
+    from them. Raises the same errors as :func:`create_backup`.
     """
     with Draft(target) as draft:
         for path in sorted(source.rglob("*")):
@@ -262,27 +270,27 @@ def make_keys(source: Path, target: Path, origin: str) -> KeysManifest:
 
 
 def apart(target: Path, keys: Path) -> None:
-    """Raise :class:`SamePlaceError` when one folder lies in the other."""
-    one, other = target.resolve(), keys.resolve()
-    if one.is_relative_to(other) or other.is_relative_to(one):
+    """Raise :class:`SamePlaceError` if either folder is inside the other."""
+    backup_folder, keys_folder = target.resolve(), keys.resolve()
+    if backup_folder.is_relative_to(keys_folder) or keys_folder.is_relative_to(backup_folder):
         raise SamePlaceError(keys)
 
 
 def shapes() -> dict[str, str]:
-    """What the fingerprint of each read model is of: its version and columns, in short."""
-    return {one.name: ProjectionPlan((one,)).version for one in ALL}
+    """Return each read model's schema identifier, which is derived from its version and columns."""
+    return {projection.name: ProjectionPlan((projection,)).version for projection in ALL}
 
 
-def _newest(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
-    """The newest checkpoint with a quorum; the newest of all while there is none, which is then said."""
+def _latest_checkpoint(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
+    """Return the newest checkpoint cosigned by a quorum and ``True``, or else the newest checkpoint and ``False``."""
     try:
         return latest_final_checkpoint(public, policy), True
     except NotTrimmedError:
         return read_checkpoint(read_inside(public, CHECKPOINT, MOST_NOTE_BYTES)), False
 
 
-def _figures(engine: Engine | None) -> HeldFigures | None:
-    """The fingerprints that are served, unless the database is away or of another release."""
+def _read_fingerprints(engine: Engine | None) -> HeldFigures | None:
+    """Return the live read models' fingerprints, or ``None`` if the database is unavailable or from another release."""
     if engine is None:
         return None
     try:
@@ -297,32 +305,32 @@ def _figures(engine: Engine | None) -> HeldFigures | None:
         return None
 
 
-def _tiles(public: Path, named: Callable[[int, int], str], count: int) -> Iterator[str]:
-    """The full files of *count* hashes or entries; of the last, open one every width that was signed."""
-    whole, width = divmod(count, WIDTH)
-    for index in range(whole):
-        yield named(index, WIDTH)
-    for each in range(1, width + 1):
-        if each == width or (public / named(whole, each)).exists():
-            yield named(whole, each)
+def _tiles(public: Path, path_of: Callable[[int, int], str], count: int) -> Iterator[str]:
+    """Yield the paths of the full tiles for *count* hashes or entries, and of every signed width of the last, partial tile."""
+    full_tiles, width = divmod(count, WIDTH)
+    for index in range(full_tiles):
+        yield path_of(index, WIDTH)
+    for partial_width in range(1, width + 1):
+        if partial_width == width or (public / path_of(full_tiles, partial_width)).exists():
+            yield path_of(full_tiles, partial_width)
 
 
-def _bytes_of(path: Path) -> int:
+def _file_size(path: Path) -> int:
     try:
         return path.stat().st_size
     except FileNotFoundError:
         return 0
 
 
-def _stored(folder: Path) -> Iterator[Path]:
-    """What a store of evidence keeps; uses come first, whose files are there by then."""
+def _evidence_files(folder: Path) -> Iterator[Path]:
+    """Yield the files of an evidence store, listing the usage records first so that the files they refer to are included."""
     for kind in ("uses", "files"):
         for path in sorted((folder / kind).rglob("*")):
             if path.is_file():
                 yield path
 
 
-def _absent(sources: Sources, figures: HeldFigures | None) -> Iterator[str]:
+def _omissions(sources: Sources, figures: HeldFigures | None) -> Iterator[str]:
     yield "khóa: cất riêng / keys: kept apart"
     yield "số liệu để xem: dựng lại từ sổ / read models: made again from the log"
     if figures is None:

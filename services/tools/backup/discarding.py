@@ -1,4 +1,4 @@
-"""``thidua discard``: a log that was founded wrongly, or a sandbox, is given up so that another can be founded."""
+"""``thidua discard``: the command that deletes a wrongly initialised log or a sandbox, so that a new log can be created."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ PAGE: Final = 1000
 
 
 class HoldsMoreError(RejectError):
-    """A real log holds what somebody said; that is never given up."""
+    """A production log contains more than its genesis entries and therefore must not be deleted."""
 
     remedy = (
         "Sổ thật đã có lời của người khác thì giữ mãi; sổ mới lập trên máy khác. / "
-        "A real log that others have spoken in is kept for ever; found another one on another machine."
+        "A production log with events from others is permanent; initialise a new log on another machine."
     )
 
     def __init__(self, origin: str, what: str) -> None:
@@ -46,7 +46,7 @@ class HoldsMoreError(RejectError):
 
 
 class StillRunningError(RejectError):
-    """Processes of ours are connected, and would write what is being removed."""
+    """Service processes are still connected and would write to the data being deleted."""
 
     remedy = "docker compose -f deploy/compose.yaml stop door units ballots pledges projector archive web"
 
@@ -55,28 +55,33 @@ class StillRunningError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
-    """What is there of a log: entries in Redis and in the archive, events that wait, files of evidence."""
+class LogContents:
+    """Counts of a log's data: entries in Redis and in the archive, pending events and evidence files."""
 
     entries: int
     sealed: int
     waiting: int
     evidence: int
 
-    def beyond(self, founding: int) -> str | None:
-        """What there is beside the founding's entries; ``None`` when there is nothing else."""
-        if (last := max(self.entries, self.sealed)) > founding:
-            return f"{last - founding} mục sau khi khởi tạo / entries after the founding"
+    def beyond(self, genesis_entries: int) -> str | None:
+        """Describe any data besides the genesis entries, or return ``None`` if there is none."""
+        if (last := max(self.entries, self.sealed)) > genesis_entries:
+            return f"{last - genesis_entries} mục sau khi khởi tạo / entries after initialisation"
         if self.waiting:
-            return f"{self.waiting} sự kiện chờ xét / events wait to be judged"
+            return f"{self.waiting} sự kiện chờ xét / events are waiting to be judged"
         if self.evidence:
-            return f"{self.evidence} tệp kiểm chứng / files of evidence"
+            return f"{self.evidence} tệp kiểm chứng / evidence files"
         return None
 
 
 def discard(
     *,
-    yes: Annotated[bool, typer.Option("--yes", help="Remove it; else it is only said.")] = False,
+    yes: Annotated[
+        bool,
+        typer.Option(
+            "--yes", help="Delete the log. Without this flag, only show what it contains."
+        ),
+    ] = False,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
     database_url: DatabaseUrl = None,
@@ -85,73 +90,76 @@ def discard(
     as_json: AsJson = False,
 ) -> None:
     """
-    Bỏ sổ khởi tạo nhầm, hoặc sổ thử, để lập sổ khác. / Give up a log that was founded wrongly, or a sandbox.
+    Bỏ sổ khởi tạo nhầm, hoặc sổ thử, để lập sổ khác. / Delete a wrongly initialised log, or a sandbox.
 
-    A real log is removed only while it holds nothing but its founding. Its keys and record are kept beside, in HOME/discarded.
+    A production log is deleted only if it contains nothing but its genesis entries. Its keys and founded.json
+    are moved to HOME/discarded.
     """
     with said():
         record = FoundingRecord.read(home)
-        settings = BackupSettings.found(
+        settings = BackupSettings.with_overrides(
             origin=record.origin,
             archive_dir=archive,
             evidence_folder=evidence,
             database_url=database_url,
             redis_url=redis_url,
         )
-        held = asyncio.run(_discard(settings, record, remove=yes))
-        kept = _put_aside(home) if yes else None
+        contents = asyncio.run(_discard(settings, record, remove=yes))
+        discarded_folder = _move_keys_aside(home) if yes else None
     document = {
         "origin": record.origin,
-        **asdict(held),
+        **asdict(contents),
         "removed": yes,
-        "kept": None if kept is None else str(kept),
+        "kept": None if discarded_folder is None else str(discarded_folder),
     }
-    show(document, _lines(record.origin, held, kept), as_json=as_json)
+    show(document, _report(record.origin, contents, discarded_folder), as_json=as_json)
     raise typer.Exit(Exit.GOOD)
 
 
-async def _discard(settings: BackupSettings, record: FoundingRecord, *, remove: bool) -> Held:
+async def _discard(
+    settings: BackupSettings, record: FoundingRecord, *, remove: bool
+) -> LogContents:
     client = new_client(settings.redis_url.get_secret_value())
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
         log = RedisLog(client, Names(settings.partition))
-        held = await _held(log, settings)
-        other = (await log.meta()).get("origin", record.origin)
-        if other != record.origin:
-            raise HoldsMoreError(other, f"founded.json: {record.origin}")
-        more = held.beyond(record.entries)
-        if more is not None and not settings.is_sandbox:
-            raise HoldsMoreError(record.origin, more)
-        working = {one["name"] for one in await client.client_list()}
-        if running := sorted(name for name in working if name.startswith(OURS)):
+        contents = await _count_contents(log, settings)
+        redis_origin = (await log.meta()).get("origin", record.origin)
+        if redis_origin != record.origin:
+            raise HoldsMoreError(redis_origin, f"founded.json: {record.origin}")
+        extra = contents.beyond(record.entries)
+        if extra is not None and not settings.is_sandbox:
+            raise HoldsMoreError(record.origin, extra)
+        client_names = {connection["name"] for connection in await client.client_list()}
+        if running := sorted(name for name in client_names if name.startswith(OURS)):
             raise StillRunningError(", ".join(running))
         if remove:
-            # Redis last: until it is empty, a kill in between leaves a log that this command takes up again.
-            await asyncio.to_thread(_empty, settings)
+            # Delete from Redis last, so that an interrupted run can be completed by repeating the command.
+            await asyncio.to_thread(_delete_stored_data, settings)
             async for name in client.scan_iter(match=f"{log.names.prefix}*", count=PAGE):
                 await client.delete(name)
-        return held
+        return contents
     finally:
         await client.aclose()
 
 
-async def _held(log: RedisLog, settings: BackupSettings) -> Held:
+async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContents:
     waiting = [await log.pending(service) for service in SERVICES]
     incoming = [
         await log.client.xlen(name)
         async for name in log.client.scan_iter(match=log.names.incoming("*"), count=PAGE)
     ]
     files = settings.evidence / "files" if settings.evidence else None
-    return Held(
+    return LogContents(
         entries=await log.tail(),
         sealed=SealedLog(settings.archive_dir).position,
         waiting=sum((*waiting, *incoming)),
-        evidence=sum(one.is_file() for one in files.rglob("*")) if files else 0,
+        evidence=sum(path.is_file() for path in files.rglob("*")) if files else 0,
     )
 
 
-def _empty(settings: BackupSettings) -> None:
-    """Remove the read models, the archive and the files of evidence; their folders stay."""
+def _delete_stored_data(settings: BackupSettings) -> None:
+    """Delete the read models, the archive and the evidence files, keeping their folders."""
     if (engine := settings.engine()) is not None:
         try:
             tables = MetaData()
@@ -167,24 +175,24 @@ def _empty(settings: BackupSettings) -> None:
                 path.unlink()
 
 
-def _put_aside(home: Path) -> Path:
-    """Move record and keys away, the record last: another log gets keys of its own."""
+def _move_keys_aside(home: Path) -> Path:
+    """Move the keys and then the genesis record to ``discarded/``, so that a new log gets new keys."""
     now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
-    kept = home / "discarded" / now
-    kept.mkdir(mode=0o700, parents=True)
+    discarded_folder = home / "discarded" / now
+    discarded_folder.mkdir(mode=0o700, parents=True)
     for name in (KEYS, RECORD):
         if (home / name).exists():
-            (home / name).rename(kept / name)
-    return kept
+            (home / name).rename(discarded_folder / name)
+    return discarded_folder
 
 
-def _lines(origin: str, held: Held, kept: Path | None) -> Iterator[str]:
+def _report(origin: str, contents: LogContents, discarded_folder: Path | None) -> Iterator[str]:
     yield f"sổ / log                    {origin}"
-    yield f"mục / entries               {held.entries} (đã niêm / sealed {held.sealed})"
-    yield f"chờ xét / waiting           {held.waiting}"
-    yield f"tệp kiểm chứng / evidence   {held.evidence}"
-    if kept is None:
-        yield "Chưa xóa gì; bỏ sổ này thì chạy lại với --yes. / Nothing was removed: to give this log up, run it again with --yes."
+    yield f"mục / entries               {contents.entries} (đã niêm / sealed {contents.sealed})"
+    yield f"chờ xét / waiting           {contents.waiting}"
+    yield f"tệp kiểm chứng / evidence   {contents.evidence}"
+    if discarded_folder is None:
+        yield "Chưa xóa gì; bỏ sổ này thì chạy lại với --yes. / Nothing was removed: to delete this log, run the command again with --yes."
     else:
-        yield f"Đã bỏ; khóa cũ ở {kept}. / Removed; its keys are kept there."
+        yield f"Đã bỏ; khóa cũ ở {discarded_folder}. / Removed; its keys are kept there."
         yield "Tiếp theo: sửa deploy/.env rồi make up. / Next: correct deploy/.env, then make up."

@@ -1,4 +1,4 @@
-"""What a backup says it holds, and the check that it holds just that: every file by size and SHA-256, no other file."""
+"""The manifest of a backup, and the check that a folder contains exactly the listed files, by size and SHA-256."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 MANIFEST: Final = "manifest.json"
 SUM: Final = "manifest.sha256"
-"""The manifest's own hash, for ``sha256sum --check`` too."""
+"""The file with the manifest's hash, in the format of ``sha256sum --check``."""
 MOST_BYTES: Final = 1 << 30
 PIECE: Final = 1 << 20
 _SUM: Final = re.compile(rf"([0-9a-f]{{64}})  {re.escape(MANIFEST)}\n")
@@ -28,29 +28,29 @@ Sha256 = Annotated[str, Field(pattern=r"^[0-9a-f]{64}$")]
 
 
 class BackupFaultError(ArchiveFaultError):
-    """A backup is not what its manifest says, or not what its log says: a proof says no."""
+    """A backup failed verification against its manifest or its log."""
 
     remedy = "Dùng một bản sao lưu khác. / Use another backup."
 
 
-class _Said(BaseModel):
+class _StrictModel(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
 
 
-class HeldFile(_Said):
-    """A file of the backup: its place in it, its size and its hash."""
+class HeldFile(_StrictModel):
+    """A file in the backup: its relative path, size and hash."""
 
     path: str
     bytes: Annotated[int, Field(ge=0)]
     sha256: Sha256
 
 
-class HeldLog(_Said):
+class HeldLog(_StrictModel):
     """
-    The log as far as the backup holds it.
+    The extent of the log in a backup.
 
-    ``sealed`` entries stand in the archive under ``checkpoint``, those up to ``position`` were not sealed yet;
-    ``final``: a quorum of witnesses has cosigned that checkpoint.
+    The first ``sealed`` entries are in the archive, covered by ``checkpoint``; the rest, up to ``position``,
+    were not sealed yet. ``final`` is true if a quorum of witnesses has cosigned the checkpoint.
     """
 
     position: Annotated[int, Field(ge=1)]
@@ -60,19 +60,24 @@ class HeldLog(_Said):
     final: bool
 
 
-class HeldFigures(_Said):
-    """The fingerprint of every read model at a position, and the shape it is of; another shape cannot be compared."""
+class HeldFigures(_StrictModel):
+    """
+    The fingerprint and schema identifier of every read model at one log position.
+
+    Fingerprints are comparable only if their schema identifiers (``shapes``) are equal.
+    """
 
     position: Annotated[int, Field(ge=0)]
     fingerprints: dict[str, Sha256]
     shapes: dict[str, str]
 
 
-class Manifest(_Said):
+class Manifest(_StrictModel):
     """
-    A backup: of which log, when and by which release it was made, and all it holds and does not hold.
+    The description of a backup: its log, creation time, software release, contents and omissions.
 
-    ``waiting`` events were not judged yet; ``evidence`` is the number of files, ``None`` when they are elsewhere.
+    ``waiting`` counts events not yet judged. ``evidence`` counts evidence files, and is ``None`` if they are
+    stored elsewhere.
     """
 
     v: Literal[1] = 1
@@ -88,12 +93,12 @@ class Manifest(_Said):
 
     @property
     def bytes(self) -> int:
-        """All files together."""
-        return sum(one.bytes for one in self.files)
+        """The total size of all files."""
+        return sum(file.bytes for file in self.files)
 
 
-class KeysManifest(_Said):
-    """The keys of a log, kept apart from its backups."""
+class KeysManifest(_StrictModel):
+    """The manifest of a copy of a log's keys, which is stored separately from the backups."""
 
     v: Literal[1] = 1
     origin: str
@@ -102,92 +107,94 @@ class KeysManifest(_Said):
 
 
 def sum_line(manifest: bytes) -> str:
-    """What stands in the file beside the manifest."""
+    """Return the content of the manifest's checksum file."""
     return f"{hashlib.sha256(manifest).hexdigest()}  {MANIFEST}\n"
 
 
 def read_manifest(folder: Path) -> Manifest:
-    """The manifest of a backup; raises :class:`BackupFaultError`, and ``ArchiveUnreadableError`` when it is missing."""
+    """Read a backup's manifest; raise :class:`BackupFaultError` if invalid, ``ArchiveUnreadableError`` if missing."""
     try:
         return Manifest.model_validate_json(_manifest_bytes(folder))
     except ValidationError as error:
-        raise _misformed(error) from None
+        raise _invalid_manifest_error(error) from None
 
 
 def read_keys_manifest(folder: Path) -> KeysManifest:
-    """The manifest of a folder of keys; raises as :func:`read_manifest` does."""
+    """Read the manifest of a key folder, raising the same errors as :func:`read_manifest`."""
     try:
         return KeysManifest.model_validate_json(_manifest_bytes(folder))
     except ValidationError as error:
-        raise _misformed(error) from None
+        raise _invalid_manifest_error(error) from None
 
 
 def manifest_sha256(folder: Path) -> str:
-    """The backup's one fingerprint: whoever has it on paper knows every byte."""
+    """Return the manifest's SHA-256, which identifies every byte of the backup."""
     return hashlib.sha256(_manifest_bytes(folder)).hexdigest()
 
 
 def check_files(folder: Path, files: list[HeldFile]) -> None:
     """
-    Hold every file to its size and hash, and the folder to these files.
+    Check that *folder* contains exactly *files*, each with the listed size and hash.
 
-    Raises :class:`BackupFaultError` naming the first file that differs, is missing, or is nobody's. A name that leads
-    out of the folder is one that is missing.
+    Raises :class:`BackupFaultError` naming the first file that differs, is missing or is not listed. A path
+    that points outside the folder counts as missing.
     """
-    named = {one.path for one in files}
-    if len(named) != len(files):
+    listed = {file.path for file in files}
+    if len(listed) != len(files):
         raise BackupFaultError(MANIFEST, "each file once", "one of them twice")
-    there = set(_walk(folder)) - {MANIFEST, SUM}
-    for path in sorted(named - there):
+    present = set(_walk(folder)) - {MANIFEST, SUM}
+    for path in sorted(listed - present):
         raise BackupFaultError(path, "tệp này / this file", "không có / is missing")
-    for path in sorted(there - named):
+    for path in sorted(present - listed):
         raise BackupFaultError(path, "không có tệp này / no such file", "một tệp thừa / a file")
-    for one in files:
-        size, digest = size_and_sha256(folder / one.path)
-        if (size, digest) != (one.bytes, one.sha256):
+    for file in files:
+        size, digest = size_and_sha256(folder / file.path)
+        if (size, digest) != (file.bytes, file.sha256):
             raise BackupFaultError(
-                one.path, f"{one.bytes} bytes, sha256 {one.sha256}", f"{size} bytes, {digest}"
+                file.path, f"{file.bytes} bytes, sha256 {file.sha256}", f"{size} bytes, {digest}"
             )
 
 
 def size_and_sha256(path: Path) -> tuple[int, str]:
-    """How many bytes a file has, and their hash."""
+    """Return a file's size in bytes and its SHA-256."""
     digest, size = hashlib.sha256(), 0
     with path.open("rb") as file:
-        while piece := file.read(PIECE):
-            digest.update(piece)
-            size += len(piece)
+        while chunk := file.read(PIECE):
+            digest.update(chunk)
+            size += len(chunk)
     return size, digest.hexdigest()
 
 
 def _manifest_bytes(folder: Path) -> bytes:
-    told = read_inside(folder, SUM, 1000)
-    found = _SUM.fullmatch(told.decode("ascii", "replace"))
-    if found is None:
-        raise BackupFaultError(SUM, f"sha256  {MANIFEST}", ascii(told[:80]))
+    checksum_line = read_inside(folder, SUM, 1000)
+    match = _SUM.fullmatch(checksum_line.decode("ascii", "replace"))
+    if match is None:
+        raise BackupFaultError(SUM, f"sha256  {MANIFEST}", ascii(checksum_line[:80]))
     raw = read_inside(folder, MANIFEST, MOST_BYTES)
-    given = hashlib.sha256(raw).hexdigest()
-    if given != found[1]:
-        raise BackupFaultError(MANIFEST, f"sha256 {found[1]} ({SUM})", given)
+    actual = hashlib.sha256(raw).hexdigest()
+    if actual != match[1]:
+        raise BackupFaultError(MANIFEST, f"sha256 {match[1]} ({SUM})", actual)
     return raw
 
 
-def _misformed(error: ValidationError) -> BackupFaultError:
+def _invalid_manifest_error(error: ValidationError) -> BackupFaultError:
     first = error.errors(include_url=False, include_input=False, include_context=False)[0]
     place = ".".join(str(part) for part in first["loc"])
     return BackupFaultError(f"{MANIFEST} {place}".rstrip(), "a manifest of v 1", first["msg"])
 
 
 def _walk(folder: Path) -> Iterator[str]:
-    """Every file under *folder*; raises for what is neither a plain file nor a folder."""
+    """Yield the relative path of every file under *folder*; raise for anything but a regular file or a folder."""
     if not folder.is_dir():
         raise ArchiveUnreadableError(str(folder), "không có / is missing")
-    for at, folders, names in os.walk(folder):
+    for parent, folders, names in os.walk(folder):
         for name in (*folders, *names):
-            path = Path(at, name)
+            path = Path(parent, name)
             relative = path.relative_to(folder).as_posix()
             mode = path.lstat().st_mode
             if stat.S_ISREG(mode):
                 yield relative
             elif not stat.S_ISDIR(mode):
-                raise BackupFaultError(relative, "tệp / a plain file", "thứ khác / another thing")
+                raise BackupFaultError(
+                    relative, "tệp / a plain file", "thứ khác / a link or special file"
+                )

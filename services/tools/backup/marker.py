@@ -16,8 +16,8 @@ if TYPE_CHECKING:
 
 
 def mark_made(target: Path, manifest: Manifest, sha256: str) -> None:
-    """Say that *target* is the last backup."""
-    made = Marker(
+    """Record *target* as the latest backup."""
+    marker = Marker(
         folder=target.name,
         made=manifest.made,
         position=manifest.log.position,
@@ -26,11 +26,11 @@ def mark_made(target: Path, manifest: Manifest, sha256: str) -> None:
         proof="tree",
         proved=manifest.made,
     )
-    _write(target.parent / FILE, made)
+    _write(target.parent / FILE, marker)
 
 
 def mark_proven(target: Path, proof: Proof, now: datetime) -> None:
-    """Say what a check of *target* came to, if it is the last backup."""
+    """Record the result of verifying *target*, if it is the latest backup."""
     path = target.parent / FILE
     last = read_marker(path)
     if last is not None and last.folder == target.name:

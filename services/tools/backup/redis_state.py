@@ -1,9 +1,9 @@
 """
-What Redis keeps that no archive can give back, taken at one moment and put back into an empty Redis.
+Atomic snapshot and restore of the Redis data that the archive does not contain.
 
-The log's last entries that are not sealed yet, what waits to be judged with its arrivals, publishers' own streams as
-far as they are not drained, receipts and answers, the erasable bytes of events refused for their form, and clocks.
-Heads, chains and ids follow from the log and are built anew.
+This covers unsealed log entries, pending events with their arrival times, the unread part of each publisher's
+stream, receipts and answers, the erasable payloads of events that failed schema validation, and the clocks.
+Chain heads and event ids are rebuilt from the log instead.
 """
 
 from __future__ import annotations
@@ -27,59 +27,66 @@ Id = Annotated[str, Field(pattern=r"^[0-9]{1,20}-[0-9]{1,20}$")]
 Service = Annotated[str, Field(pattern=rf"^({'|'.join(SERVICES)})$")]
 
 
-class _Kept(BaseModel):
+class _SnapshotModel(BaseModel):
     model_config = ConfigDict(
         frozen=True, extra="forbid", ser_json_bytes="base64", val_json_bytes="base64"
     )
 
 
-class Waiting(_Kept):
-    """An event in an inbox: when it arrived, and its bytes."""
+class Waiting(_SnapshotModel):
+    """A pending event in an inbox, with its arrival time in milliseconds."""
 
     rx_ms: Annotated[int, Field(ge=0)]
     jws: bytes
 
 
-class Line(_Kept):
-    """An entry of a stream."""
+class StreamEntry(_SnapshotModel):
+    """An entry of a Redis stream."""
 
     id: Id
     fields: dict[str, bytes]
 
 
-class Beyond(_Kept):
-    """All of it; ``entries`` are those after the archive's last, ``incoming`` and ``receipts`` go by publisher."""
+class Beyond(_SnapshotModel):
+    """
+    A snapshot of the Redis data that is not in the archive.
+
+    ``entries`` follow the archive's last entry. ``incoming`` and ``receipts`` are keyed by publisher.
+    """
 
     entries: list[bytes]
     waiting: dict[Service, list[Waiting]]
-    incoming: dict[str, list[Line]]
-    receipts: dict[str, list[Line]]
-    answers: list[Line]
+    incoming: dict[str, list[StreamEntry]]
+    receipts: dict[str, list[StreamEntry]]
+    answers: list[StreamEntry]
     said: dict[Annotated[int, Field(ge=1)], bytes]
     clock: dict[str, Annotated[int, Field(ge=0)]]
 
     @property
     def unjudged(self) -> int:
-        """How many events wait to be judged."""
+        """The number of events waiting to be judged."""
         return sum(map(len, self.waiting.values()))
 
 
 def read_beyond(raw: bytes) -> Beyond:
-    """What was written down; raises :class:`BackupFaultError` for everything else."""
+    """Parse a stored Redis snapshot; raise :class:`BackupFaultError` if it is invalid."""
     try:
         return Beyond.model_validate_json(raw)
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])
         raise BackupFaultError(
-            f"{FILE} {place}".rstrip(), "what Redis kept beyond the archive", first["msg"]
+            f"{FILE} {place}".rstrip(), "a Redis snapshot", first["msg"]
         ) from None
 
 
 async def take_beyond(log: RedisLog, sealed: int) -> Beyond:
-    """What stands in Redis beyond the first *sealed* entries, all of one moment."""
+    """Take an atomic snapshot of the Redis data, omitting the first *sealed* log entries."""
     names, client = log.names, log.client
-    publishers = [await _named(log, names.incoming("")), await _named(log, names.receipts(""))]
+    publishers = [
+        await _key_suffixes(log, names.incoming("")),
+        await _key_suffixes(log, names.receipts("")),
+    ]
     async with client.pipeline(transaction=True) as pipe:
         pipe.xrange(names.log, min=f"{sealed + 1}-0")
         for service in SERVICES:
@@ -92,47 +99,55 @@ async def take_beyond(log: RedisLog, sealed: int) -> Beyond:
         pipe.hgetall(names.said)
         pipe.hgetall(names.clock)
         pipe.hgetall(names.offsets)
-        told = iter(await pipe.execute())
-    entries = _dense(next(told), sealed)
-    inboxes = {service: next(told) for service in SERVICES}
-    incoming = {publisher: next(told) for publisher in publishers[0]}
-    receipts = {publisher: _lines(next(told)) for publisher in publishers[1]}
-    answers, said, clock, offsets = _lines(next(told)), next(told), next(told), next(told)
+        replies = iter(await pipe.execute())
+    entries = _contiguous_entries(next(replies), sealed)
+    inboxes = {service: next(replies) for service in SERVICES}
+    incoming = {publisher: next(replies) for publisher in publishers[0]}
+    receipts = {publisher: _stream_entries(next(replies)) for publisher in publishers[1]}
+    answers, said, clock, offsets = (
+        _stream_entries(next(replies)),
+        next(replies),
+        next(replies),
+        next(replies),
+    )
     return Beyond(
         entries=entries,
         waiting={
             service: [
-                # Wake-ups come again by themselves, and nobody waits for a dry run any more.
+                # Skip wake-ups, which recur on their own, and dry runs, for which no client will be waiting.
                 Waiting(rx_ms=int(fields[b"rx"]), jws=fields[b"jws"])
-                for _, fields in _after(page, offsets.get(f"inbox:{service}".encode()))
+                for _, fields in _entries_after(page, offsets.get(f"inbox:{service}".encode()))
                 if b"jws" in fields
             ]
             for service, page in inboxes.items()
         },
         incoming={
-            publisher: _lines(_after(page, offsets.get(f"in:{publisher}".encode())))
+            publisher: _stream_entries(
+                _entries_after(page, offsets.get(f"in:{publisher}".encode()))
+            )
             for publisher, page in incoming.items()
         },
         receipts=receipts,
         answers=answers,
-        said={int(at): raw for at, raw in said.items()},
-        clock={name.decode(): int(at) for name, at in clock.items()},
+        said={int(key_or_time): raw for key_or_time, raw in said.items()},
+        clock={name.decode(): int(key_or_time) for name, key_or_time in clock.items()},
     )
 
 
 async def put_beyond(log: RedisLog, beyond: Beyond) -> None:
     """
-    Put back what stands beside the log, before the log itself is written.
+    Restore the snapshot's auxiliary Redis data; call this before the log itself is written.
 
-    Publishers' streams begin anew with what was not drained: their offsets are not set, and no event enters twice.
+    Each publisher's stream is recreated with only its unread entries and no offset, so no event is ingested
+    twice.
     """
     names = log.names
     async with log.client.pipeline(transaction=True) as pipe:
         for publisher, lines in beyond.incoming.items():
-            _add(pipe, names.incoming(publisher), lines)
+            _append_entries(pipe, names.incoming(publisher), lines)
         for publisher, lines in beyond.receipts.items():
-            _add(pipe, names.receipts(publisher), lines)
-        _add(pipe, names.answers, beyond.answers)
+            _append_entries(pipe, names.receipts(publisher), lines)
+        _append_entries(pipe, names.answers, beyond.answers)
         if beyond.said:
             pipe.hset(names.said, mapping={str(at): raw for at, raw in beyond.said.items()})
         if beyond.clock:
@@ -141,41 +156,39 @@ async def put_beyond(log: RedisLog, beyond: Beyond) -> None:
 
 
 async def put_waiting(log: RedisLog, beyond: Beyond) -> None:
-    """Put what waited back into the inboxes of the restored log, in its order and with its arrivals."""
+    """Restore the pending events to the inboxes, keeping their order and arrival times."""
     names = log.names
     async with log.client.pipeline(transaction=True) as pipe:
         for service, waiting in beyond.waiting.items():
             done, _ = order(await log.offset(service))
-            for number, one in enumerate(waiting, done + 1):
-                fields: dict[Any, Any] = {"rx": str(one.rx_ms), "jws": one.jws}
+            for number, event in enumerate(waiting, done + 1):
+                fields: dict[Any, Any] = {"rx": str(event.rx_ms), "jws": event.jws}
                 pipe.xadd(names.inbox(service), fields, id=f"{number}-0")
             pipe.hset(names.offsets, f"last:{service}", str(done + len(waiting)))
         await pipe.execute()
 
 
-async def _named(log: RedisLog, beginning: str) -> list[str]:
-    """The rest of the names of all keys that begin so."""
-    found = [
-        name.decode() async for name in log.client.scan_iter(match=f"{beginning}*", count=1000)
-    ]
-    return sorted({name.removeprefix(beginning) for name in found})
+async def _key_suffixes(log: RedisLog, prefix: str) -> list[str]:
+    """Return the sorted suffixes of all Redis keys that start with *prefix*."""
+    keys = [name.decode() async for name in log.client.scan_iter(match=f"{prefix}*", count=1000)]
+    return sorted({name.removeprefix(prefix) for name in keys})
 
 
-def _dense(page: list[Any], sealed: int) -> list[bytes]:
+def _contiguous_entries(page: list[Any], sealed: int) -> list[bytes]:
     for position, (name, fields) in enumerate(page, sealed + 1):
         if name != f"{position}-0".encode() or b"e" not in fields:
             raise LogCorruptError(position, "the next entry", name.decode())
     return [fields[b"e"] for _, fields in page]
 
 
-def _after(page: list[Any], offset: bytes | None) -> list[Any]:
+def _entries_after(page: list[Any], offset: bytes | None) -> list[Any]:
     done = order((offset or b"0-0").decode())
     return [(name, fields) for name, fields in page if order(name.decode()) > done]
 
 
-def _lines(page: Iterable[Any]) -> list[Line]:
+def _stream_entries(page: Iterable[Any]) -> list[StreamEntry]:
     return [
-        Line(
+        StreamEntry(
             id=name.decode(),
             fields={key.decode(errors="replace"): value for key, value in fields.items()},
         )
@@ -183,6 +196,6 @@ def _lines(page: Iterable[Any]) -> list[Line]:
     ]
 
 
-def _add(pipe: Any, stream: str, lines: Iterable[Line]) -> None:
+def _append_entries(pipe: Any, stream: str, lines: Iterable[StreamEntry]) -> None:
     for line in lines:
         pipe.xadd(stream, dict(line.fields), id=line.id)

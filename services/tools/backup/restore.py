@@ -1,4 +1,4 @@
-"""``thidua restore``: a backup checked, held to the witnesses, and brought back into an empty system."""
+"""``thidua restore``: the command that verifies a backup, compares it with the witnesses, and loads it into an empty system."""
 
 from __future__ import annotations
 
@@ -63,18 +63,25 @@ if TYPE_CHECKING:
 def restore(
     folder: Target,
     *,
-    reason: Annotated[str, typer.Option(help="Why it is restored; stands in the log.")],
+    reason: Annotated[
+        str, typer.Option(help="The reason for restoring; it is recorded in the log.")
+    ],
     verify: Annotated[
-        bool, typer.Option(help="Build every read model anew and hold it to the backup's figures.")
+        bool,
+        typer.Option(
+            help="Rebuild every read model and compare it with the backup's fingerprints."
+        ),
     ] = True,
     accept_loss: Annotated[
         bool,
         typer.Option(
-            "--accept-loss", help="Go on although witnesses have seen more, or may have: for ever."
+            "--accept-loss",
+            help="Continue even if witnesses have or may have seen later entries, which are then lost permanently.",
         ),
     ] = False,
     keys: Annotated[
-        Path | None, typer.Option(help="The folder of keys that backup --keys made; to HOME.")
+        Path | None,
+        typer.Option(help="A key folder created by backup --keys, to be copied to HOME."),
     ] = None,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
@@ -85,48 +92,49 @@ def restore(
     as_json: AsJson = False,
 ) -> None:
     """
-    Khôi phục một bản sao lưu vào hệ thống trống. / Bring a backup back into an empty system.
+    Khôi phục một bản sao lưu vào hệ thống trống. / Restore a backup into an empty system.
 
-    Everything is checked first, and the witnesses are asked; exit 4 when a proof says no, and nothing is written then.
+    The backup is verified and the witnesses are queried first. If verification fails, nothing is written
+    (exit 4).
     """
     with said():
         reason = fit_reason(reason)
-        settings = BackupSettings.found(
+        settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
             evidence_folder=evidence,
             database_url=database_url,
             redis_url=redis_url,
         )
-        founding = home if keys is None else founding_in(keys)
-        known = known_policy(policy, founding, folder)
-        checked = check(folder, known, figures=verify)
-        missing = hold_keys(founding / "keys", checked, known)
-        root = root_key_in(founding / "keys" / "root.pem")
+        genesis_folder = home if keys is None else founding_in(keys)
+        trust_policy = known_policy(policy, genesis_folder, folder)
+        checked = check(folder, trust_policy, figures=verify)
+        missing = hold_keys(genesis_folder / "keys", checked, trust_policy)
+        root = root_key_in(genesis_folder / "keys" / "root.pem")
         if accept_loss and root is None:
             raise NotRestoredError(
                 "chấp nhận mất thì phải ghi lý do vào sổ: cần khóa gốc root.pem",
-                "a loss that is accepted must be said in the log: root.pem is needed",
+                "an accepted loss must be recorded in the log: root.pem is needed",
             )
-        plan = _Restoring(
-            folder, checked, known, settings, home, keys, root, reason, accept_loss, verify
+        plan = _RestorePlan(
+            folder, checked, trust_policy, settings, home, keys, root, reason, accept_loss, verify
         )
-        # What the rooms of reporting log is no part of the result.
+        # Keep the reporting service's log output out of the command's result.
         with redirect_stdout(sys.stderr):
-            told = asyncio.run(plan.run())
+            result = asyncio.run(plan.run())
     document = {
         "folder": str(folder),
-        "origin": known.log.name,
+        "origin": trust_policy.log.name,
         "verified": verify,
         "missing_keys": missing,
         "announced": root is not None,
-        **told,
+        **result,
     }
-    show(document, _restored(document), as_json=as_json)
+    show(document, _report(document), as_json=as_json)
 
 
 @dataclass(frozen=True, slots=True)
-class _Restoring:
+class _RestorePlan:
     folder: Path
     checked: Checked
     policy: Policy
@@ -144,56 +152,60 @@ class _Restoring:
         try:
             await wait_for_redis(client, seconds=ANSWER_SECONDS)
             log = RedisLog(client, Names(self.settings.partition))
-            place = Place(log, self.settings.archive_dir, engine, self.settings.evidence, self.home)
-            await hold_empty(place)
-            heard = await self._heard()
+            target = Place(
+                log, self.settings.archive_dir, engine, self.settings.evidence, self.home
+            )
+            await hold_empty(target)
+            answers = await self._check_witnesses()
             if self.keys is not None:
                 put_keys(self.keys, self.home)
             now_ms = WallClock().now_ms()
             self._complete(now_ms)
-            brought = await bring_back(self.folder, self.checked, place, now_ms, verify=self.verify)
-            return {**asdict(brought), "witnesses": asdict(heard)}
+            summary = await bring_back(
+                self.folder, self.checked, target, now_ms, verify=self.verify
+            )
+            return {**asdict(summary), "witnesses": asdict(answers)}
         finally:
             await client.aclose()
             engine.dispose()
 
-    async def _heard(self) -> Heard:
+    async def _check_witnesses(self) -> Heard:
         ours = self.checked.restoration.kept.position
-        heard = await ask_witnesses(self.folder, self.policy, ours)
+        answers = await ask_witnesses(self.folder, self.policy, ours)
         try:
-            hold_to(heard, self.policy, ours)
+            hold_to(answers, self.policy, ours)
         except (EntriesLostError, WitnessesSilentError) as error:
             if not self.accept_loss:
                 raise
             note(str(error))
-        return heard
+        return answers
 
     def _complete(self, now_ms: int) -> None:
-        """Complete what was cut, and say that the log was restored, before what waited with earlier arrivals."""
+        """Complete an interrupted write and append the restore event, ahead of pending events that arrived earlier."""
         restoration = self.checked.restoration
         restoration.complete(self.home / "keys")
         if self.root is not None:
-            waits = self.checked.beyond.waiting.get(UNITS.service)
-            restoration.announce(self.reason, self.root, 0 if waits else now_ms)
+            pending = self.checked.beyond.waiting.get(UNITS.service)
+            restoration.announce(self.reason, self.root, 0 if pending else now_ms)
 
 
-def _restored(told: dict[str, Any]) -> Iterator[str]:
-    yield f"ĐÃ KHÔI PHỤC / RESTORED   {told['folder']}"
-    yield f"sổ / log                    {told['origin']}"
-    yield f"vị trí / position           {told['position']}"
-    yield f"chờ xét / waiting           {told['waiting']}"
-    yield f"tệp kiểm chứng / evidence   {told['evidence']}"
-    equal = "khớp / equal" if told["verified"] else "không so / not compared"
-    yield f"số liệu / read models       {len(told['equal'])} {equal}"
-    heard = told["witnesses"]
-    for words, names in (
-        ("nhân chứng xác nhận / witnesses vouch", heard["vouching"]),
-        ("  ! đã thấy nhiều hơn / have seen more", heard["beyond"]),
-        ("  ? không trả lời / do not answer", heard["silent"]),
-        ("  ! thiếu khóa / keys missing", told["missing_keys"]),
+def _report(result: dict[str, Any]) -> Iterator[str]:
+    yield f"ĐÃ KHÔI PHỤC / RESTORED   {result['folder']}"
+    yield f"sổ / log                    {result['origin']}"
+    yield f"vị trí / position           {result['position']}"
+    yield f"chờ xét / waiting           {result['waiting']}"
+    yield f"tệp kiểm chứng / evidence   {result['evidence']}"
+    equal = "khớp / equal" if result["verified"] else "không so / not compared"
+    yield f"số liệu / read models       {len(result['equal'])} {equal}"
+    answers = result["witnesses"]
+    for label, names in (
+        ("nhân chứng xác nhận / witnesses vouch", answers["vouching"]),
+        ("  ! đã thấy nhiều hơn / have seen more", answers["beyond"]),
+        ("  ? không trả lời / do not answer", answers["silent"]),
+        ("  ! thiếu khóa / keys missing", result["missing_keys"]),
     ):
         if names:
-            yield f"{words}: {', '.join(names)}"
-    if not told["announced"]:
-        yield "  ! cơ quan chủ trì phải gửi log-restored trước tiên / the authority must publish it first of all"
+            yield f"{label}: {', '.join(names)}"
+    if not result["announced"]:
+        yield "  ! cơ quan chủ trì phải gửi log-restored trước tiên / the authority must publish it before any other event"
     yield "Khởi động các tiến trình; reporting so lại rồi mở sổ. / Start the processes; reporting compares and opens the log."

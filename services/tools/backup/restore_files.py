@@ -1,8 +1,8 @@
 """
-Bringing a backup back into an empty system: nothing is written before all of it is proven, Redis last.
+Writing a verified backup into an empty system.
 
-Whoever looks meanwhile sees no log, so nothing is judged, sealed or signed; the gate stays shut until the archive
-has compared.
+Redis is written last, so running services see no log during the restore and nothing is judged, sealed or
+signed. The write gate stays closed until the archive has compared itself with the restored log.
 """
 
 from __future__ import annotations
@@ -43,11 +43,11 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 
-PUBLISHED: Final = 0o644
+PUBLIC_FILE_MODE: Final = 0o644
 
 
 class NotEmptyError(RejectError):
-    """Something is there already; a backup is brought back into an empty system alone, and nothing was written."""
+    """The restore target already contains data; nothing was written."""
 
     remedy = (
         "Khôi phục vào nơi trống; giữ lại dữ liệu cũ để so sánh. / "
@@ -59,9 +59,9 @@ class NotEmptyError(RejectError):
 
 
 class KeyForeignError(StopError):
-    """A key is not the one that the log knows."""
+    """A private key does not match the public key registered for the log."""
 
-    remedy = "Dùng thư mục khóa của chính sổ này. / Use the folder of this very log's keys."
+    remedy = "Dùng thư mục khóa của chính sổ này. / Use the key folder that belongs to this log."
 
     def __init__(self, path: Path, expected: str) -> None:
         super().__init__(f"{path}: không phải khóa của sổ / is not the log's key of {expected}")
@@ -69,7 +69,7 @@ class KeyForeignError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """An empty system: where its log, archive, read models and files of evidence go, and its folder of keys."""
+    """The destination of a restore: the log, archive, read-model database, evidence folder and home folder for keys."""
 
     log: RedisLog
     archive: Path
@@ -80,7 +80,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Brought:
-    """What was brought back: the log's last position, how many events wait, files of evidence, equal read models."""
+    """The result of a restore: last log position, counts of pending events and evidence files, and verified read models."""
 
     position: int
     waiting: int
@@ -89,11 +89,11 @@ class Brought:
 
 
 async def hold_empty(place: Place) -> None:
-    """Raise :class:`NotEmptyError` naming the first thing that is there."""
+    """Raise :class:`NotEmptyError` naming the first existing data found in the restore target."""
     names = place.log.names
     async for name in place.log.client.scan_iter(match=f"{names.prefix}*", count=1000):
         raise NotEmptyError(f"Redis {name.decode()}")
-    for path in (place.archive / PUBLIC, *_kept_in(place.evidence)):
+    for path in (place.archive / PUBLIC, *_evidence_folders(place.evidence)):
         if path.is_dir() and any(path.iterdir()):
             raise NotEmptyError(str(path))
     if inspect(place.engine).has_table(generations_table.name):
@@ -103,16 +103,16 @@ async def hold_empty(place: Place) -> None:
 
 
 def founding_in(keys: Path) -> Path:
-    """Where in a folder of kept keys the record of the founding lies: in it, or in its part ``founding/``."""
-    inside = keys / "founding"
-    return inside if (inside / RECORD).exists() else keys
+    """Return the folder that contains the genesis record: *keys* itself or its subfolder ``founding/``."""
+    subfolder = keys / "founding"
+    return subfolder if (subfolder / RECORD).exists() else keys
 
 
 def hold_keys(folder: Path, checked: Checked, policy: Policy) -> tuple[str, ...]:
     """
-    Hold the private keys under *folder* to the log; the names of those that are not there.
+    Check the private keys in *folder* against the log and return the names of missing key files.
 
-    Raises :class:`KeyForeignError`.
+    Raises :class:`KeyForeignError` if a key does not match.
     """
     authentic = checked.restoration.rejudging.authentic
     missing = []
@@ -120,7 +120,7 @@ def hold_keys(folder: Path, checked: Checked, policy: Policy) -> tuple[str, ...]
         path, known = folder / f"{service}.pem", authentic.key(own_kid(service))
         if not path.exists():
             missing.append(path.name)
-        # A log that was founded before its door spoke knows no key of it.
+        # A log created before the door published events of its own has no key registered for it.
         elif known and SigningKey.from_pem(path.read_bytes()).verifying_key.spki != known.spki:
             raise KeyForeignError(path, own_kid(service))
     path = folder / CHECKPOINT_KEY
@@ -132,59 +132,59 @@ def hold_keys(folder: Path, checked: Checked, policy: Policy) -> tuple[str, ...]
 
 
 def put_keys(keys: Path, home: Path) -> None:
-    """Copy kept keys to *home*, where there may be the same; raises :class:`NotEmptyError` for another."""
+    """Copy the backed-up keys to *home*; raise :class:`NotEmptyError` if a file there has different content."""
     manifest = read_keys_manifest(keys)
     check_files(keys, manifest.files)
     source = founding_in(keys)
     wanted = [path for path in source.rglob("*") if path.suffix == ".pem" or path.name == RECORD]
     for path in wanted:
-        there = home / path.relative_to(source)
-        if there.exists() and there.read_bytes() != path.read_bytes():
-            raise NotEmptyError(str(there))
+        destination = home / path.relative_to(source)
+        if destination.exists() and destination.read_bytes() != path.read_bytes():
+            raise NotEmptyError(str(destination))
     for path in wanted:
-        there = home / path.relative_to(source)
-        there.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        if not there.exists():
-            _copy(path, there, PRIVATE)
+        destination = home / path.relative_to(source)
+        destination.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if not destination.exists():
+            _copy(path, destination, PRIVATE)
     if wanted:
-        _hand_over(home)
+        _chown_to_folder_owner(home)
 
 
 async def bring_back(
     backup: Path, checked: Checked, place: Place, now_ms: int, *, verify: bool = True
 ) -> Brought:
     """
-    Write everything: evidence, archive, read models, and Redis last of all.
+    Write the evidence files, the archive, the read models and finally Redis.
 
-    Raises :class:`BackupFaultError` when the read models that were built are others than the log gives, unless they are
-    not to be verified; then there is no log in Redis yet.
+    If *verify* is true and the written read models do not match the log, raises :class:`BackupFaultError`
+    before anything is written to Redis.
     """
     restoration = checked.restoration
-    found = await look(place.log, restoration)
+    redis_contents = await look(place.log, restoration)
     evidence = 0
     if place.evidence is not None:
         place.evidence.mkdir(parents=True, exist_ok=True)
-        # A use is noted of a file that is there.
+        # Copy the files first, because a usage record must refer to an existing file.
         evidence = _copy_tree(backup / EVIDENCE / "files", place.evidence / "files", PRIVATE)
         _copy_tree(backup / EVIDENCE / "uses", place.evidence / "uses", PRIVATE)
-        _hand_over(place.evidence)
+        _chown_to_folder_owner(place.evidence)
     place.archive.mkdir(parents=True, exist_ok=True)
     draft = place.archive / f".{PUBLIC}.part"
     shutil.rmtree(draft, ignore_errors=True)
-    _copy_tree(backup / ARCHIVE, draft, PUBLISHED)
+    _copy_tree(backup / ARCHIVE, draft, PUBLIC_FILE_MODE)
     if (place.archive / PUBLIC).exists():
         (place.archive / PUBLIC).rmdir()
     draft.rename(place.archive / PUBLIC)
     sync_folders([place.archive])
-    _hand_over(place.archive)
-    equal = _build(place.engine, checked, verify=verify)
+    _chown_to_folder_owner(place.archive)
+    equal = _build_read_models(place.engine, checked, verify=verify)
     await put_beyond(place.log, checked.beyond)
-    await restore(place.log, restoration, found, now_ms)
+    await restore(place.log, restoration, redis_contents, now_ms)
     await put_waiting(place.log, checked.beyond)
     return Brought(restoration.kept.position, checked.beyond.unjudged, evidence, equal)
 
 
-def _build(engine: Engine, checked: Checked, *, verify: bool) -> tuple[str, ...]:
+def _build_read_models(engine: Engine, checked: Checked, *, verify: bool) -> tuple[str, ...]:
     restoration = checked.restoration
 
     def pages(after: int, most: int) -> list[tuple[int, bytes]]:
@@ -193,31 +193,31 @@ def _build(engine: Engine, checked: Checked, *, verify: bool) -> tuple[str, ...]
     rebuild(engine, pages)
     if not verify:
         return ()
-    served, wanted = fingerprints(engine), fingerprints_at(pages, restoration.kept.position)
-    for name, given in served.items():
-        if given != wanted[name]:
-            raise BackupFaultError(f"read model {name}", wanted[name], given)
+    served, expected = fingerprints(engine), fingerprints_at(pages, restoration.kept.position)
+    for name, actual in served.items():
+        if actual != expected[name]:
+            raise BackupFaultError(f"read model {name}", expected[name], actual)
     return tuple(sorted(served))
 
 
-def _kept_in(evidence: Path | None) -> Iterator[Path]:
+def _evidence_folders(evidence: Path | None) -> Iterator[Path]:
     if evidence is not None:
         yield from (evidence / "files", evidence / "uses")
 
 
 def _copy_tree(source: Path, target: Path, mode: int) -> int:
-    """Copy a folder's files, each on disk when it returns; how many there were."""
+    """Copy a folder's files, sync them to disk, and return their number."""
     files = [path for path in sorted(source.rglob("*")) if path.is_file()]
     for path in files:
-        there = target / path.relative_to(source)
-        there.parent.mkdir(parents=True, exist_ok=True)
-        _copy(path, there, mode)
+        destination = target / path.relative_to(source)
+        destination.parent.mkdir(parents=True, exist_ok=True)
+        _copy(path, destination, mode)
     sync_folders({(target / path.relative_to(source)).parent for path in files})
     return len(files)
 
 
 def _copy(source: Path, target: Path, mode: int) -> None:
-    """Copy a file, by another name first."""
+    """Copy a file atomically, through a temporary name."""
     draft = target.with_name(f"{target.name}.part")
     draft.touch(mode=PRIVATE)
     shutil.copyfile(source, draft)
@@ -227,8 +227,8 @@ def _copy(source: Path, target: Path, mode: int) -> None:
     draft.replace(target)
 
 
-def _hand_over(folder: Path) -> None:
-    """Give all in a folder to its owner, who may be another when root brings it back."""
+def _chown_to_folder_owner(folder: Path) -> None:
+    """Give the folder's owner ownership of its contents when the restore runs as root."""
     if os.geteuid() == 0:
         owner = folder.stat()
         for path in folder.rglob("*"):

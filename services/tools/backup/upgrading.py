@@ -1,4 +1,4 @@
-"""``thidua upgrade``: a backup, the whole log judged again by the new release, its read models built beside the old ones."""
+"""``thidua upgrade``: the command that backs up, replays the log with the new release, and builds its read models."""
 
 from __future__ import annotations
 
@@ -58,24 +58,26 @@ class NothingToUpgradeError(StopError):
 
 
 class ReportingRunsError(RejectError):
-    """A reporting process runs that would undo it."""
+    """A running reporting process would undo the rollback."""
 
-    remedy = "Dừng reporting trước. / Stop reporting first; door and deciding services may go on."
+    remedy = (
+        "Dừng reporting trước. / Stop reporting first; door and deciding services may keep running."
+    )
 
     def __init__(self) -> None:
         super().__init__("reporting đang chạy / is running; nothing was changed")
 
 
 class BackupMissingError(RejectError):
-    """No folder was named for the backup that comes before everything else."""
+    """No folder was given for the backup that precedes an upgrade."""
 
     def __init__(self) -> None:
         super().__init__("cần thư mục cho bản sao lưu / a folder for the backup is needed")
 
 
 @dataclass(frozen=True, slots=True)
-class Beside:
-    """What was built beside: whether anything had to be, how far and how quickly, and whether it is live."""
+class BuildResult:
+    """The result of building new read models: whether any changed, the position and rate reached, and whether they are live."""
 
     changed: bool
     position: int = 0
@@ -89,7 +91,7 @@ def upgrade(
     ] = None,
     *,
     back: Annotated[
-        bool, typer.Option("--back", help="Serve the read models of the release before again.")
+        bool, typer.Option("--back", help="Switch back to the previous release's read models.")
     ] = False,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
@@ -100,12 +102,12 @@ def upgrade(
     as_json: AsJson = False,
 ) -> None:
     """
-    Nâng cấp: sao lưu, kiểm sổ bằng bản mới, dựng số liệu bên cạnh. / Upgrade: back up, judge the log by the new release, build beside.
+    Nâng cấp: sao lưu, kiểm sổ bằng bản mới, dựng số liệu bên cạnh. / Upgrade: back up, replay the log, build new read models.
 
-    Run it from the new release while the old one works; it changes nothing that the old one uses.
+    Run this from the new release while the old one is running; it changes nothing that the old release uses.
     """
     with said():
-        settings = BackupSettings.found(
+        settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
             evidence_folder=evidence,
@@ -117,17 +119,17 @@ def upgrade(
             raise NothingToUpgradeError
         try:
             if back:
-                document: dict[str, Any] = {"back": _back(settings, engine)}
-                show(document, _gone_back(document), as_json=as_json)
+                document: dict[str, Any] = {"back": _roll_back(settings, engine)}
+                show(document, _rollback_report(document), as_json=as_json)
                 return
             if folder is None:
                 raise BackupMissingError
-            known = known_policy(policy, home, settings.archive_dir)
-            manifest, sha256 = asyncio.run(made(settings, known, folder, engine))
+            trust_policy = known_policy(policy, home, settings.archive_dir)
+            manifest, sha256 = asyncio.run(made(settings, trust_policy, folder, engine))
             mark_made(folder, manifest, sha256)
-            checked = check(folder, known)
+            checked = check(folder, trust_policy)
             mark_proven(folder, "whole", WallClock().now())
-            beside = _build(settings, engine, checked)
+            build_result = _build(settings, engine, checked)
         finally:
             engine.dispose()
     document = {
@@ -135,23 +137,23 @@ def upgrade(
         "sha256": sha256,
         "position": manifest.log.position,
         "judged": checked.restoration.rejudging.counts.signatures,
-        **asdict(beside),
+        **asdict(build_result),
     }
-    show(document, _lines(document), as_json=as_json)
+    show(document, _upgrade_report(document), as_json=as_json)
 
 
-def _build(settings: BackupSettings, engine: Engine, checked: Checked) -> Beside:
-    _hold_room(engine)
-    built = build_next_generation(engine, lambda *of: pages_of(checked.restoration, *of))
+def _build(settings: BackupSettings, engine: Engine, checked: Checked) -> BuildResult:
+    _check_space(engine)
+    built = build_next_generation(engine, lambda *page: pages_of(checked.restoration, *page))
     if built is None:
-        return Beside(changed=False)
-    # The old release's reporting, if it runs, would build its own anew and switch back.
-    live = not _reporting_runs(settings) and switch_if_caught_up(engine, built)
-    return Beside(True, built.position, built.per_second, live)
+        return BuildResult(changed=False)
+    # A running reporting process of the old release would rebuild its own read models and switch back.
+    live = not _is_reporting_running(settings) and switch_if_caught_up(engine, built)
+    return BuildResult(True, built.position, built.per_second, live)
 
 
-def _hold_room(engine: Engine) -> None:
-    """Raise :class:`NoRoomError` when a file of SQLite has no room for as much again."""
+def _check_space(engine: Engine) -> None:
+    """Raise :class:`NoRoomError` if the disk lacks the space for an SQLite database to double in size."""
     if engine.dialect.name == "sqlite":
         path = Path(engine.url.database or "")
         needed, free = path.stat().st_size, shutil.disk_usage(path.parent).free
@@ -159,44 +161,44 @@ def _hold_room(engine: Engine) -> None:
             raise NoRoomError(path, needed, free)
 
 
-def _back(settings: BackupSettings, engine: Engine) -> int:
-    if _reporting_runs(settings):
+def _roll_back(settings: BackupSettings, engine: Engine) -> int:
+    if _is_reporting_running(settings):
         raise ReportingRunsError
     return roll_back_generation(engine)
 
 
-def _reporting_runs(settings: BackupSettings) -> bool:
-    async def ask() -> bool:
+def _is_reporting_running(settings: BackupSettings) -> bool:
+    async def query() -> bool:
         client = new_client(settings.redis_url.get_secret_value())
         try:
             await wait_for_redis(client, seconds=ANSWER_SECONDS)
-            return any(one["name"] in REPORTING for one in await client.client_list())
+            return any(connection["name"] in REPORTING for connection in await client.client_list())
         finally:
             await client.aclose()
 
-    return asyncio.run(ask())
+    return asyncio.run(query())
 
 
-def _lines(told: dict[str, Any]) -> Iterator[str]:
-    yield f"sao lưu / backup            {told['backup']}  {told['sha256']}"
-    yield f"bản mới xét lại / judged by the new release: {told['judged']} chữ ký / signatures, {told['position']} mục / entries"
-    if not told["changed"]:
+def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
+    yield f"sao lưu / backup            {result['backup']}  {result['sha256']}"
+    yield f"bản mới xét lại / judged by the new release: {result['judged']} chữ ký / signatures, {result['position']} mục / entries"
+    if not result["changed"]:
         yield "số liệu / read models       không đổi / unchanged"
     else:
-        yield f"số liệu / read models       dựng bên cạnh / built beside @ {told['position']}, {told['per_second']}/s"
+        yield f"số liệu / read models       dựng bên cạnh / built alongside the old ones @ {result['position']}, {result['per_second']}/s"
         yield (
             "                            đã chuyển / switched"
-            if told["live"]
+            if result["live"]
             else "                            bản mới khởi động sẽ chuyển / the new release switches when it starts"
         )
     yield "Tiếp theo / next: khởi động bản mới / start the new release."
     yield (
-        "Đường về / the way back: dừng reporting, thidua upgrade --back, khởi động bản cũ; "
+        "Đường về / to roll back: dừng reporting, thidua upgrade --back, khởi động bản cũ; "
         "sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu. / "
-        "stop reporting, thidua upgrade --back, start the old release; once the log holds events that it does not "
-        "know, only the backup leads back."
+        "stop reporting, thidua upgrade --back, start the old release; once the log contains events that the old release does not "
+        "know, you can roll back only by restoring the backup."
     )
 
 
-def _gone_back(told: dict[str, Any]) -> Iterator[str]:
-    yield f"Đang dùng lại số liệu cũ / the earlier read models are live again: {told['back']}"
+def _rollback_report(result: dict[str, Any]) -> Iterator[str]:
+    yield f"Đang dùng lại số liệu cũ / the earlier read models are live again: {result['back']}"

@@ -1,4 +1,4 @@
-"""What the witnesses have seen beyond a backup, asked before anything may sign again."""
+"""The check, made before a restore, that no witness has seen log entries that the backup lacks."""
 
 from __future__ import annotations
 
@@ -22,30 +22,30 @@ if TYPE_CHECKING:
 
 
 class EntriesLostError(StopError):
-    """A witness has seen more of the log than is to be restored; nothing was written."""
+    """A witness has seen more log entries than the backup contains; nothing was written."""
 
     remedy = (
         "Tìm bản sao lưu mới hơn: mỗi tỉnh có thể giữ một bản. Không còn bản nào: --accept-loss. / "
-        "Find a newer backup, any province may hold one. When there is none: --accept-loss."
+        "Find a newer backup; any province may have one. If there is none, use --accept-loss."
     )
 
     def __init__(self, ours: int, seen: Mapping[str, int]) -> None:
         most = max(seen.values())
-        who = ", ".join(f"{name} {size}" for name, size in sorted(seen.items()))
+        names = ", ".join(f"{name} {size}" for name, size in sorted(seen.items()))
         positions = f"{ours + 1}" if most == ours + 1 else f"{ours + 1}–{most}"
         super().__init__(
-            f"mất các vị trí / positions lost: {positions}; nhân chứng đã thấy / witnesses have seen: {who}"
+            f"mất các vị trí / positions lost: {positions}; nhân chứng đã thấy / witnesses have seen: {names}"
         )
         self.ours = ours
         self.most = most
 
 
 class WitnessesSilentError(RetryError):
-    """So few witnesses answered that the others may have cosigned more than is to be restored."""
+    """So many witnesses did not respond that they could have cosigned entries that the backup lacks."""
 
     remedy = (
         "Họ có thể đã thấy nhiều hơn. Hỏi lại sau, hoặc --accept-loss. / "
-        "They may have seen more. Ask again later, or --accept-loss."
+        "They may have seen more. Try again later, or use --accept-loss."
     )
 
     def __init__(self, silent: tuple[str, ...]) -> None:
@@ -54,7 +54,7 @@ class WitnessesSilentError(RetryError):
 
 @dataclass(frozen=True, slots=True)
 class Heard:
-    """Of the witnesses: who vouches that there was no more, what others have seen beyond, and who does not answer."""
+    """The witnesses by response: confirmed the backup, saw a longer log (with its size), or did not respond."""
 
     vouching: tuple[str, ...]
     beyond: Mapping[str, int]
@@ -62,42 +62,43 @@ class Heard:
 
 
 async def ask_witnesses(
-    backup: Path, policy: Policy, ours: int, transport: httpx.AsyncBaseTransport | None = None
+    backup: Path, policy: Policy, size: int, transport: httpx.AsyncBaseTransport | None = None
 ) -> Heard:
     """
-    Show every witness the backup's checkpoint, of which *ours* entries and those before are to be restored.
+    Send the backup's checkpoint to every witness and classify the responses.
 
-    Raises :class:`ArchiveFaultError` when one of them holds another history: that is a fork, and no loss.
+    *size* is the number of entries to be restored. Raises :class:`ArchiveFaultError` if a witness has a
+    different history, which is a fork rather than a loss.
     """
     archive = SealedLog(backup)
     async with httpx.AsyncClient(transport=transport) as client:
-        asking = WitnessPoller(archive, policy, client)
-        lines = await asking.query_witnesses()
-    if asking.diverged:
-        who = ", ".join(sorted(asking.diverged))
-        raise ArchiveFaultError(f"witness {who}", "this history", "lịch sử khác / another one")
+        poller = WitnessPoller(archive, policy, client)
+        lines = await poller.query_witnesses()
+    if poller.diverged:
+        names = ", ".join(sorted(poller.diverged))
+        raise ArchiveFaultError(f"witness {names}", "this history", "lịch sử khác / another one")
     checkpoint = archive.checkpoint()
     vouching = []
     for name, line in lines.items():
-        # Only a signature says that nothing more was seen; the way to a witness may be anybody's. Who answers something
-        # else is as good as silent.
+        # Only a valid cosignature proves that the witness saw nothing later, because the connection is not
+        # trusted. Any other response counts as no response.
         with suppress(ArchiveFaultError):
             if checkpoint is not None:
                 checkpoint.cosigned(line, policy.witnesses[name])
                 vouching.append(name)
-    within = {name for name, size in asking.ahead.items() if size <= ours}
-    beyond = {name: size for name, size in asking.ahead.items() if size > ours}
+    within = {name for name, seen in poller.ahead.items() if seen <= size}
+    beyond = {name: seen for name, seen in poller.ahead.items() if seen > size}
     silent = policy.witnesses.keys() - set(vouching) - within - beyond.keys()
     return Heard(tuple(sorted(vouching)), beyond, tuple(sorted(silent)))
 
 
-def hold_to(heard: Heard, policy: Policy, ours: int) -> None:
+def hold_to(answers: Heard, policy: Policy, size: int) -> None:
     """
-    Raise :class:`EntriesLostError` when a witness has seen more than *ours* entries.
+    Raise :class:`EntriesLostError` if a witness has seen more than *size* entries.
 
-    Raises :class:`WitnessesSilentError` when those that do not answer could by themselves have made more final.
+    Raises :class:`WitnessesSilentError` if the witnesses that did not respond form a quorum by themselves.
     """
-    if heard.beyond:
-        raise EntriesLostError(ours, heard.beyond)
-    if policy.quorum != NONE and policy.suffices(set(heard.silent)):
-        raise WitnessesSilentError(heard.silent)
+    if answers.beyond:
+        raise EntriesLostError(size, answers.beyond)
+    if policy.quorum != NONE and policy.suffices(set(answers.silent)):
+        raise WitnessesSilentError(answers.silent)

@@ -1,1 +1,1 @@
-"""What operators run: a log founded, watched, restored and trimmed."""
+"""Operator commands to initialise, monitor, restore and trim a log."""

@@ -1,4 +1,4 @@
-"""``thidua log authority-keys``: the root key registers the keys with which the authority's people sign in the browser."""
+"""``thidua log authority-keys``: the command that uses the root key to register the browser keys of the authority's staff."""
 
 from __future__ import annotations
 
@@ -25,26 +25,26 @@ if TYPE_CHECKING:
 
 
 class NotRegisteredError(RejectError):
-    """The log did not take a key, and why."""
+    """The key registration was refused."""
 
     def __init__(self, kid: str, reply: Reply) -> None:
-        told = reply.document
+        document = reply.document
         super().__init__(
-            f"{kid}: {told.get('detail_vi') or reply.outcome} / {told.get('detail_en') or reply.outcome}"
+            f"{kid}: {document.get('detail_vi') or reply.outcome} / {document.get('detail_en') or reply.outcome}"
         )
 
 
 class OtherOwnerError(RejectError):
-    """A line asks for a key that is not the authority's."""
+    """A key request names an owner other than the authority."""
 
     remedy = (
         "Khóa của đơn vị do cơ quan chủ trì đăng ký trên bàn làm việc, hoặc bằng thidua key register. / "
         "The authority registers units' keys on the desk, or with thidua key register."
     )
 
-    def __init__(self, given: str, authority: str) -> None:
+    def __init__(self, owner: str, authority: str) -> None:
         super().__init__(
-            f"{given}: không phải khóa của / is no key of {authority}; chưa gửi gì / nothing was sent"
+            f"{owner}: không phải khóa của / is not a key of {authority}; chưa gửi gì / nothing was sent"
         )
 
 
@@ -52,54 +52,56 @@ def authority_keys(
     lines: Annotated[
         list[str],
         typer.Argument(
-            help="The lines from the keys' slips, each in quotes: two of them at least."
+            help="The request line from each key slip, in quotes. Register at least two."
         ),
     ],
     *,
     compared: Annotated[
-        bool, typer.Option("--compared", help="The check codes were compared: sign and send.")
+        bool,
+        typer.Option("--compared", help="Confirm that the check codes were compared, and submit."),
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="Folder that the log was founded from: founded.json and keys.",
+            help="The log's home folder, with founded.json and the keys.",
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key; else HOME/keys/root.pem.")
+        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
     ] = None,
     url: Annotated[
         str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Đăng ký khóa cho người của cơ quan chủ trì, bằng khóa gốc. / Register keys of the authority's people by the root key.
+    Đăng ký khóa cho người của cơ quan chủ trì, bằng khóa gốc. / Register keys for the authority's staff with the root key.
 
-    They make their keys in the browser and send their lines; the root key stays on this machine. Register two, so that
-    one can revoke the other. A key that is registered already is left out, so the command may be repeated.
+    Staff create their keys in the browser and send you the request lines; the root key stays on this machine.
+    Register two keys, so that one can revoke the other. Keys that are already registered are skipped, so the
+    command can be repeated.
     """
-    speaker = speaker_of(home, root_key)
-    requests = [KeyRequest.read(line, speaker.origin) for line in lines]
+    publisher = speaker_of(home, root_key)
+    requests = [KeyRequest.read(line, publisher.origin) for line in lines]
     for request in requests:
-        if request.key.owner != speaker.source:
-            raise OtherOwnerError(request.key.owner, speaker.source)
+        if request.key.owner != publisher.source:
+            raise OtherOwnerError(request.key.owner, publisher.source)
     confirm(*requests, compared=compared)
     with closing(DoorClient(url)) as door:
-        speaker.heads["units"] = door.head(speaker.kid, "units")
+        publisher.heads["units"] = door.head(publisher.kid, "units")
         status = door.status()
         now = parse_instant(status["clock"]) if status.get("sandbox") else None
-        done = [_register(door, speaker, request, now) for request in requests]
+        done = [_register(door, publisher, request, now) for request in requests]
     typer.echo(json.dumps({"registered": done}))
 
 
 def _register(
-    door: DoorClient, speaker: Publisher, request: KeyRequest, now: datetime | None
+    door: DoorClient, publisher: Publisher, request: KeyRequest, now: datetime | None
 ) -> dict[str, Any]:
-    data = request.data_by(speaker.source)
-    jws = speaker.sign(
+    data = request.data_by(publisher.source)
+    jws = publisher.sign(
         data.TYPE,
-        speaker.source.rpartition("/")[2],
+        publisher.source.rpartition("/")[2],
         data.model_dump(mode="json"),
         time=now,
         event_id=f"register:{request.check_code}",
@@ -108,7 +110,7 @@ def _register(
         return {"kid": request.key.kid, "position": None}
     reply = door.send(jws)
     if reply.in_log:
-        speaker.entered(data.TYPE, jws)
+        publisher.entered(data.TYPE, jws)
     if reply.outcome != "recorded":
         raise NotRegisteredError(request.key.kid, reply)
     return {"kid": request.key.kid, "position": reply.document["position"]}

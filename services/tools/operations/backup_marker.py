@@ -14,11 +14,11 @@ FILE: Final = "last-backup.json"
 
 
 Proof = Literal["tree", "whole", "fails"]
-"""The archive's tree was computed from the copy; everything was checked; a check said no."""
+"""The level of verification: Merkle tree recomputed from the copy (``tree``), full check passed (``whole``) or failed."""
 
 
 class Marker(BaseModel):
-    """The last backup: its folder's name, when it was made, what it holds of the log, and what was last proven."""
+    """The latest backup: its folder name, creation time, extent of the log, and latest verification result."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
 
@@ -32,7 +32,7 @@ class Marker(BaseModel):
 
 
 def read_marker(path: Path) -> Marker | None:
-    """The note in a file; ``None`` for a file that was only touched, or that is not there."""
+    """Read the marker file, or return ``None`` if it is missing, empty or invalid."""
     try:
         return Marker.model_validate_json(path.read_bytes())
     except (OSError, ValidationError):

@@ -1,4 +1,4 @@
-"""Lifting the archive's alarm: only after a person looked, with a reason that is kept, and never while the fault stands."""
+"""Manual clearing of the archive's alarm, which requires a recorded reason and that the cause has been fixed."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ if TYPE_CHECKING:
 
 PAGE: Final = 500
 SHORTEST: Final = 5
-"""Letters of a reason, as the contracts ask of every reason."""
+"""The minimum length of a reason in characters, the same as in the event contracts."""
 
 
 class NotLiftedError(ThiduaError):
-    """The alarm stands, and why."""
+    """The alarm could not be cleared."""
 
-    remedy = "Cảnh báo còn nguyên. / The alarm stands."
+    remedy = "Cảnh báo còn nguyên. / The alarm is still raised."
 
     def __init__(self, vi: str, en: str) -> None:
         super().__init__(f"{vi} / {en}")
@@ -33,10 +33,10 @@ async def lift(
     archive: SealedLog, event_log: EventLog, policy: Policy, *, reason: str, moment: str
 ) -> dict[str, object]:
     """
-    Lift the alarm of *archive* at a *moment*; what was lifted, by which *reason*, at which sealed position.
+    Clear the archive's alarm and return a record of the alarm, reason, time and sealed position.
 
-    Raises :class:`NotLiftedError` when there is none, no reason, or the fault still stands, and
-    ``ArchiveLockedError`` while a process writes the archive.
+    Raises :class:`NotLiftedError` if there is no alarm, no reason is given, or the fault persists, and
+    ``ArchiveLockedError`` while another process is writing to the archive.
     """
     if len(reason.strip()) < SHORTEST:
         raise NotLiftedError("cần nêu lý do", "a reason is needed")
@@ -45,7 +45,7 @@ async def lift(
         if alarm is None:
             raise NotLiftedError("không có cảnh báo nào", "there is no alarm")
         if (fault := await standing_fault(archive, event_log, policy)) is not None:
-            raise NotLiftedError(f"lỗi vẫn còn: {fault}", f"the fault still stands: {fault}")
+            raise NotLiftedError(f"lỗi vẫn còn: {fault}", f"the fault persists: {fault}")
         lifted: dict[str, object] = {
             "alarm": alarm,
             "reason": reason.strip(),
@@ -57,7 +57,7 @@ async def lift(
 
 
 async def standing_fault(archive: SealedLog, event_log: EventLog, policy: Policy) -> str | None:
-    """Why the archive could not seal what follows in the log, or the log is not what was sealed; ``None`` when it could."""
+    """Describe why the log does not match the archive or cannot be sealed further; return ``None`` if it is sound."""
     sealed, tail = archive.position, await event_log.tail()
     if sealed:
         final_checkpoint(archive.public, Policy(policy.log))

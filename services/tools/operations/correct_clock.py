@@ -1,4 +1,4 @@
-"""``thidua log correct-clock``: the founding authority says that the server's clock, far ahead before, is right again."""
+"""``thidua log correct-clock``: the command that records that the server's clock was far ahead and has been corrected."""
 
 from __future__ import annotations
 
@@ -21,42 +21,43 @@ if TYPE_CHECKING:
 
 
 class NotCorrectedError(RejectError):
-    """The log did not take the right time, and why."""
+    """The clock correction was refused."""
 
     def __init__(self, reply: Reply) -> None:
-        told = reply.document
+        document = reply.document
         super().__init__(
-            f"{told.get('detail_vi') or reply.outcome} / {told.get('detail_en') or reply.outcome}"
+            f"{document.get('detail_vi') or reply.outcome} / {document.get('detail_en') or reply.outcome}"
         )
 
 
 def correct_clock(
     reason: Annotated[
-        str, typer.Argument(help="What had happened; it stands in the log for ever.")
+        str, typer.Argument(help="What happened; it is recorded in the log permanently.")
     ],
     *,
     yes: Annotated[
-        bool, typer.Option("--yes", help="The time shown is right: sign and send.")
+        bool, typer.Option("--yes", help="Confirm that the time shown is correct, and submit.")
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="Folder that the log was founded from: founded.json and keys.",
+            help="The log's home folder, with founded.json and the keys.",
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key; else HOME/keys/root.pem.")
+        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
     ] = None,
     url: Annotated[
         str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Báo đồng hồ máy chủ đã đúng lại. / Say that the server's clock is right again after it was days ahead.
+    Báo đồng hồ máy chủ đã đúng lại. / Record that the server's clock is correct again after running days ahead.
 
-    Arrivals then go by it again; without this everything is late until the wrong time has come. It takes back only
-    what lies a week or more ahead, where nothing had arrived for a week before.
+    Arrival times then follow the clock again. Without this, every event counts as late until real time
+    reaches the wrong time. Only a jump of a week or more, preceded by a week without arrivals, can be
+    corrected.
     """
     now = WallClock().now()
     if not yes:
@@ -66,12 +67,12 @@ def correct_clock(
             err=True,
         )
         return
-    speaker = speaker_of(home, root_key)
+    publisher = speaker_of(home, root_key)
     with closing(DoorClient(url)) as door:
-        speaker.heads["units"] = door.head(speaker.kid, "units")
-        authority = speaker.source.rpartition("/")[2]
+        publisher.heads["units"] = door.head(publisher.kid, "units")
+        authority = publisher.source.rpartition("/")[2]
         reply = door.send(
-            speaker.sign(ClockCorrected.TYPE, authority, {"reason": reason}, time=now)
+            publisher.sign(ClockCorrected.TYPE, authority, {"reason": reason}, time=now)
         )
     if reply.outcome != "recorded":
         raise NotCorrectedError(reply)

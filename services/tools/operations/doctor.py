@@ -1,4 +1,4 @@
-"""``thidua doctor``: one file for whoever helps from afar, with what the processes say and nothing that is secret."""
+"""``thidua doctor``: the command that writes a support bundle with the processes' status and no secrets."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from services.tools.operations.health import Look
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
-"""Of every member: the same condition makes the same file."""
+"""The fixed timestamp of every zip member, which makes the bundle reproducible."""
 _SECRET: Final = (
     re.compile(r"(?<=://)[^/@\s\"]+(?=@)"),
     re.compile(r"-----BEGIN [A-Z ]+-----.*?(?:-----END [A-Z ]+-----|\Z)", re.DOTALL),
@@ -32,7 +32,7 @@ _SECRET: Final = (
 
 
 class BundleThereError(RejectError):
-    """A file of that name exists; nothing was overwritten."""
+    """The output file already exists; nothing was overwritten."""
 
     remedy = "Chọn tên khác: --out TỆP. / Choose another name: --out FILE."
 
@@ -40,25 +40,25 @@ class BundleThereError(RejectError):
         super().__init__(f"{path} đã có / exists already; nothing was written")
 
 
-def bundle(look: Look, expected: frozenset[str]) -> dict[str, str]:
-    """The members of the file by name, all of them text."""
-    told = condition(look, look, expected)
-    versions = {one.metadata["Name"]: one.version for one in distributions()}
+def bundle(snapshot: Look, expected: frozenset[str]) -> dict[str, str]:
+    """Return the text of each file in the support bundle, by file name."""
+    health = condition(snapshot, snapshot, expected)
+    versions = {package.metadata["Name"]: package.version for package in distributions()}
     machine = {
         "python": platform.python_version(),
         "system": platform.platform(),
         "packages": dict(sorted(versions.items())),
     }
     members = {
-        "status.txt": "\n".join(lines_of(told)) + "\n",
-        "status.json": _json({"schema_version": SCHEMA_VERSION, **told.document()}),
-        "door.json": _json(look.door),
-        "archive.json": _json(look.archive),
+        "status.txt": "\n".join(lines_of(health)) + "\n",
+        "status.json": _json({"schema_version": SCHEMA_VERSION, **health.document()}),
+        "door.json": _json(snapshot.door),
+        "archive.json": _json(snapshot.archive),
         "machine.json": _json(machine),
         "figures.json": _json(
             {
                 name: {" ".join(which).strip(): value for which, value in figures.items()}
-                for name, figures in look.figures.items()
+                for name, figures in snapshot.figures.items()
             }
         ),
     }
@@ -66,14 +66,14 @@ def bundle(look: Look, expected: frozenset[str]) -> dict[str, str]:
 
 
 def without_secrets(text: str) -> str:
-    """*text* with passwords in addresses, private keys and bearer tokens struck out."""
+    """Return *text* with URL credentials, private keys and bearer tokens redacted."""
     for pattern in _SECRET:
         text = pattern.sub("…", text)
     return text
 
 
 def write_bundle(path: Path, members: Mapping[str, str]) -> None:
-    """Write the file for its owner's eyes; raises :class:`BundleThereError` rather than overwrite."""
+    """Write the zip file, readable only by its owner; raise :class:`BundleThereError` if it exists."""
     try:
         path.touch(mode=0o600, exist_ok=False)
     except FileExistsError:
@@ -86,28 +86,28 @@ def write_bundle(path: Path, members: Mapping[str, str]) -> None:
 def doctor(
     out: Annotated[Path, typer.Option(help="The file to write.")] = Path("thidua-doctor.zip"),
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would be inside and write nothing.")
+        bool, typer.Option("--dry-run", help="List the contents without writing the file.")
     ] = False,
     inside: Annotated[
-        bool, typer.Option("--inside", help="Run inside a container of compose.")
+        bool, typer.Option("--inside", help="Run inside a Compose container.")
     ] = False,
     at: Annotated[
         list[str] | None,
         typer.Option(
-            help="Where a process is asked: NAME=URL, once for each.",
+            help="The address of a process, as NAME=URL. May be repeated.",
             metavar="NAME=URL",
             envvar="THIDUA_PROCESS_URLS",
         ),
     ] = None,
 ) -> None:
     """
-    Gói thông tin cho người hỗ trợ, không có bí mật. / A file for whoever helps you: no key, password or content of an event in it.
+    Gói thông tin cho người hỗ trợ, không có bí mật. / Write a support bundle that contains no keys, passwords or event data.
 
-    Says what goes in before it writes.
+    The contents are listed before the file is written.
     """
-    given = dict(named(one) for one in at or ())
-    watch = Watch(addresses(given, inside=inside))
-    expected = frozenset(PROCESSES) if inside else PUBLISHED | given.keys()
+    overrides = dict(named(option) for option in at or ())
+    watch = Watch(addresses(overrides, inside=inside))
+    expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
     members = bundle(watch.look(), expected)
     for name, text in sorted(members.items()):
         note(f"{len(text.encode()):>8}  {name}")
@@ -116,5 +116,5 @@ def doctor(
         typer.echo(str(out))
 
 
-def _json(told: object) -> str:
-    return json.dumps(told, ensure_ascii=False, indent=1) + "\n"
+def _json(document: object) -> str:
+    return json.dumps(document, ensure_ascii=False, indent=1) + "\n"

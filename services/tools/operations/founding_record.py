@@ -1,4 +1,4 @@
-"""``founded.json``: what is kept beside the keys once a log is founded, of whichever release founded it."""
+"""The genesis record ``founded.json``, which is stored with a log's keys; records from every release can be read."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 _EXAMPLE: Final = re.compile(r"(^|[./])example([./]|$)")
-"""A label that RFC 2606 keeps for examples: nobody owns such a name."""
+"""The domain label that RFC 2606 reserves for examples, which nobody can own."""
 
 
 class RecordUnreadableError(RejectError):
-    """The record of a founding is missing, or a member that is needed is not in it."""
+    """The genesis record is missing or lacks a required field."""
 
     remedy = (
         "Lấy lại founded.json từ bản sao khóa, hoặc nêu đúng --home. / "
-        "Bring founded.json back from the copy of the keys, or give the right --home."
+        "Restore founded.json from the copy of the keys, or give the right --home."
     )
 
     def __init__(self, path: Path, fault: str) -> None:
@@ -33,7 +33,7 @@ class RecordUnreadableError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class FoundingRecord:
-    """The log's name, how many entries founded it, its root key and the key of its checkpoints; "" for what nobody kept."""
+    """A log's name, number of genesis entries, root key and checkpoint key; values that were not recorded are empty."""
 
     origin: str
     entries: int
@@ -43,37 +43,40 @@ class FoundingRecord:
 
     @property
     def authority(self) -> str:
-        """The code of the authority that founded the log."""
+        """The code of the authority that initialised the log."""
         return self.root_kid.partition("/")[0]
 
     @classmethod
     def read(cls, home: Path) -> FoundingRecord:
         """
-        The record in *home*; raises :class:`RecordUnreadableError`.
+        Read the record in *home*, or raise :class:`RecordUnreadableError`.
 
-        Logs that were founded before there was an archive do not name its key, which lies beside the record since then.
+        Records that predate the archive do not include its public key, so it is derived from the key file in
+        *home*.
         """
         path = home / RECORD
         try:
-            told = json.loads(path.read_bytes())
-            found = cls(
-                origin=str(told.get("origin", "")),
-                entries=int(told.get("entries", 0)),
-                root_kid=str(told.get("root_kid", "")),
-                root_spki=str(told["root_spki"]),
-                archive_vkey=str(told.get("archive_vkey", "")),
+            document = json.loads(path.read_bytes())
+            record = cls(
+                origin=str(document.get("origin", "")),
+                entries=int(document.get("entries", 0)),
+                root_kid=str(document.get("root_kid", "")),
+                root_spki=str(document["root_spki"]),
+                archive_vkey=str(document.get("archive_vkey", "")),
             )
             key = home / "keys" / CHECKPOINT_KEY
-            if found.archive_vkey or not found.origin or not key.exists():
-                return found
-            signer = NoteSigner(found.origin, SigningKey.from_pem(key.read_bytes()))
+            if record.archive_vkey or not record.origin or not key.exists():
+                return record
+            signer = NoteSigner(record.origin, SigningKey.from_pem(key.read_bytes()))
         except KeyError as error:
             raise RecordUnreadableError(path, f"{error} ?") from None
         except (OSError, ValueError, TypeError, AttributeError) as error:
             raise RecordUnreadableError(path, str(error)) from None
-        return cls(found.origin, found.entries, found.root_kid, found.root_spki, signer.public.vkey)
+        return cls(
+            record.origin, record.entries, record.root_kid, record.root_spki, signer.public.vkey
+        )
 
 
 def is_example(origin: str) -> bool:
-    """Whether a log's name is one of those that are kept for examples, such as ``so.example.vn/thi-dua/p0``."""
+    """Return whether a log's name uses a reserved example domain, as ``so.example.vn/thi-dua/p0`` does."""
     return _EXAMPLE.search(origin) is not None

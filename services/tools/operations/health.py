@@ -1,8 +1,9 @@
 """
-The system's condition as its processes tell it over HTTP, and what of it needs a person; decided without asking anybody.
+Pure assessment of the system's health from the HTTP responses of its processes.
 
-A process may stand where it cannot be reached from here: that is said, and is no fault by itself. Who is behind is
-judged by two looks: a follower that moves is at work, one that does not is stuck.
+A process that is not expected to be reachable from here is reported as unseen, which is not a problem. Lag is
+assessed from two snapshots: a log follower that advanced between them is working, and one that did not is
+stuck.
 """
 
 from __future__ import annotations
@@ -14,28 +15,29 @@ from typing import Any, Final, Literal
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")
 WHOLE: Final = "reporting"
-"""What the three of reporting are called where they are one process."""
+"""The process name used when the projector, the archive and the web pages run as one process."""
 PROCESSES: Final = ("door", *DECIDING, *REPORTING)
 FOLLOWERS: Final = (*DECIDING, "projector", "archive")
 DISK_LEAST: Final = 0.10
-"""Part of a disk that must be free."""
+"""The minimum free fraction of a disk."""
 DISK_FULL: Final = 0.01
 MEMORY_MOST: Final = 0.85
-"""Part of its memory that Redis may use: at the whole of it nothing can be written."""
+"""The maximum fraction of its memory limit that Redis may use; at the limit, all writes fail."""
 BACKUP_HOURS: Final = 26
 CLOCK_SECONDS: Final = 2.0
 CERTIFICATE_DAYS: Final = 14
 
 Figures = Mapping[tuple[str, str], float]
-"""Values of ``/metrics`` by name and the value of their one label, empty without a label."""
+"""Values from ``/metrics``, keyed by metric name and label value (empty for a metric without a label)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Look:
     """
-    What was answered at one moment; whoever did not answer is not in it.
+    The responses of all processes at one moment; processes that did not respond are omitted.
 
-    ``ready`` holds per process whether it is, and its words; ``backup_hours`` is the age of the last backup.
+    ``ready`` maps each process to its readiness and status text. ``backup_hours`` is the age of the latest
+    backup.
     """
 
     ready: Mapping[str, tuple[bool, str]] = field(default_factory=dict)
@@ -53,7 +55,7 @@ class Look:
 
 @dataclass(frozen=True, slots=True)
 class WayIn:
-    """A way by which people reach the door: whether it leads there, and for how many days its certificate still holds."""
+    """The result of probing a public entry point: whether it reaches the door, and the days until its certificate expires."""
 
     name: str
     leads: bool
@@ -62,7 +64,7 @@ class WayIn:
 
 @dataclass(frozen=True, slots=True)
 class Backup:
-    """What the last backup holds of the log, and what was last proven of it: ``tree``, ``whole`` or ``fails``, and when."""
+    """The latest backup's log position, and the level (``tree``, ``whole`` or ``fails``) and time of its last verification."""
 
     folder: str
     position: int
@@ -72,7 +74,11 @@ class Backup:
 
 @dataclass(frozen=True, slots=True)
 class Process:
-    """One process: whether it can work, in its own words; ``unseen`` from here, or expected and ``down``."""
+    """
+    A process's state and status text.
+
+    An unreachable process is ``down`` if it is expected to respond, and ``unseen`` otherwise.
+    """
 
     name: str
     state: Literal["ready", "not ready", "unseen", "down"]
@@ -81,7 +87,7 @@ class Process:
 
 @dataclass(frozen=True, slots=True)
 class Disk:
-    """A disk under one of our folders, in bytes."""
+    """The free and total bytes of the disk that contains a data folder."""
 
     folder: str
     free: int
@@ -90,7 +96,11 @@ class Disk:
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """What is known now; ``needs`` is what a person must see to, Vietnamese first. ``None``: not seen from here."""
+    """
+    A health report; ``None`` marks a value that could not be observed.
+
+    ``needs`` lists the problems that require an operator, each in Vietnamese and English.
+    """
 
     processes: tuple[Process, ...]
     position: int | None
@@ -110,34 +120,38 @@ class Condition:
     needs: tuple[str, ...]
 
     def document(self) -> dict[str, Any]:
-        """The same for machines."""
+        """Return the report as a JSON-serialisable dictionary."""
         return {"good": not self.needs, **asdict(self)}
 
 
 def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
     """
-    What two looks come to.
+    Build a health report from two consecutive snapshots.
 
-    *expected* are the processes that must answer; of the others it is only said that they are not seen.
+    The processes in *expected* must respond; any other that does not is only reported as unseen.
     """
-    named = ("door", *DECIDING, WHOLE) if WHOLE in now.ready else PROCESSES
-    processes = tuple(_process(name, now, expected) for name in named)
-    lag, waiting = _lag(now), _waiting(now)
+    names = ("door", *DECIDING, WHOLE) if WHOLE in now.ready else PROCESSES
+    processes = tuple(_process(name, now, expected) for name in names)
+    lag, waiting = _lag(now), _inbox_sizes(now)
     door, archive = now.door or {}, now.archive or {}
     disks = _disks(now)
-    memory = _memory(now)
-    said = now.entries
+    memory = _redis_memory_fraction(now)
+    counts = now.entries
     gate = door.get("gate")
     needs = [
-        # First what the others may come from: with a full disk Redis ends, and then nobody is ready.
-        *(_disk_need(one) for one in disks if one.size and one.free / one.size < DISK_LEAST),
-        *(_need_of(one) for one in processes if one.state in ("down", "not ready")),
-        *_way_needs(now),
-        *_gate_needs(gate, archive),
-        *_stuck(before, now),
-        *_parked_needs(now.parked),
-        *_store_needs(now, memory),
-        *_backup_needs(now),
+        # List root causes first: a full disk stops Redis, and then no process is ready.
+        *(
+            _disk_problem(item)
+            for item in disks
+            if item.size and item.free / item.size < DISK_LEAST
+        ),
+        *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
+        *_entry_point_problems(now),
+        *_gate_problems(gate, archive),
+        *_stuck_problems(before, now),
+        *_parked_problems(now.parked),
+        *_store_problems(now, memory),
+        *_backup_problems(now),
     ]
     return Condition(
         processes=processes,
@@ -148,8 +162,8 @@ def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
         lag=lag,
         waiting=waiting,
         sealed=archive.get("position"),
-        recorded=None if said is None else said["recorded"],
-        refused=None if said is None else said["refused"] + said["said"],
+        recorded=None if counts is None else counts["recorded"],
+        refused=None if counts is None else counts["refused"] + counts["said"],
         parked=now.parked,
         disks=disks,
         redis_memory=memory,
@@ -162,29 +176,29 @@ def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
 def _process(name: str, now: Look, expected: frozenset[str]) -> Process:
     if name not in now.ready:
         return Process(name, "down" if name in expected else "unseen")
-    is_ready, words = now.ready[name]
-    return Process(name, "ready" if is_ready else "not ready", words)
+    is_ready, status_text = now.ready[name]
+    return Process(name, "ready" if is_ready else "not ready", status_text)
 
 
-def _need_of(process: Process) -> str:
+def _process_problem(process: Process) -> str:
     if process.state == "down":
         return f"{process.name}: không trả lời / does not answer"
     return f"{process.name}: chưa sẵn sàng / not ready: {process.words}"
 
 
-def _lag(look: Look) -> dict[str, int]:
-    if look.door is None:
+def _lag(snapshot: Look) -> dict[str, int]:
+    if snapshot.door is None:
         return {}
-    followed, tail = look.door["followed"], look.door["position"]
+    followed, tail = snapshot.door["followed"], snapshot.door["position"]
     return {name: max(0, tail - followed.get(name, 0)) for name in FOLLOWERS}
 
 
-def _waiting(look: Look) -> dict[str, int]:
-    return {} if look.door is None else dict(look.door["inboxes"])
+def _inbox_sizes(snapshot: Look) -> dict[str, int]:
+    return {} if snapshot.door is None else dict(snapshot.door["inboxes"])
 
 
-def _stuck(before: Look, now: Look) -> list[str]:
-    """Who is behind and has not moved between the two looks."""
+def _stuck_problems(before: Look, now: Look) -> list[str]:
+    """Return a message for each process that is behind and made no progress between the two snapshots."""
     if before.door is None or now.door is None:
         return []
     needs = []
@@ -192,111 +206,118 @@ def _stuck(before: Look, now: Look) -> list[str]:
         moved = now.door["followed"].get(name, 0) != before.door["followed"].get(name, 0)
         if behind and _lag(before)[name] and not moved:
             needs.append(
-                f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not taken in"
+                f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not read"
             )
-    for name, waiting in _waiting(now).items():
+    for name, waiting in _inbox_sizes(now).items():
         idle = now.door["position"] == before.door["position"]
-        if waiting and waiting >= _waiting(before)[name] > 0 and idle:
+        if waiting and waiting >= _inbox_sizes(before)[name] > 0 and idle:
             needs.append(
-                f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries wait and are not judged"
+                f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries are waiting and not being judged"
             )
     return needs
 
 
-def _way_needs(look: Look) -> list[str]:
+def _entry_point_problems(snapshot: Look) -> list[str]:
     needs = []
-    for way in look.ways:
-        # While the door itself is away no way leads there.
-        if not way.leads and look.door is not None:
+    for entry_point in snapshot.ways:
+        # If the door itself is down, every entry point fails; do not report those separately.
+        if not entry_point.leads and snapshot.door is not None:
             needs.append(
-                f"{way.name}: người dùng không gửi được / people cannot send: the way to the door is broken"
+                f"{entry_point.name}: người dùng không gửi được / users cannot submit: the route to the door is broken"
             )
-        if way.days is not None and way.days < CERTIFICATE_DAYS:
-            left = f"{way.days:.0f}"
+        if entry_point.days is not None and entry_point.days < CERTIFICATE_DAYS:
+            days_left = f"{entry_point.days:.0f}"
             needs.append(
-                f"{way.name}: chứng thư còn {left} ngày / the certificate holds for {left} more days"
+                f"{entry_point.name}: chứng thư còn {days_left} ngày / the certificate expires in {days_left} days"
             )
     return needs
 
 
-def _gate_needs(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
+def _gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
     reason = archive.get("reason")
     if gate == "open" and archive.get("is_open", True):
         return []
     if gate is None and archive.get("is_open") is not False:
         return []
     return [
-        f"cổng ghi đóng / the gate is closed: {reason or 'lý do ở / the reason is at the archive'}"
+        f"cổng ghi đóng / the gate is closed: {reason or 'lý do ở / see the archive for the reason'}"
     ]
 
 
-def _parked_needs(parked: int | None) -> list[str]:
+def _parked_problems(parked: int | None) -> list[str]:
     if not parked:
         return []
     return [f"{parked} mục để riêng / entries parked: `thidua parked list`"]
 
 
-def _disks(look: Look) -> tuple[Disk, ...]:
-    found = {}
-    for figures in look.figures.values():
+def _disks(snapshot: Look) -> tuple[Disk, ...]:
+    disks = {}
+    for figures in snapshot.figures.values():
         for (name, folder), free in figures.items():
             if name == "thidua_disk_free_bytes":
                 size = figures.get(("thidua_disk_size_bytes", folder), 0)
-                found[folder] = Disk(folder, int(free), int(size))
-    return tuple(found[name] for name in sorted(found))
+                disks[folder] = Disk(folder, int(free), int(size))
+    return tuple(disks[name] for name in sorted(disks))
 
 
-def _disk_need(disk: Disk) -> str:
+def _disk_problem(disk: Disk) -> str:
     if disk.free / disk.size < DISK_FULL:
         return f"ổ đĩa của {disk.folder} đầy, không ghi được nữa / the disk of {disk.folder} is full, nothing can be written"
-    part = 100 * disk.free / disk.size
-    return f"ổ đĩa của {disk.folder} còn {part:.0f} % / {part:.0f} % of the disk of {disk.folder} is free"
+    percent = 100 * disk.free / disk.size
+    return f"ổ đĩa của {disk.folder} còn {percent:.0f} % / {percent:.0f} % of the disk of {disk.folder} is free"
 
 
-def _memory(look: Look) -> float | None:
-    for figures in look.figures.values():
-        most = figures.get(("thidua_redis_memory_most_bytes", ""), 0)
-        if most:
-            return figures[("thidua_redis_memory_bytes", "")] / most
+def _redis_memory_fraction(snapshot: Look) -> float | None:
+    for figures in snapshot.figures.values():
+        limit = figures.get(("thidua_redis_memory_most_bytes", ""), 0)
+        if limit:
+            return figures[("thidua_redis_memory_bytes", "")] / limit
     return None
 
 
-def _store_needs(look: Look, memory: float | None) -> list[str]:
+def _store_problems(snapshot: Look, memory: float | None) -> list[str]:
     needs = []
     if memory is not None and memory > MEMORY_MOST:
-        part = f"{100 * memory:.0f} %"
-        needs.append(f"Redis dùng {part} bộ nhớ / Redis uses {part} of its memory")
-    every = list(look.figures.values())
-    if any(one.get(("thidua_redis_writes_ok", ""), 1) == 0 for one in every):
+        percent = f"{100 * memory:.0f} %"
+        needs.append(f"Redis dùng {percent} bộ nhớ / Redis uses {percent} of its memory")
+    all_metrics = list(snapshot.figures.values())
+    if any(metrics.get(("thidua_redis_writes_ok", ""), 1) == 0 for metrics in all_metrics):
         needs.append("Redis không ghi được xuống đĩa / Redis cannot write to its disk")
-    if any(one.get(("thidua_evidence_blocked", ""), 0) for one in every):
-        needs.append("tệp kiểm chứng chưa cất được / files of evidence cannot be stored")
-    stuck = sum(one.get(("thidua_direct_streams_stuck", ""), 0) for one in every)
+    if any(metrics.get(("thidua_evidence_blocked", ""), 0) for metrics in all_metrics):
+        needs.append("tệp kiểm chứng chưa cất được / evidence files cannot be stored")
+    stuck = sum(metrics.get(("thidua_direct_streams_stuck", ""), 0) for metrics in all_metrics)
     if stuck:
         needs.append(f"{stuck:.0f} dòng gửi thẳng bị kẹt / publishers' own streams are stuck")
-    off = max((abs(one.get(("thidua_clock_offset_seconds", ""), 0)) for one in every), default=0)
-    last = max(
-        (one.get(("thidua_last_arrival_timestamp_seconds", ""), 0) for one in every), default=0
+    offset = max(
+        (abs(metrics.get(("thidua_clock_offset_seconds", ""), 0)) for metrics in all_metrics),
+        default=0,
     )
-    jump = max((abs(one.get(("thidua_clock_jump_seconds", ""), 0)) for one in every), default=0)
+    last = max(
+        (metrics.get(("thidua_last_arrival_timestamp_seconds", ""), 0) for metrics in all_metrics),
+        default=0,
+    )
+    jump = max(
+        (abs(metrics.get(("thidua_clock_jump_seconds", ""), 0)) for metrics in all_metrics),
+        default=0,
+    )
     if jump:
         needs.append(
             f"đồng hồ nhảy {jump:.0f} giây, cổng tạm giữ mọi sự kiện đến / the clock jumped by {jump:.0f} s, "
             "arrivals are held: `date -u`, `timedatectl`"
         )
-    elif off > CLOCK_SECONDS or last > look.now + CLOCK_SECONDS:
+    elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
         needs.append("đồng hồ sai / a clock is wrong: `date -u`, `timedatectl`")
     return needs
 
 
-def _backup_needs(look: Look) -> list[str]:
-    if not look.backup_asked:
+def _backup_problems(snapshot: Look) -> list[str]:
+    if not snapshot.backup_asked:
         return []
-    if look.backup is not None and look.backup.proof == "fails":
-        return [f"bản sao lưu {look.backup.folder} hỏng / the last backup does not hold"]
-    if look.backup_hours is None:
+    if snapshot.backup is not None and snapshot.backup.proof == "fails":
+        return [f"bản sao lưu {snapshot.backup.folder} hỏng / the last backup failed verification"]
+    if snapshot.backup_hours is None:
         return ["không thấy bản sao lưu nào / no backup was found"]
-    if look.backup_hours > BACKUP_HOURS:
-        hours = f"{look.backup_hours:.0f}"
+    if snapshot.backup_hours > BACKUP_HOURS:
+        hours = f"{snapshot.backup_hours:.0f}"
         return [f"bản sao lưu cuối đã {hours} giờ / the last backup is {hours} hours old"]
     return []

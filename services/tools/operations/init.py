@@ -1,4 +1,4 @@
-"""``thidua init``: the keys of a new log on disk, and its first entries in Redis."""
+"""``thidua init``: the command that creates a new log's keys on disk and its genesis entries in Redis."""
 
 from __future__ import annotations
 
@@ -30,38 +30,38 @@ from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
 SPEAKERS: Final = (*SERVICES, DOOR)
-"""Who speaks in the log with a key of its own; the door of the evidence it stored."""
+"""The services that sign log entries with their own key; the door signs to confirm stored evidence."""
 
 CHECKPOINT_KEY: Final = "reporting.pem"
-"""The key that signs the archive's checkpoints; its public half is on paper, not in the log."""
+"""The file of the key that signs the archive's checkpoints; its public key is distributed on paper, not in the log."""
 MOST_FOUNDING: Final = 2 + len(SERVICES) + len(SPEAKERS)
-"""Entries that a founding has at most: opening, authority, judges, keys."""
+"""The maximum number of genesis entries: the opening, the authority, the judge versions and the service keys."""
 RECORD: Final = "founded.json"
-"""What is kept beside the keys once a log is founded: its name and its root key's public half."""
+"""The file name of the genesis record, which contains the log's name and public root key."""
 
 
 class LogLostError(ThiduaError):
-    """A log was founded from this folder, and Redis holds none any more."""
+    """A log was initialised from this folder, but Redis no longer contains it."""
 
     def __init__(self, origin: str, record: Path) -> None:
         super().__init__(
             f"{origin}: đã từng khởi tạo ({record}) nhưng Redis không còn gì; hãy khôi phục, không khởi tạo đè / "
-            "it was founded once and Redis is empty: restore it; nothing was written"
+            "the log was initialised before but Redis is empty: restore it; nothing was written"
         )
 
 
 class NotASandboxError(ThiduaError):
-    """Only a sandbox may be founded at another moment than now."""
+    """A custom genesis time was given for a log that is not a sandbox."""
 
     def __init__(self, origin: str) -> None:
         super().__init__(
             f"{origin}: chỉ sổ thử (sandbox/…) được chọn thời điểm khởi tạo / "
-            "only a sandbox/… log may choose its first moment"
+            "only a sandbox/… log may set its start time"
         )
 
 
 class LogInUseError(ThiduaError):
-    """The log is not empty; founding writes into an empty one alone."""
+    """The log cannot be initialised because it is not empty."""
 
     def __init__(self, origin: str) -> None:
         super().__init__(
@@ -70,23 +70,26 @@ class LogInUseError(ThiduaError):
 
 
 def kept_key(path: Path, algorithm: Algorithm) -> SigningKey:
-    """The private key in *path*; made, readable by its owner alone, when there is none."""
+    """Load the private key at *path*, first creating it with owner-only permissions if it does not exist."""
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True)
-        # Through another file: a kill in between must leave no empty key, which would be kept for ever.
-        beside = path.with_name(f"{path.name}.new")
-        with os.fdopen(os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, PRIVATE), "wb") as f:
+        # Write through a temporary file, so that a crash cannot leave an empty key that would never be
+        # replaced.
+        temporary = path.with_name(f"{path.name}.new")
+        with os.fdopen(
+            os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, PRIVATE), "wb"
+        ) as f:
             f.write(SigningKey.generate(algorithm).to_pem())
             f.flush()
             os.fsync(f.fileno())
-        beside.rename(path)
+        temporary.rename(path)
     return SigningKey.from_pem(path.read_bytes())
 
 
 def plan(
     home: Path, *, origin: str, authority: str, name_vi: str, name_en: str | None, rx_ms: int
 ) -> Founding:
-    """A founding with the keys under ``home/keys``, made where they are missing and never overwritten."""
+    """Return the genesis parameters of a new log, creating any missing keys in ``home/keys``."""
     keys = home / "keys"
     kept_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
     return Founding(
@@ -103,7 +106,7 @@ def plan(
 
 
 async def found(founding: Founding, redis_url: str) -> int:
-    """Write the first entries into an empty log; how many there are. Raises :class:`LogInUseError`."""
+    """Write the genesis entries and return their number; raise :class:`LogInUseError` if the log is not empty."""
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -126,7 +129,7 @@ async def found(founding: Founding, redis_url: str) -> int:
 
 
 async def founded_origin(redis_url: str) -> str | None:
-    """The name of the log that is founded in Redis; ``None`` before."""
+    """Return the name of the log in Redis, or ``None`` if none has been initialised."""
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -139,7 +142,7 @@ def init(
     origin: Annotated[
         str,
         typer.Option(
-            help="Name of the log, the audience of its events; sandbox/… may play a past year.",
+            help="Name of the log, the audience of its events; a sandbox/… log can replay a past year.",
             envvar="THIDUA_ORIGIN",
         ),
     ],
@@ -157,7 +160,7 @@ def init(
         "thidua-home"
     ),
     redis_url: Annotated[
-        str | None, typer.Option(help="Where Redis is; else THIDUA_REDIS_URL or its _FILE.")
+        str | None, typer.Option(help="URL of Redis. Default: THIDUA_REDIS_URL or its _FILE.")
     ] = None,
     name_en: Annotated[
         str | None,
@@ -166,38 +169,39 @@ def init(
     founded_at: Annotated[
         str | None,
         typer.Option(
-            help="Sandbox only: the moment of the first entries, 2020-01-01T00:00:00+07:00.",
+            help="Sandbox only: the time of the first entries, such as 2020-01-01T00:00:00+07:00.",
             envvar="THIDUA_FOUNDED_AT",
         ),
     ] = None,
     once: Annotated[
-        bool, typer.Option("--once", help="Be content when this very log is founded already.")
+        bool,
+        typer.Option("--once", help="Succeed without changes if this log is already initialised."),
     ] = False,
 ) -> None:
     """
-    Khởi tạo nhật ký: tạo khóa và ghi các mục đầu tiên. / Found a log: make keys, write the first entries.
+    Khởi tạo nhật ký: tạo khóa và ghi các mục đầu tiên. / Initialise a log: create its keys and write its first entries.
 
-    The root key's public half is printed and kept in founded.json: give it to auditors on paper.
+    The public root key is printed and saved in founded.json. Give it to auditors on paper.
     """
     try:
-        given = {"origin": origin, "redis_url": redis_url}
-        settings = Settings.model_validate({key: at for key, at in given.items() if at})
-        rx_ms = _first_moment(founded_at, settings)
+        options = {"origin": origin, "redis_url": redis_url}
+        settings = Settings.model_validate({key: value for key, value in options.items() if value})
+        rx_ms = _genesis_time_ms(founded_at, settings)
         url = settings.redis_url.get_secret_value()
         if once and is_founded(origin, url, home / RECORD):
             if not (home / RECORD).exists():
                 asyncio.run(record_again(home, url))
-            typer.echo(f"{origin}: đã khởi tạo từ trước / founded before, nothing was written")
+            typer.echo(f"{origin}: đã khởi tạo từ trước / already initialised, nothing was written")
             return
         founding = plan(
             home, origin=origin, authority=authority, name_vi=name, name_en=name_en, rx_ms=rx_ms
         )
         count = asyncio.run(found(founding, url))
     except ValidationError as error:
-        faults = "; ".join(
-            f"{'.'.join(map(str, one['loc']))}: {one['msg']}" for one in error.errors()
+        details = "; ".join(
+            f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in error.errors()
         )
-        typer.echo(f"không dùng được / not usable: {faults}", err=True)
+        typer.echo(f"không dùng được / not usable: {details}", err=True)
         raise typer.Exit(1) from None
     except TimeoutError as error:
         typer.echo(store_is_away("Redis", error), err=True)
@@ -213,7 +217,7 @@ def init(
 
 
 def write_record(home: Path, origin: str, entries: int, root_kid: str, root_spki: str) -> str:
-    """Write down in *home* which log was founded with the keys there; what was written."""
+    """Write the genesis record to *home* and return its JSON text."""
     archive_key = kept_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
     record = json.dumps(
         {
@@ -232,7 +236,7 @@ def write_record(home: Path, origin: str, entries: int, root_kid: str, root_spki
 
 
 async def record_again(home: Path, redis_url: str) -> None:
-    """Write the record that a founding did not come to, out of the log's first entries, if they are there."""
+    """Recreate the genesis record from the log's first entries, if present, after an interrupted initialisation."""
     client = new_client(redis_url)
     try:
         entries = await RedisLog(client, Names()).read(0, MOST_FOUNDING)
@@ -247,26 +251,26 @@ async def record_again(home: Path, redis_url: str) -> None:
 
 
 def is_founded(origin: str, redis_url: str, record: Path) -> bool:
-    """Whether the log is there; raises when another one is, or when it was and is no longer."""
-    held = asyncio.run(founded_origin(redis_url))
-    if held == origin:
+    """Return whether the log exists; raise if Redis contains a different log or has lost this one."""
+    existing = asyncio.run(founded_origin(redis_url))
+    if existing == origin:
         return True
-    if held is not None:
-        raise LogInUseError(held)
+    if existing is not None:
+        raise LogInUseError(existing)
     if record.exists():
         raise LogLostError(origin, record)
     return False
 
 
-def _first_moment(given: str | None, settings: Settings) -> int:
-    """The moment of the first entries: now, or in a sandbox when it is said to be."""
-    if not given:
+def _genesis_time_ms(requested: str | None, settings: Settings) -> int:
+    """Return the genesis time in milliseconds: the current time, or the one requested for a sandbox."""
+    if not requested:
         return WallClock().now_ms()
     if not settings.is_sandbox:
         raise NotASandboxError(settings.origin)
     try:
-        return to_ms(parse_rfc3339(given))
+        return to_ms(parse_rfc3339(requested))
     except ValueError:
         raise typer.BadParameter(
-            "--founded-at: cần thời điểm / a moment is needed, such as 2020-01-01T00:00:00+07:00"
+            "--founded-at: cần thời điểm / a timestamp is needed, such as 2020-01-01T00:00:00+07:00"
         ) from None

@@ -1,4 +1,4 @@
-"""``thidua log judge-version``: the founding authority lets a running log be judged by a newer version."""
+"""``thidua log judge-version``: the command that switches a running log to a newer version of the decision rules."""
 
 from __future__ import annotations
 
@@ -26,98 +26,102 @@ UNITS: Final = "units"
 
 
 class NotActivatedError(RejectError):
-    """The log did not take the new version, and why."""
+    """The activation of a judge version was refused."""
 
     def __init__(self, service: str, version: int, reply: Reply) -> None:
-        told = reply.document
+        document = reply.document
         super().__init__(
-            f"{service}/{version}: {told.get('detail_vi') or reply.outcome} / "
-            f"{told.get('detail_en') or reply.outcome}"
+            f"{service}/{version}: {document.get('detail_vi') or reply.outcome} / "
+            f"{document.get('detail_en') or reply.outcome}"
         )
 
 
 def judge_version(
     version: Annotated[
         int,
-        typer.Argument(min=1, max=NEWEST, help="The version to judge by; the newest if left out."),
+        typer.Argument(min=1, max=NEWEST, help="The version to activate. Default: the newest."),
     ] = NEWEST,
     *,
     yes: Annotated[
         bool,
-        typer.Option("--yes", help="Auditors were told to update: sign and send."),
+        typer.Option("--yes", help="Confirm that auditors were asked to update, and submit."),
     ] = False,
     home: Annotated[
         Path,
         typer.Option(
-            help="Folder that the log was founded from: founded.json and keys.",
+            help="The log's home folder, with founded.json and the keys.",
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
     root_key: Annotated[
-        Path | None, typer.Option(help="The authority's root key; else HOME/keys/root.pem.")
+        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
     ] = None,
     url: Annotated[
         str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
     ] = DEFAULT_URL,
 ) -> None:
     """
-    Chuyển sổ sang phiên bản xét mới. / Have a running log judged by a newer version.
+    Chuyển sổ sang phiên bản xét mới. / Switch a running log to a newer judge version.
 
-    Without --yes it only says what would change. Tell auditors first: an older release cannot judge again what
-    comes after it. There is no way back to an earlier version.
+    Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
+    written after the switch. The switch cannot be undone.
     """
-    speaker = speaker_of(home, root_key)
+    publisher = speaker_of(home, root_key)
     with closing(DoorClient(url)) as door:
-        speaker.heads[UNITS] = door.head(speaker.kid, UNITS)
-        steps = [step for service in SERVICES for step in _steps(door, speaker, service, version)]
-        for line in _lines(steps):
+        publisher.heads[UNITS] = door.head(publisher.kid, UNITS)
+        steps = [
+            step
+            for service in SERVICES
+            for step in _pending_versions(door, publisher, service, version)
+        ]
+        for line in _describe_changes(steps):
             typer.echo(line, err=True)
         if steps and not yes:
             typer.echo(
                 "Chưa gửi gì; báo cho người kiểm toán rồi chạy lại với --yes. / "
-                "Nothing was sent: tell the auditors, then run this again with --yes.",
+                "Nothing was sent: notify the auditors, then run this again with --yes.",
                 err=True,
             )
             raise typer.Exit(Exit.GOOD)
-        done = [_activate(door, speaker, service, number) for service, number in steps]
+        done = [_activate(door, publisher, service, number) for service, number in steps]
     typer.echo(json.dumps({"activated": done}))
 
 
 def speaker_of(home: Path, root_key: Path | None) -> Publisher:
-    """The authority that founded a log, as the one who signs."""
-    founded = FoundingRecord.read(home)
+    """Return a publisher that signs as the log's authority with the root key."""
+    record = FoundingRecord.read(home)
     key = read_key(root_key or home / "keys" / "root.pem")
-    return Publisher(founded.origin, f"/authorities/{founded.authority}", founded.root_kid, key)
+    return Publisher(record.origin, f"/authorities/{record.authority}", record.root_kid, key)
 
 
-def _steps(
-    door: DoorClient, speaker: Publisher, service: str, version: int
+def _pending_versions(
+    door: DoorClient, publisher: Publisher, service: str, version: int
 ) -> list[tuple[str, int]]:
-    """The versions of a service that are still to be activated, in order; asked of the judge by dry runs."""
+    """Return a service's judge versions that remain to be activated, in order, as determined by dry runs."""
     for number in range(2, version + 1):
-        reply = door.rehearse(_event(speaker, service, number))
+        reply = door.rehearse(_sign_activation(publisher, service, number))
         if reply.document.get("code") != Code.ALREADY_DONE:
-            return [(service, one) for one in range(number, version + 1)]
+            return [(service, pending) for pending in range(number, version + 1)]
     return []
 
 
-def _event(speaker: Publisher, service: str, version: int) -> str:
+def _sign_activation(publisher: Publisher, service: str, version: int) -> str:
     data = JudgeActivatedV2(service=service, version=version, at_once=True)
-    authority = speaker.source.rpartition("/")[2]
-    return speaker.sign(data.TYPE, authority, data.model_dump(mode="json"))
+    authority = publisher.source.rpartition("/")[2]
+    return publisher.sign(data.TYPE, authority, data.model_dump(mode="json"))
 
 
-def _activate(door: DoorClient, speaker: Publisher, service: str, version: int) -> dict[str, Any]:
-    jws = _event(speaker, service, version)
+def _activate(door: DoorClient, publisher: Publisher, service: str, version: int) -> dict[str, Any]:
+    jws = _sign_activation(publisher, service, version)
     reply = door.send(jws)
     if reply.outcome != "recorded":
         raise NotActivatedError(service, version, reply)
-    speaker.entered(JudgeActivatedV2.TYPE, jws)
+    publisher.entered(JudgeActivatedV2.TYPE, jws)
     return {"judge": f"{service}/{version}", "position": reply.document["position"]}
 
 
-def _lines(steps: list[tuple[str, int]]) -> list[str]:
-    """What the steps change, in words."""
+def _describe_changes(steps: list[tuple[str, int]]) -> list[str]:
+    """Return the lines that describe what the activations change."""
     if not steps:
         return ["Sổ đang theo phiên bản này. / The log is judged by this version."]
     lines = []

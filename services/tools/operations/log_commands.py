@@ -1,4 +1,4 @@
-"""``thidua log``: what an operator does to the log itself: restore it, trim what is sealed, lift an alarm."""
+"""``thidua log``: operator commands that restore the log, trim its sealed entries, and clear the archive's alarm."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ app = typer.Typer(
 
 Archive = Annotated[Path, typer.Argument(help="The archive's folder.", show_default=False)]
 RedisUrl = Annotated[
-    str | None, typer.Option(help="Where Redis is; else THIDUA_REDIS_URL or its _FILE.")
+    str | None, typer.Option(help="URL of Redis. Default: THIDUA_REDIS_URL or its _FILE.")
 ]
 PolicyFile = Annotated[
     Path | None, typer.Option(help="Policy with log key, witnesses and quorum, and root key.")
@@ -62,19 +62,19 @@ PolicyFile = Annotated[
 Home = Annotated[
     Path,
     typer.Option(
-        help="Folder that the log was founded from: founded.json and keys.", envvar="THIDUA_HOME"
+        help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
     ),
 ]
 HOME = Path("thidua-home")
 
 
 def known_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
-    """The policy in a file, or the keys that were kept when the log was founded."""
+    """Load the trust policy from a file, or else build it from the keys in the genesis record."""
     if policy is not None:
         return policy_in(policy, archive)
     try:
-        founded = FoundingRecord.read(home)
-        return Policy(NoteKey.parse(founded.archive_vkey), root_spki=founded.root_spki)
+        record = FoundingRecord.read(home)
+        return Policy(NoteKey.parse(record.archive_vkey), root_spki=record.root_spki)
     except ThiduaError as error:
         raise NotRestoredError(
             f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} ({error})",
@@ -85,21 +85,22 @@ def known_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
 @app.command("restore")
 def restore_log(
     archive: Archive,
-    reason: Annotated[str, typer.Option(help="Why the log was lost; stands in the log.")],
+    reason: Annotated[str, typer.Option(help="Why the log was lost; it is recorded in the log.")],
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
     home: Home = HOME,
     root_key: Annotated[
         Path | None,
         typer.Option(
-            help="The authority's root key, to say log-restored; else HOME/keys/root.pem."
+            help="The authority's root key, to sign log-restored. Default: HOME/keys/root.pem."
         ),
     ] = None,
 ) -> None:
     """
     Khôi phục sổ từ kho lưu vào Redis trống. / Restore the log from its archive into an empty Redis.
 
-    The archive is verified first, whole. The log opens for writing when reporting has compared it.
+    The whole archive is verified first. The log opens for writing once reporting has compared it with the
+    archive.
     """
     with said():
         reason = fit_reason(reason)
@@ -125,11 +126,11 @@ def restore_log(
                 "unjudged": found.unjudged,
             }
 
-        told = asyncio.run(with_log(redis_url, restoration.origin, run))
-    typer.echo(json.dumps(told, ensure_ascii=False))
-    if not told["written"]:
-        typer.echo("Sổ đã đủ, không ghi gì. / The log is whole, nothing was written.", err=True)
-    elif not told["announced"]:
+        result = asyncio.run(with_log(redis_url, restoration.origin, run))
+    typer.echo(json.dumps(result, ensure_ascii=False))
+    if not result["written"]:
+        typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
+    elif not result["announced"]:
         typer.echo(
             "Cơ quan chủ trì cần ký log-restored làm sự kiện đầu tiên. / "
             "The authority must now publish log-restored as the first event.",
@@ -148,7 +149,10 @@ def trim_log(
         Path | None, typer.Option(help="A copy of the archive; it is verified.")
     ] = None,
     backup_position: Annotated[
-        int | None, typer.Option(min=1, help="Your word that so much is backed up elsewhere.")
+        int | None,
+        typer.Option(
+            min=1, help="Declare that the log is backed up elsewhere up to this position."
+        ),
     ] = None,
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
@@ -162,23 +166,23 @@ def trim_log(
     with said():
         if (to is None) != sealed:
             raise NotTrimmedError("cần --to hoặc --sealed", "give either --to or --sealed")
-        known = known_policy(policy, home, archive)
+        trust_policy = known_policy(policy, home, archive)
 
         async def run(log: RedisLog) -> dict[str, Any]:
-            files, found = await verified_bounds(
-                log, archive, known, copy=backup, backup_position=backup_position
+            files, limits = await verified_bounds(
+                log, archive, trust_policy, copy=backup, backup_position=backup_position
             )
-            least = min(found, key=lambda bound: bound.position)
-            if to is not None and to > least.position:
+            strictest = min(limits, key=lambda bound: bound.position)
+            if to is not None and to > strictest.position:
                 raise NotTrimmedError(
-                    f"chỉ cắt được đến {least.position}: {least.vi}",
-                    f"at most to {least.position}: {least.en}",
+                    f"chỉ cắt được đến {strictest.position}: {strictest.vi}",
+                    f"at most to {strictest.position}: {strictest.en}",
                 )
-            end = least.position if to is None else to
+            end = strictest.position if to is None else to
             return {"trimmed": await trim(log, files, end), "to": end}
 
-        told = asyncio.run(with_log(redis_url, known.log.name, run))
-    typer.echo(json.dumps(told))
+        result = asyncio.run(with_log(redis_url, trust_policy.log.name, run))
+    typer.echo(json.dumps(result))
 
 
 @app.command("lift-alarm")
@@ -188,31 +192,32 @@ def lift_alarm(
         typer.Argument(help="The archive's own folder, THIDUA_ARCHIVE_DIR.", show_default=False),
     ],
     reason: Annotated[
-        str, typer.Option(help="What was found and mended; kept beside the archive for good.")
+        str, typer.Option(help="What was found and fixed; stored permanently with the archive.")
     ],
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
     home: Home = HOME,
 ) -> None:
     """
-    Gỡ cảnh báo của kho lưu sau khi đã xem xét. / Lift the archive's alarm, once a person has looked.
+    Gỡ cảnh báo của kho lưu sau khi đã xem xét. / Lift the archive's alarm after investigating it.
 
-    Refused while the fault stands and while a process writes the archive. The log opens when it is compared next.
+    Fails if the fault persists or a process is writing to the archive. The log reopens after its next
+    comparison with the archive.
     """
     with said():
-        known = known_policy(policy, home, archive)
+        trust_policy = known_policy(policy, home, archive)
         moment = format_ms(WallClock().now_ms())
 
         async def run(log: RedisLog) -> dict[str, Any]:
-            return await lift(SealedLog(archive), log, known, reason=reason, moment=moment)
+            return await lift(SealedLog(archive), log, trust_policy, reason=reason, moment=moment)
 
-        told = asyncio.run(with_log(redis_url, known.log.name, run))
-    typer.echo(json.dumps(told, ensure_ascii=False))
+        result = asyncio.run(with_log(redis_url, trust_policy.log.name, run))
+    typer.echo(json.dumps(result, ensure_ascii=False))
 
 
 @contextmanager
 def said() -> Iterator[None]:
-    """Say what is wrong in words; exit 4 when a proof says no, 7 when it may go well later, 1 otherwise."""
+    """Print errors as messages and exit with 4 for a failed verification, 7 for a temporary error, and 1 otherwise."""
     try:
         yield
     except (ArchiveFaultError, NotAuthenticError, NotFollowingError) as error:
@@ -227,15 +232,15 @@ def said() -> Iterator[None]:
     except (ThiduaError, OSError) as error:
         fault = MachineFaultError(error) if isinstance(error, OSError) else error
         typer.echo(f"{fault}\n{fault.diagnostics()}", err=True)
-        later = isinstance(error, RetryError)
-        raise typer.Exit(Exit.UNAVAILABLE if later else Exit.FAILED) from None
+        is_temporary = isinstance(error, RetryError)
+        raise typer.Exit(Exit.UNAVAILABLE if is_temporary else Exit.FAILED) from None
 
 
 async def with_log(
     redis_url: str | None, origin: str, run: Callable[[RedisLog], Awaitable[dict[str, Any]]]
 ) -> dict[str, Any]:
-    given = {"origin": origin} | ({"redis_url": redis_url} if redis_url else {})
-    settings = Settings.model_validate(given)
+    overrides = {"origin": origin} | ({"redis_url": redis_url} if redis_url else {})
+    settings = Settings.model_validate(overrides)
     client = new_client(settings.redis_url.get_secret_value())
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -250,5 +255,5 @@ app.command("authority-keys")(said()(authority_keys))
 
 
 def root_key_in(path: Path) -> SigningKey | None:
-    """The authority's key in a file; ``None`` when it is kept elsewhere."""
+    """Load the authority's root key, or return ``None`` if the file does not exist."""
     return SigningKey.from_pem(path.read_bytes()) if path.exists() else None

@@ -1,8 +1,8 @@
 """
-What a deployment must have before its first start: keys, passwords, and who may do what in Redis.
+Creation of the keys, passwords and Redis access list that a deployment needs before its first start.
 
-Everything is a file in one folder, readable by the one user who needs it. What is there is kept; only
-the access list is written anew, out of the passwords that are kept, so that a new release's rights apply.
+Each secret is a file in one folder, readable only by the user that needs it. Existing secrets are kept. The
+access list is regenerated from the existing passwords, so that a new release's permissions take effect.
 """
 
 from __future__ import annotations
@@ -28,21 +28,23 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 APPLICATION: Final = 10001
-"""The user our processes run as in their containers."""
+"""The user id of the services in their containers."""
 STORE: Final = 999
-"""The user Redis and PostgreSQL run as in theirs."""
+"""The user id of Redis and PostgreSQL in their containers."""
 PRIVATE: Final = 0o600
 READABLE: Final = 0o644
 FOUNDING: Final = "founding"
 ACCESS_LIST: Final = "redis_users.acl"
 PUBLISHERS: Final = "publishers"
-"""Folder of the passwords that ``thidua access grant`` makes for publishers."""
-TOKENS: Final = "# <publisher> <token of at least 16 characters>; who is not named needs none\n"
+"""The subfolder for the publishers' passwords that ``thidua access grant`` creates."""
+TOKENS: Final = (
+    "# <publisher> <token of at least 16 characters>; publishers not listed here need no token\n"
+)
 
 WITNESSES: Final = "# Witnesses of the log (C2SP tlog-policy): log, witness, group and quorum lines; without them nobody cosigns.\n"
 
 AUTHORITIES: Final = (
-    "# Certificates (PEM) of the authorities that Redis and PostgreSQL elsewhere are trusted by.\n"
+    "# Certificates (PEM) of the CAs used to verify an external Redis or PostgreSQL.\n"
 )
 
 SIGNATURE_ROOTS: Final = (
@@ -50,16 +52,16 @@ SIGNATURE_ROOTS: Final = (
 )
 
 CONNECT: Final = "+ping +hello +auth +info +time +client|setinfo +client|setname +client|id"
-LOOK: Final = (
+READ_COMMANDS: Final = (
     "+get +getrange +hget +hmget +hgetall +exists +hexists +xread +xrange +xrevrange +xinfo|stream"
 )
 
 Grants = tuple[tuple[str, tuple[str, ...]], ...]
-"""Commands, and the keys they may be used on; scripts need every key they name in one grant."""
+"""Pairs of Redis commands and the keys they may access; all keys of one script must be in a single pair."""
 
 
 def grants(role: str) -> Grants:
-    """What a role may change in Redis; everybody may look at everything of the log."""
+    """Return a role's write permissions in Redis; every role may read all of the log's keys."""
     n = Names()
     match role:
         case "init":
@@ -103,17 +105,19 @@ def grants(role: str) -> Grants:
 
 
 PUBLISHER: Final = "publisher-"
-"""What the name of a publisher's user in Redis begins with; its code follows."""
+"""The prefix of a publisher's Redis user name, which is followed by the publisher's code."""
 PUBLISHING: Final = "+ping +hello +auth +xadd +xread +xrange +xrevrange"
-_LISTED: Final = re.compile(rf"^user {PUBLISHER}(\S+) on .*?#([0-9a-f]{{64}})", re.MULTILINE)
+_PUBLISHER_LINE: Final = re.compile(
+    rf"^user {PUBLISHER}(\S+) on .*?#([0-9a-f]{{64}})", re.MULTILINE
+)
 
 
 def publisher_rule(publisher: str, digest: str) -> str:
     """
-    What a publisher may do in Redis: add to its own stream and read its own receipts, nothing else.
+    Return the ACL rule that lets a publisher only append to its own stream and read its own receipts.
 
-    *digest* is the SHA-256 of its password. Key patterns tell reading (``%R~``) from writing (``%W~``): it can
-    neither read its own stream nor add to its receipts.
+    *digest* is the SHA-256 of its password. The key patterns separate reading (``%R~``) from writing
+    (``%W~``), so the publisher can neither read its stream nor append to its receipts.
     """
     keys = f"%W~{Names().incoming(publisher)} %R~{Names().receipts(publisher)}"
     return f"on #{digest} resetchannels -@all {PUBLISHING} {keys}"
@@ -123,18 +127,18 @@ ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "vault")
 
 
 def publishers_in(access: str) -> dict[str, str]:
-    """The publishers that stand in an ACL file, with the SHA-256 of their passwords."""
-    return dict(_LISTED.findall(access))
+    """Return the publishers listed in an ACL file, with the SHA-256 of each password."""
+    return dict(_PUBLISHER_LINE.findall(access))
 
 
 def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, str]) -> str:
     """
-    Redis' ACL file: a user per role and publisher, one for health checks, and the operator who may do everything.
+    Return the Redis ACL file: a user for each role and publisher, one for health checks, and an unrestricted operator.
 
-    *publishers* are kept by the digests of their passwords, which only they have.
+    *publishers* maps each code to its password digest, since only the publisher has the password.
     """
     lines = [
-        # A default user that is merely off loses every script when Redis 8.0 loads its file.
+        # If the default user is only switched off, Redis 8.0 drops every script when it loads its data file.
         "user default off resetpass ~* &* +@all",
         "user health on nopass resetkeys resetchannels -@all +ping",
         f"user operator on #{digest_of(operator)} ~* &* +@all",
@@ -143,26 +147,26 @@ def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, 
         changes = " ".join(
             f"({commands} {' '.join(f'~{key}' for key in keys)})" for commands, keys in grants(role)
         )
-        looking = f"%R~{Names().prefix}*"
+        readable_keys = f"%R~{Names().prefix}*"
         head = f"user {role} on #{digest_of(password)} resetchannels -@all"
-        lines.append(f"{head} {CONNECT} {LOOK} {looking} {changes}")
+        lines.append(f"{head} {CONNECT} {READ_COMMANDS} {readable_keys} {changes}")
     for publisher, digest in sorted(publishers.items()):
         lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
     return "\n".join(lines) + "\n"
 
 
 class OtherNameError(RejectError):
-    """The settings name another log than the one that was founded with these secrets."""
+    """The configured log name differs from that of the log initialised with these secrets."""
 
-    def __init__(self, recorded: str, given: str) -> None:
+    def __init__(self, recorded: str, configured: str) -> None:
         super().__init__(
-            f"THIDUA_ORIGIN={given}, nhưng sổ ở đây đã khởi tạo với tên {recorded}; chưa dừng hay đổi gì / "
-            f"the log here was founded as {recorded}; nothing was stopped or changed"
+            f"THIDUA_ORIGIN={configured}, nhưng sổ ở đây đã khởi tạo với tên {recorded}; chưa dừng hay đổi gì / "
+            f"the log here was initialised as {recorded}; nothing was stopped or changed"
         )
         self.recorded = recorded
 
     def diagnostics(self) -> str:
-        """The line that makes it right, and the way to another log."""
+        """Return the setting that fixes the error and a pointer to the instructions for starting a new log."""
         return (
             f"Sửa lại THIDUA_ORIGIN={self.recorded}. Muốn lập sổ khác: docs/vi/trien-khai.md, mục Lập lại sổ. / "
             f"Set THIDUA_ORIGIN={self.recorded} again. For another log: docs/deployment.md, Founding it again."
@@ -170,7 +174,7 @@ class OtherNameError(RejectError):
 
 
 class ExampleNameError(RejectError):
-    """A real log would be founded under a name that is kept for examples."""
+    """A production log would be initialised under a name that is reserved for examples."""
 
     remedy = (
         "Đặt THIDUA_ORIGIN là tên của mình, như thidua.bnv.gov.vn/p0, hoặc sandbox/… để thử. / "
@@ -180,13 +184,13 @@ class ExampleNameError(RejectError):
     def __init__(self, origin: str) -> None:
         super().__init__(
             f"{origin} là tên ví dụ, sổ thật không được mang tên đó; chưa khởi tạo gì / "
-            "is an example, which no real log may be called; nothing was founded"
+            "is an example name, which a production log must not use; nothing was initialised"
         )
 
 
 def check_name(folder: Path, origin: str) -> None:
     """
-    Hold the name in the settings to the log that was founded with the secrets in *folder*, or is to be.
+    Check the configured log name against the genesis record in *folder*, or validate it if the log is new.
 
     Raises :class:`OtherNameError` or :class:`ExampleNameError`.
     """
@@ -201,7 +205,7 @@ def check_name(folder: Path, origin: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Provision:
-    """One folder of secrets. ``owned`` hands each file to its user, which only root can do."""
+    """A deployment's folder of secrets; if ``owned`` is true, each file is given to its container's user, which requires root."""
 
     folder: Path
     owned: bool = True
@@ -209,81 +213,83 @@ class Provision:
     postgres: StoreAddress = field(default_factory=postgres_address)
 
     def complete(self) -> list[str]:
-        """Make what is missing; the names of the files that were made or changed."""
+        """Create any missing secrets and return the names of the files that were created or changed."""
         before = self._contents()
-        self._keys()
+        self._create_keys()
         passwords = {role: self._password(f"redis_url_{role}", self.redis, role) for role in ROLES}
-        operator = self._kept("redis_operator_password", STORE, new_password)
+        operator = self._read_or_create("redis_operator_password", STORE, new_password)
         publishers_folder = self.folder / PUBLISHERS
         publishers_folder.mkdir(mode=0o700, exist_ok=True)
-        self._hand_over(publishers_folder, STORE)
-        opened = self.redis.of("operator", operator)
-        kept = self._kept("redis_url_operator", STORE, lambda: opened)
-        if self.redis.is_given or urlsplit(kept).password != operator:
-            self._written("redis_url_operator", STORE, opened)
-        listed = self.folder / ACCESS_LIST
-        publishers = publishers_in(listed.read_text("utf-8")) if listed.exists() else {}
-        self._written(ACCESS_LIST, STORE, access_list(passwords, operator, publishers))
-        self._kept("publisher_tokens", APPLICATION, lambda: TOKENS)
-        self._kept("witnesses", APPLICATION, lambda: WITNESSES)
-        self._kept("postgres_password", STORE, new_password)
-        self._kept("store_authorities.pem", APPLICATION, lambda: AUTHORITIES, READABLE)
-        self._kept("signature_roots.pem", APPLICATION, lambda: SIGNATURE_ROOTS, READABLE)
+        self._chown(publishers_folder, STORE)
+        operator_url = self.redis.of("operator", operator)
+        stored_url = self._read_or_create("redis_url_operator", STORE, lambda: operator_url)
+        if self.redis.is_given or urlsplit(stored_url).password != operator:
+            self._write_if_changed("redis_url_operator", STORE, operator_url)
+        acl_file = self.folder / ACCESS_LIST
+        publishers = publishers_in(acl_file.read_text("utf-8")) if acl_file.exists() else {}
+        self._write_if_changed(ACCESS_LIST, STORE, access_list(passwords, operator, publishers))
+        self._read_or_create("publisher_tokens", APPLICATION, lambda: TOKENS)
+        self._read_or_create("witnesses", APPLICATION, lambda: WITNESSES)
+        self._read_or_create("postgres_password", STORE, new_password)
+        self._read_or_create("store_authorities.pem", APPLICATION, lambda: AUTHORITIES, READABLE)
+        self._read_or_create("signature_roots.pem", APPLICATION, lambda: SIGNATURE_ROOTS, READABLE)
         passwords = {
             role: self._password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
-        self._written("postgres_roles.sql", STORE, _roles(passwords))
+        self._write_if_changed("postgres_roles.sql", STORE, _roles_sql(passwords))
         after = self._contents()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
-    def _keys(self) -> None:
+    def _create_keys(self) -> None:
         home = self.folder / FOUNDING
         keys = home / "keys"
         for folder in (home, keys):
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            self._hand_over(folder, APPLICATION)
-        # The root key may be taken off the machine once the log is founded.
+            self._chown(folder, APPLICATION)
+        # The root key may have been removed from the machine after the log was initialised.
         if not (home / RECORD).exists():
             kept_key(keys / "root.pem", Algorithm.ES256)
         for service in SPEAKERS:
             kept_key(keys / f"{service}.pem", Algorithm.EDDSA)
         kept_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
         for key in keys.glob("*.pem"):
-            self._hand_over(key, APPLICATION)
+            self._chown(key, APPLICATION)
         if (keys / "root.pem").exists():
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
-            self._written("root_spki", APPLICATION, root.verifying_key.spki)
+            self._write_if_changed("root_spki", APPLICATION, root.verifying_key.spki)
         elif (home / RECORD).exists():
-            self._written("root_spki", APPLICATION, FoundingRecord.read(home).root_spki)
+            self._write_if_changed("root_spki", APPLICATION, FoundingRecord.read(home).root_spki)
 
     def _password(self, name: str, store: StoreAddress, role: str) -> str:
-        """Of one role at a store: kept, also when the store moves elsewhere and the address in the file *name* with it."""
-        url = self._kept(name, APPLICATION, lambda: store.of(role, new_password()))
+        """Return a role's password from the URL file *name*, keeping the password if the store's address changes."""
+        url = self._read_or_create(name, APPLICATION, lambda: store.of(role, new_password()))
         password = urlsplit(url).password or ""
         if store.is_given:
-            self._written(name, APPLICATION, store.of(role, password))
+            self._write_if_changed(name, APPLICATION, store.of(role, password))
         return password
 
-    def _kept(self, name: str, owner: int, make: Callable[[], str], mode: int = PRIVATE) -> str:
+    def _read_or_create(
+        self, name: str, owner: int, make: Callable[[], str], mode: int = PRIVATE
+    ) -> str:
         path = self.folder / name
-        # An empty file is what a kill left between making and filling it.
+        # An empty file means that an earlier run was killed between creating and writing it.
         if not path.exists() or not path.stat().st_size:
             self._write(path, make())
             path.chmod(mode)
-        self._hand_over(path, owner)
+        self._chown(path, owner)
         return path.read_text(encoding="utf-8")
 
-    def _written(self, name: str, owner: int, content: str) -> None:
+    def _write_if_changed(self, name: str, owner: int, content: str) -> None:
         path = self.folder / name
         if not path.exists() or path.read_text(encoding="utf-8") != content:
             self._write(path, content)
-        self._hand_over(path, owner)
+        self._chown(path, owner)
 
     def _write(self, path: Path, content: str) -> None:
         write_private(path, content)
 
-    def _hand_over(self, path: Path, owner: int) -> None:
+    def _chown(self, path: Path, owner: int) -> None:
         if self.owned:
             os.chown(path, owner, owner)
 
@@ -296,34 +302,30 @@ class Provision:
 
 
 def write_private(path: Path, content: str) -> None:
-    """Write a file that its owner alone reads; a file that is there stays the same file."""
-    # In place: a running container sees the file it was given, not a new one of the same name.
+    """Write a file that only its owner can read, keeping the inode of an existing file."""
+    # Write in place: a running container's bind mount would not see a replacement file.
     flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC
     with os.fdopen(os.open(path, flags, PRIVATE), "w", encoding="utf-8") as file:
         file.write(content)
 
 
 def new_password() -> str:
-    """A password that nobody guesses."""
+    """Return a random 256-bit password."""
     return secrets.token_hex(32)
 
 
 def digest_of(password: str) -> str:
-    """What Redis keeps of a password: its SHA-256."""
+    """Return the password's SHA-256, the form in which Redis stores it."""
     return hashlib.sha256(password.encode()).hexdigest()
 
 
-def _roles(passwords: dict[str, str]) -> str:
-    """
-    Who owns the read models, and who may only look at them, without the rights of the server's own role.
-
-    It may be run again over a database that is there.
-    """
-    made = "".join(
+def _roles_sql(passwords: dict[str, str]) -> str:
+    """Return idempotent SQL that creates the unprivileged roles that own and read the read models."""
+    statements = "".join(
         _ROLE.replace("@role@", role).replace("@password@", password)
         for role, password in passwords.items()
     )
-    return made + _DATABASE
+    return statements + _DATABASE
 
 
 _ROLE: Final = r"""

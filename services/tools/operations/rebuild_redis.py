@@ -1,4 +1,4 @@
-"""What Redis keeps beside the log's entries, built again from them: each of it is a fold over the log."""
+"""Reconstruction, by replaying the log, of the derived state that Redis stores alongside the entries."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MOST_RECEIPTS: Final = 1000
 
 
 class Judged(NamedTuple):
-    """A receipt as it stands on a publisher's stream."""
+    """A receipt as stored in a publisher's receipt stream."""
 
     hash: str
     position: int
@@ -31,10 +31,10 @@ class Judged(NamedTuple):
 @dataclass(slots=True)
 class Kept:
     """
-    Heads, chains, ids in use, clocks and receipts after ``position`` entries.
+    The subject heads, chain heads, used event ids, clocks and receipts after ``position`` log entries.
 
-    What cannot be known from entries is not here: answers without an entry, the erasable bytes of events refused
-    for their form, inboxes and publishers' own streams.
+    State that cannot be derived from the log is not included: answers without an entry, the erasable payloads
+    of events that failed schema validation, inboxes and publishers' streams.
     """
 
     sandbox: bool
@@ -46,7 +46,7 @@ class Kept:
     receipts: dict[str, deque[Judged]] = field(default_factory=dict)
 
     def take(self, entry: Entry, authentic: Authenticity) -> None:
-        """Take in the next entry, which *authentic* has taken before."""
+        """Apply the next entry, which *authentic* must already have processed."""
         service = judged_by(entry)
         if entry.said is not None:
             kid, event_hash = str(entry.said["kid"]), str(entry.said["hash"])
@@ -66,23 +66,25 @@ class Kept:
             self.clock[subject] = max(self.clock.get(subject, 0), entry.rx_ms)
         else:
             self.clock = {name: authentic.arrivals.least(name) for name in authentic.arrivals.last}
-        self._receipt(entry, kid, event_hash, authentic)
+        self._add_receipt(entry, kid, event_hash, authentic)
         self.position = entry.position
 
-    def _receipt(self, entry: Entry, kid: str, event_hash: str, authentic: Authenticity) -> None:
+    def _add_receipt(
+        self, entry: Entry, kid: str, event_hash: str, authentic: Authenticity
+    ) -> None:
         key = authentic.key(kid)
         if key is None or key.owner.startswith("/services/") or entry.by == GENESIS:
             return
         publisher = key.owner.rsplit("/", 1)[-1]
         outcome = "recorded" if entry.refused is None else "refused"
         code = "" if entry.refused is None else str(entry.refused["code"])
-        kept = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
-        kept.append(Judged(event_hash, entry.position, outcome, code))
+        receipts = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
+        receipts.append(Judged(event_hash, entry.position, outcome, code))
 
     def beyond(
         self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]
     ) -> str | None:
-        """The first of what Redis still keeps that these entries do not account for."""
+        """Describe the first item of the given Redis state that the replayed entries do not account for, if any."""
         for subject, position in heads.items():
             if position > self.heads.get(subject, 0):
                 return f"heads {subject}: {position}"
@@ -90,7 +92,7 @@ class Kept:
             known = self.chains.get(chain, "0").partition(" ")[0]
             if int(text.partition(" ")[0]) > int(known):
                 return f"chains {chain}: {text}"
-        for used, position in ids.items():
-            if self.ids.get(used) != position:
-                return f"ids {used}: {position}"
+        for event_id, position in ids.items():
+            if self.ids.get(event_id) != position:
+                return f"ids {event_id}: {position}"
         return None

@@ -1,4 +1,4 @@
-"""``thidua access``: who may publish straight into Redis, as the log says and the operator carries out."""
+"""``thidua access``: commands that apply the log's grants of direct publishing access to the Redis ACL."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ from thidua.log import Names
 
 PAGE: Final = 1000
 LAST_ID: Final = b"18446744073709551615-18446744073709551615"
-"""A stream that has seen this id takes no entry any more."""
+"""The highest possible stream id; a stream that has reached it accepts no more entries."""
 
 
 class NotGrantedError(RejectError):
-    """The log does not say that the unit may publish straight into Redis."""
+    """The log does not grant the unit direct access to Redis."""
 
     remedy = "Cơ quan chủ trì gửi thidua.units.access-granted.v1 trước. / The authority publishes it first."
 
@@ -41,9 +41,9 @@ class NotGrantedError(RejectError):
 
 
 class NotKeptError(StopError):
-    """Redis did as told and will have forgotten it after its next start."""
+    """The ACL change took effect but could not be saved, so a Redis restart will undo it."""
 
-    remedy = "Chạy lại với --access-list TỆP. / Run it again with --access-list FILE, the file Redis reads at its start."
+    remedy = "Chạy lại với --access-list TỆP. / Run it again with --access-list FILE, the file Redis reads at startup."
 
     def __init__(self, reason: str) -> None:
         super().__init__(
@@ -53,14 +53,14 @@ class NotKeptError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """The rights of publishers in one Redis; ``kept`` is the ACL file that Redis itself cannot write."""
+    """The publishers' permissions in one Redis server; ``kept`` is the ACL file to update if Redis cannot write it."""
 
     client: Any
     kept: Path | None = None
     names: Names = field(default_factory=Names)
 
     async def granted(self) -> frozenset[str]:
-        """The units that may publish straight into Redis, by the log."""
+        """Return the units that the log currently grants direct access to Redis."""
         event_log, receipts = await log_from_start(self.client), RecentEvents()
         while page := await event_log.read(receipts.position, PAGE):
             for entry in page:
@@ -69,10 +69,10 @@ class Access:
 
     async def grant(self, publisher: str, digest: str) -> None:
         """
-        Let *publisher* in with the password of this digest, and make a stream anew that takes nothing more.
+        Create the Redis user for *publisher* with the given password digest, and reset its stream if its ids are exhausted.
 
-        Raises :class:`NotGrantedError` unless the log says so, :class:`NotKeptError` when it lasts only
-        until Redis' next start.
+        Raises :class:`NotGrantedError` if the log does not grant access, and :class:`NotKeptError` if the
+        change could not be saved.
         """
         if publisher not in await self.granted():
             raise NotGrantedError(publisher)
@@ -80,42 +80,42 @@ class Access:
         await self.client.execute_command(
             "ACL", "SETUSER", PUBLISHER + publisher, "reset", *rule.split()
         )
-        if await self._exhausted(publisher):
-            await self._forget(publisher)
-        await self._keep(publisher, digest)
+        if await self._is_stream_exhausted(publisher):
+            await self._delete_stream(publisher)
+        await self._save_acl(publisher, digest)
 
     async def revoke(self, publisher: str) -> bool:
         """
-        Shut *publisher* out at once and drop what was not drained; whether the log still grants it access.
+        Delete the publisher's Redis user and unread entries; return whether the log still grants it access.
 
-        Cutting somebody off waits for no event. Its receipts stay.
+        Revocation is immediate and needs no event. The publisher's receipts are kept.
         """
         await self.client.execute_command("ACL", "DELUSER", PUBLISHER + publisher)
-        await self._forget(publisher)
-        await self._keep(publisher, None)
+        await self._delete_stream(publisher)
+        await self._save_acl(publisher, None)
         return publisher in await self.granted()
 
     async def open(self) -> frozenset[str]:
-        """The publishers that Redis lets in now."""
+        """Return the publishers that currently have a Redis user."""
         users = [name.decode() for name in await self.client.execute_command("ACL", "USERS")]
-        found = (name.removeprefix(PUBLISHER) for name in users if name.startswith(PUBLISHER))
-        return frozenset(found)
+        publishers = (name.removeprefix(PUBLISHER) for name in users if name.startswith(PUBLISHER))
+        return frozenset(publishers)
 
-    async def _exhausted(self, publisher: str) -> bool:
+    async def _is_stream_exhausted(self, publisher: str) -> bool:
         stream = self.names.incoming(publisher)
         if not await self.client.exists(stream):
             return False
         info = await self.client.xinfo_stream(stream)
         return bool(info["last-generated-id"] == LAST_ID)
 
-    async def _forget(self, publisher: str) -> None:
-        """Drop a stream with the offset it was drained to: the ids of the next one begin again."""
-        async with self.client.pipeline(transaction=True) as both:
-            both.delete(self.names.incoming(publisher))
-            both.hdel(self.names.offsets, f"in:{publisher}")
-            await both.execute()
+    async def _delete_stream(self, publisher: str) -> None:
+        """Delete a publisher's stream and its read offset, so that the ids of a new stream start again."""
+        async with self.client.pipeline(transaction=True) as pipe:
+            pipe.delete(self.names.incoming(publisher))
+            pipe.hdel(self.names.offsets, f"in:{publisher}")
+            await pipe.execute()
 
-    async def _keep(self, publisher: str, digest: str | None) -> None:
+    async def _save_acl(self, publisher: str, digest: str | None) -> None:
         if self.kept is not None:
             self._write(self.kept, publisher, digest)
             return
@@ -147,7 +147,7 @@ def _publisher(line: str) -> str:
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Quyền gửi thẳng vào Redis. / Who may publish straight into Redis.",
+    help="Quyền gửi thẳng vào Redis. / Manage direct publishing to Redis.",
 )
 
 _Publisher = Annotated[
@@ -162,11 +162,11 @@ _UrlFile = Annotated[
         envvar="THIDUA_OPERATOR_URL_FILE",
     ),
 ]
-_Kept = Annotated[
+_AccessListFile = Annotated[
     Path | None,
     typer.Option(
         "--access-list",
-        help="The ACL file that Redis reads at its start, when it cannot write it itself.",
+        help="The ACL file that Redis reads at startup, if Redis cannot write it.",
         envvar="THIDUA_ACCESS_LIST",
     ),
 ]
@@ -179,16 +179,16 @@ def grant(
     password_file: Annotated[
         Path | None,
         typer.Option(
-            help="File for its password, made for its owner alone; one that is there is used again. "
+            help="Owner-only file for the password; an existing file is reused. "
             "Default: redis_password_<PUBLISHER>."
         ),
     ] = None,
-    access_list: _Kept = None,
+    access_list: _AccessListFile = None,
 ) -> None:
     """
-    Mở quyền gửi thẳng sau khi sổ đã ghi access-granted. / Let a unit in that the log has granted access.
+    Mở quyền gửi thẳng sau khi sổ đã ghi access-granted. / Give Redis access to a unit that the log has granted it.
 
-    Prints no secret: the password is in its file.
+    The password is written to a file and never printed.
     """
     path = password_file or Path(f"redis_password_{publisher}")
 
@@ -202,30 +202,32 @@ def grant(
     _run(redis_url_file, access_list, work)
     names = Names()
     typer.echo(
-        f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may add to the "
-        f"one and read the other. Người dùng / user: {PUBLISHER}{publisher}; mật khẩu / password: {path}"
+        f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may append to the "
+        f"first stream and read the second. Người dùng / user: {PUBLISHER}{publisher}; mật khẩu / password: {path}"
     )
 
 
 @app.command()
-def revoke(publisher: _Publisher, redis_url_file: _UrlFile, access_list: _Kept = None) -> None:
-    """Cắt quyền gửi thẳng ngay lập tức. / Shut a unit out of Redis at once, whatever the log says."""
+def revoke(
+    publisher: _Publisher, redis_url_file: _UrlFile, access_list: _AccessListFile = None
+) -> None:
+    """Cắt quyền gửi thẳng ngay lập tức. / Revoke a unit's Redis access immediately, regardless of the log."""
 
     async def work(access: Access) -> None:
         if await access.revoke(publisher):
             typer.echo(
                 f"{publisher}: trong sổ quyền vẫn còn; cơ quan chủ trì cần gửi access-revoked / "
-                "the log still grants it access: the authority publishes access-revoked",
+                "the log still grants it access: the authority must publish access-revoked",
                 err=True,
             )
 
     _run(redis_url_file, access_list, work)
-    typer.echo(f"{publisher}: đã cắt quyền / shut out")
+    typer.echo(f"{publisher}: đã cắt quyền / access revoked")
 
 
 @app.command("list")
-def listed(redis_url_file: _UrlFile) -> None:
-    """Ai có quyền trong sổ, ai vào được Redis. / Who has access by the log, and whom Redis lets in."""
+def list_access(redis_url_file: _UrlFile) -> None:
+    """Ai có quyền trong sổ, ai vào được Redis. / List the units that have access according to the log and in Redis."""
 
     async def work(access: Access) -> None:
         granted, let_in = await access.granted(), await access.open()

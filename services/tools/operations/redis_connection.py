@@ -1,4 +1,4 @@
-"""What an operator's command asks of Redis, by the URL that stands in a file."""
+"""Redis connections for operator commands, with the URL read from a file."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ Answer = TypeVar("Answer")
 
 
 ANSWER_SECONDS: Final = 5.0
-"""So long a command waits for a server that says nothing."""
+"""The timeout for a server that does not respond."""
 
 
 class RedisAwayError(RetryError):
-    """Redis did not answer, or not to this user."""
+    """Redis did not respond or rejected the user."""
 
     def __init__(self, fault: StoreFault, reason: str) -> None:
         super().__init__(f"Redis: {fault.says} ({reason})")
         self.fault = fault
 
     def diagnostics(self) -> str:
-        """Where to look."""
+        """Return the suggested remedy."""
         return self.fault.remedy
 
 
@@ -48,24 +48,24 @@ class NoUrlError(RejectError):
 
 
 def store_is_away(store: str, reason: BaseException) -> str:
-    """What a person is told when *store* did not answer a command or let it not in, and what to look at."""
+    """Return the error message and remedy for a *store* that did not respond or denied access."""
     fault = fault_of(reason)
-    said = str(getattr(reason, "orig", reason)).partition("\n")[0] or type(reason).__name__
-    return f"{store}: {fault.says} ({said})\n{fault.remedy}"
+    detail = str(getattr(reason, "orig", reason)).partition("\n")[0] or type(reason).__name__
+    return f"{store}: {fault.says} ({detail})\n{fault.remedy}"
 
 
 async def log_from_start(client: Any) -> WholeLog:
-    """The log as a command reads it from its first entry: what was trimmed where the settings name the archive."""
+    """Return a reader for the whole log, which reads trimmed entries from the archive named in the settings."""
     origin = (await RedisLog(client, Names()).meta()).get("origin", "unknown")
     return whole_log(client, Settings.model_validate({"origin": origin}))
 
 
 def ask_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answer:
     """
-    The answer of *work*, done with a client that is closed afterwards.
+    Run *work* with a temporary Redis client and return its result.
 
-    Raises :class:`NoUrlError` for a file that cannot be read, :class:`RedisAwayError` when Redis does not answer or the
-    URL is none.
+    Raises :class:`NoUrlError` if the file cannot be read, and :class:`RedisAwayError` if Redis does not
+    respond or the URL is invalid.
     """
 
     async def connected(url: str) -> Answer:
@@ -82,5 +82,5 @@ def ask_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answe
     try:
         return asyncio.run(connected(url))
     except (RedisError, OSError, ValueError) as error:
-        # The message of a URL that cannot be parsed may hold the password.
+        # The error message for an invalid URL may contain the password.
         raise RedisAwayError(fault_of(error), type(error).__name__) from None

@@ -1,9 +1,9 @@
 """
-Restoring a lost log into Redis from its archive: verified first, byte for byte, never over anything else.
+Restoring a lost log into Redis from its fully verified archive, without overwriting other data.
 
-The gate stays shut: the archive opens it after comparing, as after any restart. The entry a restored log ends with
-is written in one step with everything that Redis keeps beside entries, so whoever looks in between sees a log that
-is still too short.
+The write gate stays closed until the archive has compared the log, as after any restart. The last entry is
+written in one transaction with all derived Redis state, so a concurrent reader sees either a log that is too
+short or a complete one.
 """
 
 from __future__ import annotations
@@ -47,11 +47,11 @@ if TYPE_CHECKING:
 PAGE: Final = 1000
 PUBLIC: Final = "archive"
 OURS: Final = "thidua-"
-"""What the connections of our processes are called."""
+"""The prefix of the Redis client names of the services."""
 
 
 class NotRestoredError(ThiduaError):
-    """Nothing was restored, and why; nothing was written."""
+    """The restore was rejected before anything was written."""
 
     remedy = "Chưa ghi gì vào Redis. / Nothing was written into Redis."
 
@@ -60,7 +60,7 @@ class NotRestoredError(ThiduaError):
 
 
 def fit_reason(reason: str) -> str:
-    """The *reason* as the log takes one; raises :class:`NotRestoredError` before anything is verified."""
+    """Return *reason* stripped and validated for the log, or raise :class:`NotRestoredError`."""
     try:
         return TypeAdapter(Reason).validate_python(reason.strip())
     except ValidationError:
@@ -70,23 +70,23 @@ def fit_reason(reason: str) -> str:
 
 
 def archive_folder(folder: Path) -> Path:
-    """The part of *folder* that holds the checkpoint: itself, or its part ``archive/``."""
-    inside = folder / PUBLIC
-    return inside if (inside / CHECKPOINT).exists() else folder
+    """Return the folder that contains the checkpoint: *folder* itself or its subfolder ``archive/``."""
+    subfolder = folder / PUBLIC
+    return subfolder if (subfolder / CHECKPOINT).exists() else folder
 
 
 def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
-    """The newest checkpoint of a folder; raises :class:`ArchiveFaultError` when not signed or short of a quorum."""
+    """Return an archive's latest checkpoint; raise :class:`ArchiveFaultError` if it lacks a valid signature or a quorum."""
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
     quorum = policy.check(checkpoint)
     if not quorum.reached:
-        told = ", ".join(sorted(quorum.cosigned)) or "nobody"
-        raise ArchiveFaultError(CHECKPOINT, "a quorum of witnesses", told)
+        cosigners = ", ".join(sorted(quorum.cosigned)) or "nobody"
+        raise ArchiveFaultError(CHECKPOINT, "a quorum of witnesses", cosigners)
     return checkpoint
 
 
 def check_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
-    """The files under a checkpoint; raises :class:`ArchiveFaultError` when they are not what it signs."""
+    """Verify the archive's files against a checkpoint and return them; raise :class:`ArchiveFaultError` on a mismatch."""
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
     if files.root() != checkpoint.root:
@@ -100,9 +100,9 @@ def check_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
 @dataclass(slots=True)
 class Restoration:
     """
-    A verified archive and what the log is to hold after it.
+    A verified archive and the further entries that the restored log will contain.
 
-    ``added`` are entries that no archive holds: own events the archive was cut before, and ``log-restored``.
+    ``added`` lists the entries missing from the archive: unsealed or derived events, and ``log-restored``.
     """
 
     files: TileFolder
@@ -114,30 +114,31 @@ class Restoration:
 
     @property
     def sealed(self) -> int:
-        """How many entries the archive holds."""
+        """The number of entries in the archive."""
         return self.files.size
 
     def complete(self, keys: Path) -> None:
         """
-        Add what the last append recorded after the archive's last entry, with the services' keys in *keys*.
+        Add the derived events missing at the end of the archive, signed with the service keys in *keys*.
 
-        An accepted event and what follows from it are one append; an archive may end between them.
+        An accepted event and its derived events are appended together, but an archive may end between them.
         """
-        while (owed := self.rejudging.missing()) is not None:
-            path = keys / f"{owed.service}.pem"
+        while (derived := self.rejudging.missing()) is not None:
+            path = keys / f"{derived.service}.pem"
             if not path.exists():
                 raise NotRestoredError(
                     f"sổ ngắt giữa chừng, cần khóa {path.name}",
                     f"the archive ends within an append; the key {path} is needed to complete it",
                 )
-            self.add(_own_entry(owed, path))
+            self.add(_sign_derived_entry(derived, path))
 
     def announce(self, reason: str, root: SigningKey, now_ms: int) -> None:
-        """Add ``log-restored``, signed by the authority that founded the log."""
+        """Add the ``log-restored`` event, signed with the authority's root key."""
         authority, kid = self._root
         head = self.rejudging.authentic.head("units", kid)
         publisher = Publisher(self.origin, f"/authorities/{authority}", kid, root, {"units": head})
-        # A sandbox's moment is the log's own: its clock must not be carried past what it plays next.
+        # In a sandbox, use the log's own time, so that its clock does not move past the events still to be
+        # played.
         clock = self.kept.clock.get(authority if self.kept.sandbox else UNITS.service, 0)
         rx_ms = clock if self.kept.sandbox else max(now_ms, clock)
         data = LogRestored(position=self.kept.position, reason=reason)
@@ -155,30 +156,30 @@ class Restoration:
         )
 
     def entries(self, after: int) -> Iterator[tuple[int, bytes]]:
-        """All entries the log is to hold after a position."""
+        """Yield the restored log's entries that follow position *after*."""
         yield from self.files.entries(after)
         for position, raw in enumerate(self.added, self.sealed + 1):
             if position > after:
                 yield position, raw
 
     def take(self, entry: Entry) -> None:
-        """Hold the next entry to signature, key, chain and judge, and keep what follows from it."""
+        """Verify the next entry's signature, key, chain and verdict, and update the derived state."""
         self.rejudging.take(entry)
         self.kept.take(entry, self.rejudging.authentic)
         if entry.position == 1:
             opened: Event = recorded_event(entry)
-            assert isinstance(opened.data, LogOpened)  # noqa: S101 - authenticity has held it to that
+            assert isinstance(opened.data, LogOpened)  # noqa: S101 - checked by Authenticity
             self._root = (opened.subject, opened.data.root_kid)
 
     def add(self, raw: bytes) -> None:
-        """Add the next entry, which no archive holds, held to signature, key, chain and judge like the others."""
+        """Verify and append an entry that is not in the archive."""
         self.take(read_entry(self.kept.position + 1, raw))
         self.added.append(raw)
 
 
 def verified(folder: Path, policy: Policy) -> Restoration:
     """
-    Verify a whole archive: checkpoint, quorum, tree, every signature, chain and judgement.
+    Verify a whole archive: checkpoint, quorum, Merkle tree, and every signature, chain and verdict.
 
     Raises ``ArchiveFaultError``, ``ArchiveUnreadableError``, ``NotAuthenticError`` or ``NotFollowingError``.
     """
@@ -197,7 +198,7 @@ def verified(folder: Path, policy: Policy) -> Restoration:
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """What Redis still holds of the log: positions ``begins`` to ``ends`` exactly as sealed, and unjudged inbox entries."""
+    """The part of the log still in Redis: positions ``begins`` to ``ends``, and the number of unjudged inbox entries."""
 
     begins: int = 0
     ends: int = 0
@@ -205,23 +206,29 @@ class Found:
 
 
 async def look(log: RedisLog, restoration: Restoration) -> Found:
-    """What Redis holds; raises :class:`NotRestoredError` for anything that is not exactly a part of the archive."""
+    """Return the part of the log that Redis contains; raise :class:`NotRestoredError` unless it matches the archive."""
     meta = await log.meta()
     if meta and meta.get("origin") != restoration.origin:
-        given = meta.get("origin")
-        raise NotRestoredError(f"Redis giữ sổ khác: {given}", f"Redis holds another log: {given}")
-    found = await _compared(log, restoration)
+        origin = meta.get("origin")
+        raise NotRestoredError(f"Redis giữ sổ khác: {origin}", f"Redis holds another log: {origin}")
+    found = await _compare_with_archive(log, restoration)
     if found.ends >= restoration.sealed:
         return found
-    if working := sorted(
-        {one["name"] for one in await log.client.client_list() if one["name"].startswith(OURS)}
+    if running := sorted(
+        {
+            connection["name"]
+            for connection in await log.client.client_list()
+            if connection["name"].startswith(OURS)
+        }
     ):
-        # What they know of entries that were never sealed would be wrong for ever.
-        told = ", ".join(working)
-        raise NotRestoredError(f"hãy dừng các tiến trình: {told}", f"stop these first: {told}")
+        # Running services would keep state from entries that were never sealed and are now lost.
+        names = ", ".join(running)
+        raise NotRestoredError(f"hãy dừng các tiến trình: {names}", f"stop these first: {names}")
     if (await log.gate()).is_open:
         raise NotRestoredError("sổ đang mở để ghi", "the log is open for writing")
-    if beyond := restoration.kept.beyond(await log.heads(), await log.chains(), await _ids(log)):
+    if beyond := restoration.kept.beyond(
+        await log.heads(), await log.chains(), await _read_event_ids(log)
+    ):
         raise NotRestoredError(
             f"Redis biết nhiều hơn kho lưu ({beyond})",
             f"Redis keeps what the archive does not account for ({beyond})",
@@ -230,7 +237,7 @@ async def look(log: RedisLog, restoration: Restoration) -> Found:
     return Found(found.begins, found.ends, sum(unjudged))
 
 
-async def _compared(log: RedisLog, restoration: Restoration) -> Found:
+async def _compare_with_archive(log: RedisLog, restoration: Restoration) -> Found:
     try:
         first = await log.read(0, 1)
         if not first:
@@ -256,35 +263,35 @@ async def _compared(log: RedisLog, restoration: Restoration) -> Found:
     return Found(begins, after)
 
 
-def _own_entry(owed: Missing, path: Path) -> bytes:
+def _sign_derived_entry(derived: Missing, path: Path) -> bytes:
     key = SigningKey.from_pem(path.read_bytes())
-    jws = sign(owed.payload, key, own_kid(owed.service)).encode()
-    return write_recorded(owed.rx_ms, f"{owed.service}/{owed.version}", jws)
+    jws = sign(derived.payload, key, own_kid(derived.service)).encode()
+    return write_recorded(derived.rx_ms, f"{derived.service}/{derived.version}", jws)
 
 
-async def _ids(log: RedisLog) -> dict[str, int]:
-    held: dict[str, int] = {}
+async def _read_event_ids(log: RedisLog) -> dict[str, int]:
+    ids: dict[str, int] = {}
     async for name in log.client.scan_iter(match=log.names.ids("*"), count=PAGE):
         shard = name.decode().rpartition(":")[2]
-        held |= {
-            f"{shard}{rest.decode()}": int(at)
-            for rest, at in (await log.client.hgetall(name)).items()
+        ids |= {
+            f"{shard}{rest.decode()}": int(position)
+            for rest, position in (await log.client.hgetall(name)).items()
         }
-    return held
+    return ids
 
 
-async def _noted(log: RedisLog) -> list[bytes]:
-    """The keys in which doors and deciding services note where entries stand."""
-    found: list[bytes] = []
+async def _index_keys(log: RedisLog) -> list[bytes]:
+    """Return the Redis keys of the indexes that the doors and deciding services keep of entry positions."""
+    keys: list[bytes] = []
     names = log.names
-    of_services = names.under("*"), names.links("*"), names.closed("*")
-    for pattern in (names.places("*"), names.entries("*"), *of_services):
-        found += [name async for name in log.client.scan_iter(match=pattern, count=PAGE)]
-    return found
+    service_patterns = names.under("*"), names.links("*"), names.closed("*")
+    for pattern in (names.places("*"), names.entries("*"), *service_patterns):
+        keys += [name async for name in log.client.scan_iter(match=pattern, count=PAGE)]
+    return keys
 
 
 async def restore(log: RedisLog, restoration: Restoration, found: Found, now_ms: int) -> int:
-    """Write what is missing after *found*; how many entries were written."""
+    """Write the entries that Redis lacks and return their number."""
     names, client = log.names, log.client
     missing = restoration.entries(found.ends)
     written, last = found.ends, restoration.sealed - 1
@@ -296,15 +303,16 @@ async def restore(log: RedisLog, restoration: Restoration, found: Found, now_ms:
             await pipe.execute()
         written = page[-1][0]
     offsets = await client.hgetall(names.offsets)
-    noted = [names.placed, names.indexed, *await _noted(log)]
+    index_keys = [names.placed, names.indexed, *await _index_keys(log)]
     async with client.pipeline(transaction=True) as pipe:
         for position, raw in missing:
             pipe.xadd(names.log, {"e": raw}, id=f"{position}-0")
-        await _beside(pipe, log, restoration)
-        # Other entries may have stood at the last positions; where everything stands is noted anew.
-        pipe.delete(*noted)
+        await _write_derived_state(pipe, log, restoration)
+        # The last positions may have contained other entries, so delete the indexes to have them rebuilt.
+        pipe.delete(*index_keys)
         for service in SERVICES:
-            # Above every id an inbox has ever given out, so whoever was at work before the loss is fenced.
+            # Start above every id the inbox has used, to fence off any process that was running before the
+            # loss.
             past = int(offsets.get(f"last:{service}".encode(), 0)) + 1
             start = max(now_ms, past)
             pipe.hset(names.offsets, f"last:{service}", str(start))
@@ -314,19 +322,22 @@ async def restore(log: RedisLog, restoration: Restoration, found: Found, now_ms:
     return restoration.kept.position - found.ends
 
 
-async def _beside(pipe: Any, log: RedisLog, restoration: Restoration) -> None:
+async def _write_derived_state(pipe: Any, log: RedisLog, restoration: Restoration) -> None:
     names, kept = log.names, restoration.kept
     sandbox = str(int(kept.sandbox))
     pipe.hset(names.meta, mapping={"origin": restoration.origin, "sandbox": sandbox})
     pipe.hset(names.heads, mapping=kept.heads)
     pipe.hset(names.chains, mapping=kept.chains)
     shards: dict[str, dict[str, int]] = {}
-    for used, position in kept.ids.items():
-        shards.setdefault(used[:3], {})[used[3:]] = position
+    for event_id, position in kept.ids.items():
+        shards.setdefault(event_id[:3], {})[event_id[3:]] = position
     for shard, ids in shards.items():
         pipe.hset(names.ids(shard), mapping=ids)
-    seen = {name.decode(): int(at) for name, at in (await log.client.hgetall(names.clock)).items()}
-    clock = {name: max(at, seen.get(name, 0)) for name, at in kept.clock.items()}
+    seen = {
+        name.decode(): int(time_ms)
+        for name, time_ms in (await log.client.hgetall(names.clock)).items()
+    }
+    clock = {name: max(time_ms, seen.get(name, 0)) for name, time_ms in kept.clock.items()}
     pipe.hset(names.clock, mapping=clock)
     for publisher, receipts in kept.receipts.items():
         if await log.client.exists(names.receipts(publisher)):

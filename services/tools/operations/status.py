@@ -1,4 +1,4 @@
-"""``thidua status`` and ``thidua parked``: what an operator looks at every morning, asked over HTTP alone."""
+"""``thidua status`` and ``thidua parked``: daily health checks for operators, which use only HTTP."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ PORTS: Final = {
     "archive": 8086,
 }
 PUBLISHED: Final = frozenset({"door", "web"})
-"""What compose lets be seen from the machine it runs on."""
+"""The processes whose ports Compose publishes on the host."""
 PAGES: Final = "web"
 TIMEOUT: Final = 5.0
 HOUR: Final = 3600.0
 
 
 class ReportingAwayError(RetryError):
-    """The reporting service does not answer as it should."""
+    """The reporting service did not return a valid response."""
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(f"{url} không trả lời / does not answer: {reason}")
@@ -54,9 +54,9 @@ class ReportingAwayError(RetryError):
 @dataclass(frozen=True, slots=True)
 class Watch:
     """
-    Whom to ask, by name, and the ways in to try.
+    A poller of the processes at *addresses* and of the public entry points in *ways*.
 
-    *marker* is the file whose age is that of the last backup; *transport* another way than the net.
+    *marker* is the file that records the latest backup. *transport* replaces the network transport.
     """
 
     addresses: Mapping[str, str]
@@ -65,21 +65,22 @@ class Watch:
     ways: Mapping[str, str] = field(default_factory=dict)
 
     def look(self) -> Look:
-        """What everybody answers now."""
-        # All are asked at once: those that hang take their seconds together.
+        """Query every process and return a snapshot of the responses."""
+        # Query concurrently, so that the timeouts of unresponsive processes overlap.
         with (
             httpx.Client(timeout=TIMEOUT, transport=self.transport) as http,
-            ThreadPoolExecutor(2 * len(PROCESSES)) as hands,
+            ThreadPoolExecutor(2 * len(PROCESSES)) as pool,
         ):
-            ways = hands.map(tried, self.ways.keys(), self.ways.values())
-            urls = self._found(http, hands)
-            measured = {
-                who: hands.submit(_get, http, f"{url}/metrics") for who, (url, _) in urls.items()
+            ways = pool.map(tried, self.ways.keys(), self.ways.values())
+            urls = self._discover_processes(http, pool)
+            metrics = {
+                process: pool.submit(_get, http, f"{url}/metrics")
+                for process, (url, _) in urls.items()
             }
-            pages = next((urls[who][0] for who in (PAGES, WHOLE) if who in urls), None)
+            pages = next((urls[process][0] for process in (PAGES, WHOLE) if process in urls), None)
             door = urls["door"][0] if "door" in urls else None
             status, archive, entries, parked = (
-                hands.submit(_document, http, url, path)
+                pool.submit(_get_json, http, url, path)
                 for url, path in (
                     (door, "/v1/status"),
                     (pages, "/v1/archive"),
@@ -89,20 +90,20 @@ class Watch:
             )
         now = WallClock().now_ms() / 1000
         last = None if self.marker is None else read_marker(self.marker)
-        left_out = parked.result()
+        parked_page = parked.result()
         return Look(
-            ready={who: told for who, (_, told) in urls.items()},
+            ready={process: readiness for process, (_, readiness) in urls.items()},
             figures={
-                who: read_figures(page.text)
-                for who, answer in measured.items()
+                process: read_figures(page.text)
+                for process, answer in metrics.items()
                 if (page := answer.result()) is not None and page.is_success
             },
             door=status.result(),
             archive=archive.result(),
             entries=(entries.result() or {}).get("data"),
-            parked=None if left_out is None else len(left_out["data"]),
+            parked=None if parked_page is None else len(parked_page["data"]),
             now=now,
-            backup_hours=_age(self.marker, last, now),
+            backup_hours=_backup_age_hours(self.marker, last, now),
             backup_asked=self.marker is not None,
             backup=None
             if last is None
@@ -110,38 +111,39 @@ class Watch:
             ways=tuple(ways),
         )
 
-    def _found(
-        self, http: httpx.Client, hands: ThreadPoolExecutor
+    def _discover_processes(
+        self, http: httpx.Client, pool: ThreadPoolExecutor
     ) -> dict[str, tuple[str, tuple[bool, str]]]:
-        """Who answers, by the name it gives itself: where, whether it is ready, and its words."""
+        """Return the URL, readiness and status text of each responding process, keyed by the name it reports."""
         urls = [f"{url}/health/ready" for url in self.addresses.values()]
-        answers = hands.map(partial(_get, http), urls)
-        found = {}
-        for (name, url), told in zip(self.addresses.items(), answers, strict=True):
-            who, _, words = ("" if told is None else told.text).partition(" ")
-            # Something else may listen on the port; where the pages are, the whole of reporting may be.
-            known = who == name or (name == PAGES and who == WHOLE)
-            if told is not None and known and words.startswith("position="):
-                found[who] = url, (told.is_success, words.strip())
-        return found
+        answers = pool.map(partial(_get, http), urls)
+        processes = {}
+        for (name, url), response in zip(self.addresses.items(), answers, strict=True):
+            process, _, status_text = ("" if response is None else response.text).partition(" ")
+            # Another program may be listening on the port, and the web port may belong to the combined
+            # reporting process.
+            known = process == name or (name == PAGES and process == WHOLE)
+            if response is not None and known and status_text.startswith("position="):
+                processes[process] = url, (response.is_success, status_text.strip())
+        return processes
 
 
 def read_figures(page: str) -> Figures:
-    """The values of a page of Prometheus' text format; those with more than one label are left out."""
-    found: dict[tuple[str, str], float] = {}
+    """Parse metrics in the Prometheus text format, skipping those with more than one label."""
+    values: dict[tuple[str, str], float] = {}
     for family in text_string_to_metric_families(page):
         for sample in family.samples:
             if len(sample.labels) <= 1:
                 label = next(iter(sample.labels.values()), "")
-                found[sample.name, label] = sample.value
-    return found
+                values[sample.name, label] = sample.value
+    return values
 
 
-def lines_of(told: Condition) -> Iterator[str]:
-    """The screen."""
-    if told.needs:
-        yield "CẦN NGƯỜI XEM / NEEDS A PERSON"
-        yield from (f"  ! {need}" for need in told.needs)
+def lines_of(report: Condition) -> Iterator[str]:
+    """Yield the lines of the human-readable status report."""
+    if report.needs:
+        yield "CẦN NGƯỜI XEM / NEEDS ATTENTION"
+        yield from (f"  ! {need}" for need in report.needs)
     else:
         yield "TỐT / GOOD"
     yield ""
@@ -151,38 +153,38 @@ def lines_of(told: Condition) -> Iterator[str]:
         "unseen": "không thấy được từ đây / not seen from here",
         "down": "không trả lời / does not answer",
     }
-    for process in told.processes:
+    for process in report.processes:
         yield f"{process.name:<10} {states[process.state]}  {process.words}".rstrip()
     yield ""
-    gate = {"open": "mở / open", "closed": "đóng / closed"}.get(told.gate or "", "?")
-    why = f": {told.gate_reason}" if told.gate_reason else ""
-    yield f"sự kiện cuối / last event     {told.last_event or '?'}"
-    yield f"vị trí / position             {_known(told.position)}"
-    yield f"cổng ghi / gate               {gate}{why}"
-    yield f"đã niêm / sealed              {_known(told.sealed)}"
-    yield f"chậm / lag                    {_pairs(told.lag)}"
-    yield f"chờ xét / waiting             {_pairs(told.waiting)}"
-    yield f"đã ghi / recorded             {_known(told.recorded)}"
-    yield f"bị từ chối / refused          {_known(told.refused)}"
-    yield f"để riêng / parked             {_known(told.parked)}"
-    for disk in told.disks:
+    gate = {"open": "mở / open", "closed": "đóng / closed"}.get(report.gate or "", "?")
+    reason = f": {report.gate_reason}" if report.gate_reason else ""
+    yield f"sự kiện cuối / last event     {report.last_event or '?'}"
+    yield f"vị trí / position             {_format_optional(report.position)}"
+    yield f"cổng ghi / gate               {gate}{reason}"
+    yield f"đã niêm / sealed              {_format_optional(report.sealed)}"
+    yield f"chậm / lag                    {_format_counts(report.lag)}"
+    yield f"chờ xét / waiting             {_format_counts(report.waiting)}"
+    yield f"đã ghi / recorded             {_format_optional(report.recorded)}"
+    yield f"bị từ chối / refused          {_format_optional(report.refused)}"
+    yield f"để riêng / parked             {_format_optional(report.parked)}"
+    for disk in report.disks:
         yield f"đĩa / disk {disk.folder:<18} {disk.free / 2**30:.1f} / {disk.size / 2**30:.1f} GiB"
-    memory = "?" if told.redis_memory is None else f"{100 * told.redis_memory:.0f} %"
-    hours = "?" if told.backup_hours is None else f"{told.backup_hours:.0f} h"
+    memory = "?" if report.redis_memory is None else f"{100 * report.redis_memory:.0f} %"
+    hours = "?" if report.backup_hours is None else f"{report.backup_hours:.0f} h"
     yield f"bộ nhớ Redis / Redis memory   {memory}"
-    yield f"sao lưu / backup              {hours}{_proven(told.backup)}"
+    yield f"sao lưu / backup              {hours}{_describe_backup(report.backup)}"
 
 
 def status(
     as_json: AsJson = False,
     inside: Annotated[
         bool,
-        typer.Option("--inside", help="Run inside a container of compose: every process is asked."),
+        typer.Option("--inside", help="Run inside a Compose container and query every process."),
     ] = False,
     at: Annotated[
         list[str] | None,
         typer.Option(
-            help="Where a process is asked: NAME=URL, once for each.",
+            help="The address of a process, as NAME=URL. May be repeated.",
             metavar="NAME=URL",
             envvar="THIDUA_PROCESS_URLS",
         ),
@@ -190,44 +192,47 @@ def status(
     backup_marker: Annotated[
         Path | None,
         typer.Option(
-            help="last-backup.json beside the backups, or a file that each touches: age and proof."
+            help="last-backup.json in the backups folder, or a file that each backup touches."
         ),
     ] = None,
     seconds: Annotated[
-        float, typer.Option(min=0, max=60, help="Seconds between two looks at who is behind.")
+        float,
+        typer.Option(
+            min=0, max=60, help="Seconds between the two samples that detect stuck processes."
+        ),
     ] = 2.0,
     profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
 ) -> None:
     """
-    Mọi thứ có ổn không, trên một màn hình. / Is all well? One screen; exit code 1 when a person is needed.
+    Mọi thứ có ổn không, trên một màn hình. / Show the system's health; exit 1 if it needs attention.
 
-    Without addresses: the ports of this machine, where compose publishes the door and the pages only.
+    By default this queries the local ports, on which Compose publishes only the door and the pages.
     """
-    given = dict(named(one) for one in at or ())
+    overrides = dict(named(option) for option in at or ())
     watch = Watch(
-        addresses(given, inside=inside), backup_marker, ways=ways_in(profiles) if inside else {}
+        addresses(overrides, inside=inside), backup_marker, ways=ways_in(profiles) if inside else {}
     )
-    expected = frozenset(PROCESSES) if inside else PUBLISHED | given.keys()
+    expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
     before = watch.look()
-    told = condition(before, before, expected)
-    if any((*told.lag.values(), *told.waiting.values())):
+    report = condition(before, before, expected)
+    if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
-        told = condition(before, watch.look(), expected)
-    show(told.document(), lines_of(told), as_json=as_json)
-    if not (inside or given) and not before.ready:
+        report = condition(before, watch.look(), expected)
+    show(report.document(), lines_of(report), as_json=as_json)
+    if not (inside or overrides) and not before.ready:
         note(
             "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
             "With TLS on, or on other ports, nothing is seen from here: use `make status`.\n"
             "Với thidua serve / for thidua serve: thidua admin --data DIR status"
         )
-    raise typer.Exit(Exit.FAILED if told.needs else Exit.GOOD)
+    raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
 
 
-def addresses(given: Mapping[str, str], *, inside: bool) -> dict[str, str]:
-    """Where each process is asked: where it was said, by its name inside compose, else on this machine's port."""
+def addresses(overrides: Mapping[str, str], *, inside: bool) -> dict[str, str]:
+    """Return each process's URL: the override if given, else its Compose host name or its local port."""
     return {
         name: (
-            given.get(name)
+            overrides.get(name)
             or (f"http://{name}:8000" if inside else f"http://{LOOPBACK}:{PORTS[name]}")
         ).rstrip("/")
         for name in PROCESSES
@@ -235,7 +240,7 @@ def addresses(given: Mapping[str, str], *, inside: bool) -> dict[str, str]:
 
 
 def named(text: str) -> tuple[str, str]:
-    """A process and its address as an option gives them; raises ``typer.BadParameter`` for what is neither."""
+    """Parse a ``NAME=URL`` option; raise ``typer.BadParameter`` if it is invalid."""
     name, _, url = text.partition("=")
     name = PAGES if name == WHOLE else name
     if name not in PROCESSES or not url.startswith(("http://", "https://")):
@@ -265,19 +270,19 @@ def parked_list(
     ] = f"http://{LOOPBACK}:{PORTS[PAGES]}",
 ) -> None:
     """
-    Những mục để riêng và lý do; mã thoát 1 khi có. / What is left out and why; exit code 1 when something is.
+    Những mục để riêng và lý do; mã thoát 1 khi có. / List parked entries and the reasons; exit 1 if there are any.
 
-    They stand in the log as ever. A release that can read them rebuilds the read models, and they are parked no more.
+    Parked entries remain in the log. A release that can read them rebuilds the read models and includes them.
     """
     url = f"{reporting.rstrip('/')}/v1/parked"
     try:
         answer = httpx.get(url, timeout=TIMEOUT).raise_for_status()
-        found: list[dict[str, Any]] = answer.json()["data"]
+        entries: list[dict[str, Any]] = answer.json()["data"]
     except (httpx.HTTPError, ValueError, KeyError, TypeError) as error:
         raise ReportingAwayError(url, type(error).__name__) from None
-    lines = [f"{one['position']}\t{one['reason']}" for one in found]
-    show({"parked": found}, lines or ["không có / none"], as_json=as_json)
-    raise typer.Exit(Exit.FAILED if found else Exit.GOOD)
+    lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]
+    show({"parked": entries}, lines or ["không có / none"], as_json=as_json)
+    raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)
 
 
 def _get(http: httpx.Client, url: str) -> httpx.Response | None:
@@ -287,28 +292,28 @@ def _get(http: httpx.Client, url: str) -> httpx.Response | None:
         return None
 
 
-def _document(http: httpx.Client, url: str | None, path: str) -> dict[str, Any] | None:
+def _get_json(http: httpx.Client, url: str | None, path: str) -> dict[str, Any] | None:
     answer = None if url is None else _get(http, url + path)
     return dict(answer.json()) if answer is not None and answer.is_success else None
 
 
-def _age(marker: Path | None, last: Marker | None, now: float) -> float | None:
+def _backup_age_hours(marker: Path | None, last: Marker | None, now: float) -> float | None:
     if marker is None or not marker.exists():
         return None
-    made = marker.stat().st_mtime if last is None else to_ms(parse_instant(last.made)) / 1000
-    return max(0.0, now - made) / HOUR
+    created = marker.stat().st_mtime if last is None else to_ms(parse_instant(last.made)) / 1000
+    return max(0.0, now - created) / HOUR
 
 
-def _proven(backup: Backup | None) -> str:
+def _describe_backup(backup: Backup | None) -> str:
     if backup is None:
         return ""
-    words = {"tree": "cây băm / tree", "whole": "kiểm hết / checked", "fails": "HỎNG / FAILS"}
-    return f"  {backup.folder} @ {backup.position}  {words[backup.proof]} {backup.proved}"
+    labels = {"tree": "cây băm / tree", "whole": "kiểm hết / checked", "fails": "HỎNG / FAILS"}
+    return f"  {backup.folder} @ {backup.position}  {labels[backup.proof]} {backup.proved}"
 
 
-def _known(value: int | None) -> str:
+def _format_optional(value: int | None) -> str:
     return "?" if value is None else str(value)
 
 
-def _pairs(values: Mapping[str, int]) -> str:
+def _format_counts(values: Mapping[str, int]) -> str:
     return "  ".join(f"{name} {value}" for name, value in values.items()) or "?"

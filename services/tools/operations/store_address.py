@@ -1,4 +1,4 @@
-"""Where Redis and PostgreSQL answer: in the containers of this deployment, or at an address that the operator gives."""
+"""The addresses of Redis and PostgreSQL: the deployment's own containers, or external servers set by the operator."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ POSTGRES_EXAMPLE: Final = (
 
 
 class StoreAddressError(RejectError):
-    """A setting names a store by something that is no address of it; it is not shown, since it may hold a password."""
+    """A store address in the settings is invalid; the message omits the value, which may contain a password."""
 
     def __init__(self, name: str, example: str) -> None:
         super().__init__(
@@ -27,36 +27,36 @@ class StoreAddressError(RejectError):
         self.example = example
 
     def diagnostics(self) -> str:
-        """Show one that is."""
+        """Return an example of a valid address."""
         return f"Ví dụ / example: {self.example}"
 
 
 @dataclass(frozen=True, slots=True)
 class StoreAddress:
-    """An address without a user, and whether an operator gave it."""
+    """A store's URL without credentials, and whether the operator configured it."""
 
     address: str
     is_given: bool = False
 
     def of(self, user: str, password: str) -> str:
-        """The address as one user opens it."""
+        """Return the URL with the given credentials."""
         scheme, _, rest = self.address.partition("://")
         return f"{scheme}://{user}:{password}@{rest}"
 
 
-def redis_address(given: str = "") -> StoreAddress:
-    """Where Redis is by the setting ``REDIS_ADDRESS``, empty for the container; raises :class:`StoreAddressError`."""
-    if not given:
+def redis_address(setting: str = "") -> StoreAddress:
+    """Parse the ``REDIS_ADDRESS`` setting, where empty means the container; raise :class:`StoreAddressError` if it is invalid."""
+    if not setting:
         return StoreAddress("redis://redis:6379/0")
-    if not _REDIS.fullmatch(given):
+    if not _REDIS.fullmatch(setting):
         raise StoreAddressError("REDIS_ADDRESS", REDIS_EXAMPLE)
-    return StoreAddress(given, is_given=True)
+    return StoreAddress(setting, is_given=True)
 
 
-def postgres_address(given: str = "") -> StoreAddress:
-    """Where PostgreSQL is by the setting ``POSTGRES_ADDRESS``, empty for the container; raises :class:`StoreAddressError`."""
-    if not given:
+def postgres_address(setting: str = "") -> StoreAddress:
+    """Parse ``POSTGRES_ADDRESS``, where empty means the container; raise :class:`StoreAddressError` if it is invalid."""
+    if not setting:
         return StoreAddress("postgresql+psycopg://postgres:5432/thidua")
-    if not _POSTGRES.fullmatch(given):
+    if not _POSTGRES.fullmatch(setting):
         raise StoreAddressError("POSTGRES_ADDRESS", POSTGRES_EXAMPLE)
-    return StoreAddress(given, is_given=True)
+    return StoreAddress(setting, is_given=True)

@@ -1,4 +1,4 @@
-"""What ``thidua log trim`` holds a copy of the archive to, before the log in Redis is trimmed by it."""
+"""The checks that ``thidua log trim`` makes on the archive and its backup before removing entries from Redis."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 
 def backed_up(copy: Path, files: TileFolder, policy: Policy) -> int:
     """
-    How many entries a copy of the archive holds whole.
+    Return the number of entries that a copy of the archive verifiably contains.
 
-    Raises :class:`NotTrimmedError` when the copy is no whole beginning of this archive.
+    Raises :class:`NotTrimmedError` if the copy is damaged or has a different history.
     """
     try:
         copy = archive_folder(copy)
@@ -47,7 +47,7 @@ def backed_up(copy: Path, files: TileFolder, policy: Policy) -> int:
 async def verified_bounds(
     log: RedisLog, folder: Path, policy: Policy, *, copy: Path | None, backup_position: int | None
 ) -> tuple[TileFolder, list[TrimLimit]]:
-    """The verified archive, and everything that bounds how far its log may be trimmed."""
+    """Verify the archive and return its files with every limit on how far the log may be trimmed."""
     folder = archive_folder(folder)
     final = latest_final_checkpoint(folder, policy)
     files = check_tree(folder, final)
@@ -58,6 +58,6 @@ async def verified_bounds(
     else:
         raise NotTrimmedError(
             "cần --backup hoặc --backup-position",
-            "--backup or --backup-position must say what is backed up",
+            "--backup or --backup-position must specify what is backed up",
         )
     return files, await trim_limits(log, final, backup)

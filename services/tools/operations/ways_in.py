@@ -1,4 +1,4 @@
-"""The ways by which people reach the door from outside, tried as a browser does: the one site, and with TLS the proxy."""
+"""Probes of the public entry points to the door: the site and, if TLS is enabled, the proxy."""
 
 from __future__ import annotations
 
@@ -23,24 +23,27 @@ DAY: Final = 86_400.0
 
 
 def ways_in(profiles: str) -> Mapping[str, str]:
-    """Where they are inside compose, by its profiles: the proxy is one of them with ``tls`` alone."""
+    """Return the entry points' URLs inside Compose; the proxy is included only with the ``tls`` profile."""
     return SITE | PROXY if "tls" in profiles.split(",") else SITE
 
 
 def tried(name: str, url: str) -> WayIn:
-    """Whether the door answers by this way, and for how many days its certificate still holds."""
-    place, days = urlsplit(url), None
-    connection = HTTPConnection(place.netloc, timeout=SECONDS)
-    if place.scheme == "https":
-        # Under the names of compose no certificate holds; whom it is for is between the proxy and the browsers.
-        trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        trusting.check_hostname, trusting.verify_mode = False, ssl.CERT_NONE
-        connection = HTTPSConnection(place.netloc, timeout=SECONDS, context=trusting)
+    """Check whether the door responds through an entry point, and when the entry point's certificate expires."""
+    address, days = urlsplit(url), None
+    connection = HTTPConnection(address.netloc, timeout=SECONDS)
+    if address.scheme == "https":
+        # The certificate is not issued for Compose host names, so skip verification; browsers verify the
+        # public name.
+        tls_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls_context.check_hostname, tls_context.verify_mode = False, ssl.CERT_NONE
+        connection = HTTPSConnection(address.netloc, timeout=SECONDS, context=tls_context)
     try:
         connection.request("GET", "/v1/status")
         if isinstance(connection.sock, ssl.SSLSocket):
-            shown = load_der_x509_certificate(connection.sock.getpeercert(binary_form=True) or b"")
-            days = (shown.not_valid_after_utc - WallClock().now()).total_seconds() / DAY
+            certificate = load_der_x509_certificate(
+                connection.sock.getpeercert(binary_form=True) or b""
+            )
+            days = (certificate.not_valid_after_utc - WallClock().now()).total_seconds() / DAY
         return WayIn(name, connection.getresponse().status == HTTPStatus.OK, days)
     except (OSError, HTTPException):
         return WayIn(name, leads=False, days=days)

@@ -1,1 +1,1 @@
-"""Scenarios: years of a cluster as data that a player publishes event by event."""
+"""Scenarios: data files that describe a cluster's year, and a player that publishes them event by event."""

@@ -1,4 +1,4 @@
-"""``thidua demo``: the whole system on this machine, playing a scenario through the real way in."""
+"""``thidua demo``: the command that runs the whole system locally and plays a scenario through its HTTP API."""
 
 from __future__ import annotations
 
@@ -30,9 +30,7 @@ def demo(
     once: Annotated[bool, typer.Option("--once", help="Stop when the outcome is printed.")] = False,
     as_json: Annotated[
         bool,
-        typer.Option(
-            "--json", help="Print one JSON object; what is being done goes to standard error."
-        ),
+        typer.Option("--json", help="Print one JSON object; progress goes to standard error."),
     ] = False,
     port: Annotated[int, typer.Option(help="Port of the pages.")] = 8080,
     secret: Annotated[
@@ -42,18 +40,18 @@ def demo(
         str | None,
         typer.Option(
             metavar="DAY|LINE",
-            help="Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp / stop before this day or line and go on by hand.",
+            help="Dừng trước ngày (2020-03-10) hoặc dòng này, để tự làm tiếp / stop before this day or line and continue manually.",
         ),
     ] = None,
 ) -> None:
     """
-    Chạy thử một năm thi đua trên máy này. / Play a year on this machine, every service a process.
+    Chạy thử một năm thi đua trên máy này. / Play a year on this machine, with each service as a process.
 
-    Everything stays on http://127.0.0.1:PORT until Ctrl-C, unless --once is given.
+    The site stays available at http://127.0.0.1:PORT until Ctrl-C, unless --once is given.
     """
     progress = Progress(sys.stderr)
     progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
-    # Who ends the demo otherwise than by Ctrl-C ends its processes, too.
+    # Treat SIGTERM like Ctrl-C, so that the child processes are stopped too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
     try:
@@ -83,9 +81,9 @@ def demo(
 
 
 def shipped(scenario: Path) -> Path:
-    """The file of a scenario that came with the system, by its name alone; any other path as it is."""
-    own = SEED.with_name(f"{scenario.name}.jsonl")
-    return own if scenario.name == str(scenario) and own.exists() else scenario
+    """Resolve the bare name of a bundled scenario to its file; return any other path unchanged."""
+    bundled = SEED.with_name(f"{scenario.name}.jsonl")
+    return bundled if scenario.name == str(scenario) and bundled.exists() else scenario
 
 
 def _run(
@@ -98,28 +96,28 @@ def _run(
     as_json: bool,
     port: int | None,
 ) -> dict[str, Any]:
-    # The first word comes before the seconds that these take.
+    # These imports take seconds, so they come after the first progress message.
     from services.tools.scenarios.format import before, read_scenario  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import places, say_outcome, what_comes  # noqa: PLC0415 - see above
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
     from services.tools.scenarios.secret_ballots import in_secret  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
 
-    whole = read_scenario(path)
+    scenario = read_scenario(path)
     if secret:
-        whole = in_secret(whole)
-    year, left = (whole, ()) if until is None else before(whole, until)
+        scenario = in_secret(scenario)
+    year, remaining = (scenario, ()) if until is None else before(scenario, until)
     ensure_server(progress.say)
     with sandbox(year, folder, port=port, say=progress.say) as box:
         box.play(progress.play)
         progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")
-        outcome = box.outcome(whole.cycle)
+        outcome = box.outcome(scenario.cycle)
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         elif until is None:
             say_outcome(outcome, year)
-        if left:
-            progress.say(what_comes(left))
+        if remaining:
+            progress.say(what_comes(remaining))
         if port is not None:
             typer.echo(places(box, folder), err=True)
             with suppress(KeyboardInterrupt):

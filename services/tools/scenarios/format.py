@@ -1,7 +1,7 @@
 """
-The scenario file: JSON Lines, a set-up first, then events in order of arrival.
+The scenario file format: JSON Lines, with a set-up line followed by events in order of arrival.
 
-Nothing about the outcome stands in it: what a line may *expect* is only that it is refused, and how.
+A scenario contains no results. A line's ``expect`` can state only the code with which the event is refused.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ Model = TypeVar("Model", bound=BaseModel)
 
 
 class ScenarioError(RejectError):
-    """A scenario file is not as it must be; says the line and what is expected there."""
+    """A scenario file is invalid; the message gives the line number and what was expected."""
 
     remedy = "Xem docs/scenarios.md / the format is described in docs/scenarios.md"
 
@@ -36,15 +36,15 @@ class ScenarioError(RejectError):
 
 
 class UntilError(RejectError):
-    """A scenario cannot be stopped there; says between which days and lines it can."""
+    """The ``--until`` value is invalid or outside the scenario; the message gives the valid days and lines."""
 
     remedy = "Ví dụ / for example: --until 2020-03-10, --until 46"
 
-    def __init__(self, given: str, scenario: Scenario) -> None:
+    def __init__(self, until: str, scenario: Scenario) -> None:
         days = [f"{line.arrival.astimezone(LOCAL):%Y-%m-%d}" for line in scenario.lines]
         first, last = scenario.numbers[1], scenario.numbers[-1]
         super().__init__(
-            f"--until {given[:40]}: cần ngày sau {days[0]} đến {days[-1]}, hoặc dòng {first}–{last} / "
+            f"--until {until[:40]}: cần ngày sau {days[0]} đến {days[-1]}, hoặc dòng {first}–{last} / "
             f"a day after {days[0]} up to {days[-1]}, or a line {first}–{last} is expected"
         )
 
@@ -54,7 +54,7 @@ class _Part(BaseModel):
 
 
 class Authority(_Part):
-    """Who founds the log."""
+    """The authority that initialises the scenario's log."""
 
     code: Code
     name_vi: Name
@@ -62,7 +62,7 @@ class Authority(_Part):
 
 
 class Setup(_Part):
-    """The log's origin (a sandbox), its authority, and every unit that publishes with its kind of key."""
+    """A scenario's sandbox log name, its authority, and the signature algorithm of each publishing unit."""
 
     title: Name
     origin: Annotated[str, StringConstraints(pattern=r"^sandbox/[a-z0-9][a-z0-9./-]{1,100}$")]
@@ -74,10 +74,10 @@ class Setup(_Part):
 
 class Line(_Part):
     """
-    One event: who publishes what, when.
+    One event of a scenario, with its publisher and timing.
 
-    ``time`` is when it happens; ``sent`` the event's own ``time`` when that is another; ``arrives`` its
-    arrival at the log when that is later. ``expect`` is the refusal it must meet.
+    ``time`` is when the event happens. ``sent`` overrides the event's own ``time`` attribute, and ``arrives``
+    delays its arrival at the log. ``expect`` is the refusal code that the event must receive.
     """
 
     publisher: Code
@@ -93,7 +93,7 @@ class Line(_Part):
 
     @property
     def arrival(self) -> datetime:
-        """When the log receives it."""
+        """The time at which the log receives the event."""
         return self.arrives or self.time
 
 
@@ -107,19 +107,20 @@ class Scenario:
 
     @property
     def cycle(self) -> str:
-        """The year that is told first; empty when none is."""
+        """The subject of the scenario's first cycle, or an empty string if there is none."""
         return next((line.subject for line in self.lines if "/" in line.subject), "")
 
 
 def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
     """
-    What *scenario* tells before a day (``2020-03-10``) or a line of its file (``46``), and what is left of it.
+    Split *scenario* before a day (``2020-03-10``) or a line number (``46``); return the first part and the remaining lines.
 
-    Before a day it ends with the authority moving the log's clock to that midnight. Raises ``UntilError``.
+    When split at a day, the first part ends with the authority advancing the log's clock to that midnight.
+    Raises ``UntilError``.
     """
     if until.isdecimal():
         count = bisect_left(scenario.numbers, int(until))
-        ends: tuple[Line, ...] = ()
+        closing_lines: tuple[Line, ...] = ()
     else:
         try:
             midnight = datetime.combine(date.fromisoformat(until), datetime.min.time(), LOCAL)
@@ -127,7 +128,7 @@ def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
             raise UntilError(until, scenario) from None
         count = bisect_left(scenario.lines, midnight, key=lambda line: line.arrival)
         authority = scenario.setup.authority.code
-        ends = (
+        closing_lines = (
             Line(
                 publisher=authority,
                 time=midnight,
@@ -136,15 +137,15 @@ def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
                 data={"to": midnight.isoformat()},
             ),
         )
-    left = scenario.lines[count:]
-    if not count or not left:
+    remaining = scenario.lines[count:]
+    if not count or not remaining:
         raise UntilError(until, scenario)
-    numbers = scenario.numbers[: count + len(ends)]
-    return Scenario(scenario.setup, (*scenario.lines[:count], *ends), numbers), left
+    numbers = scenario.numbers[: count + len(closing_lines)]
+    return Scenario(scenario.setup, (*scenario.lines[:count], *closing_lines), numbers), remaining
 
 
 def read_scenario(path: Path) -> Scenario:
-    """The scenario in a file; raises :class:`ScenarioError` at the first fault."""
+    """Read a scenario file; raise :class:`ScenarioError` at the first error."""
     try:
         text = path.read_text(encoding="utf-8")
     except (OSError, UnicodeDecodeError) as error:
@@ -153,19 +154,19 @@ def read_scenario(path: Path) -> Scenario:
 
 
 def parse_scenario(text: str) -> Scenario:
-    """The scenario in *text*; raises :class:`ScenarioError` at the first fault."""
+    """Parse a scenario from *text*; raise :class:`ScenarioError` at the first error."""
     setup: Setup | None = None
     lines: list[Line] = []
     numbers: list[int] = []
     for number, raw in enumerate(text.split("\n"), 1):
         if not raw.strip():
             continue
-        members = _object(number, raw)
+        fields = _parse_object(number, raw)
         if setup is None:
-            setup = _setup(number, members)
+            setup = _parse_setup(number, fields)
             continue
-        line = _parsed(Line, number, members)
-        _check(line, setup, lines, number)
+        line = _validate(Line, number, fields)
+        _check_line(line, setup, lines, number)
         lines.append(line)
         numbers.append(number)
     if setup is None:
@@ -173,39 +174,39 @@ def parse_scenario(text: str) -> Scenario:
     return Scenario(setup, tuple(lines), tuple(numbers))
 
 
-def _object(number: int, raw: str) -> dict[str, Any]:
+def _parse_object(number: int, raw: str) -> dict[str, Any]:
     try:
-        members = json.loads(raw)
+        fields = json.loads(raw)
     except (ValueError, RecursionError) as error:
         raise ScenarioError(number, f"không phải JSON / no JSON: {error}") from None
-    if not isinstance(members, dict):
+    if not isinstance(fields, dict):
         raise ScenarioError(number, "cần một đối tượng JSON / a JSON object is expected")
-    return members
+    return fields
 
 
-def _setup(number: int, members: dict[str, Any]) -> Setup:
-    if members.keys() != {"setup"} or not isinstance(members["setup"], dict):
+def _parse_setup(number: int, fields: dict[str, Any]) -> Setup:
+    if fields.keys() != {"setup"} or not isinstance(fields["setup"], dict):
         raise ScenarioError(
             number, 'cần {"setup": {…}} ở dòng đầu / the first line is {"setup": {…}}'
         )
-    return _parsed(Setup, number, members["setup"])
+    return _validate(Setup, number, fields["setup"])
 
 
-def _parsed(model: type[Model], number: int, members: dict[str, Any]) -> Model:
+def _validate(model: type[Model], number: int, fields: dict[str, Any]) -> Model:
     try:
-        return model.model_validate(members)
+        return model.model_validate(fields)
     except ValidationError as error:
         first = error.errors(include_url=False, include_context=False)[0]
         where = "/".join(str(part) for part in first["loc"])
         raise ScenarioError(number, f"{where}: {first['msg']}") from None
 
 
-def _check(line: Line, setup: Setup, before: list[Line], number: int) -> None:
+def _check_line(line: Line, setup: Setup, earlier: list[Line], number: int) -> None:
     if line.publisher != setup.authority.code and line.publisher not in setup.publishers:
         raise ScenarioError(
             number, f"publisher {line.publisher}: không có trong setup / is not in the set-up"
         )
     if line.arrival < line.time:
         raise ScenarioError(number, "arrives: sớm hơn time / is earlier than time")
-    if before and line.arrival < before[-1].arrival:
+    if earlier and line.arrival < earlier[-1].arrival:
         raise ScenarioError(number, "chưa sắp theo giờ đến / lines are not sorted by arrival")

@@ -1,4 +1,4 @@
-"""Plays a scenario through the real way in: one event at a time over HTTP, each answer awaited."""
+"""The player that submits a scenario's events over HTTP, one at a time, waiting for each response."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ EVERYBODY: Final = (*SERVICES, "projector", "archive")
 
 
 class UnexpectedAnswerError(StopError):
-    """A line of the scenario was answered otherwise than it says."""
+    """A scenario line received a different response from the one it expects."""
 
-    remedy = "Sửa dòng đó của kịch bản, hoặc `expect` của nó. / Mend that line of the scenario, or its `expect`."
+    remedy = "Sửa dòng đó của kịch bản, hoặc `expect` của nó. / Fix that line of the scenario, or its `expect`."
 
     def __init__(self, number: int, line: Line, reply: Reply) -> None:
         document = reply.document
@@ -45,7 +45,7 @@ class UnexpectedAnswerError(StopError):
 
 
 class NotQuietError(StopError):
-    """The services did not settle in time after an event: what the door last said, or why it says nothing."""
+    """The services did not catch up in time; the message gives the door's last status or the connection error."""
 
     remedy = (
         "Máy đang chậm, hoặc một tiến trình đã dừng: xem nhật ký của nó. / "
@@ -60,7 +60,7 @@ class NotQuietError(StopError):
 
 @dataclass(slots=True)
 class Played:
-    """What became of a scenario's own lines."""
+    """The counts of a scenario's lines that were recorded and refused."""
 
     recorded: int = 0
     refused: int = 0
@@ -69,12 +69,12 @@ class Played:
 @dataclass(slots=True)
 class Player:
     """
-    Publishes a scenario's events in order, each with its own publisher's key.
+    A publisher of a scenario's events, which signs each with the key of its line's publisher.
 
-    Keys are made here (a sandbox's) and registered by the authority right after their unit is. After
-    each event it waits until every service has followed and has nothing due, so that the sandbox's
-    clock never passes a deadline unseen. *patience* is how many seconds it goes on asking a door that
-    does not answer, or services that do not settle.
+    The player generates the units' sandbox keys and has the authority register each right after its unit.
+    After each event it waits until every service has caught up and has nothing due, so that the sandbox clock
+    never skips a deadline. *patience* is the timeout in seconds for an unreachable door or for services that
+    do not catch up.
     """
 
     scenario: Scenario
@@ -84,14 +84,14 @@ class Player:
     on_progress: Callable[[int, int, str], None] = lambda _done, _all, _what: None
     patience: float = PATIENCE_SECONDS
     words: Callable[[Line], dict[str, Any]] = lambda line: line.data
-    """What a line says when its turn has come: its data, or what only its publisher's client can add."""
+    """A hook that returns a line's event data just before sending, so that a client can add computed fields."""
     keys: Path | None = None
-    """Folder where the units' keys are kept for whoever goes on by hand; a player without one keeps them to itself."""
+    """The folder in which to save the units' keys for manual use; without one they stay in memory."""
     played: Played = field(default_factory=Played)
     _publishers: dict[str, Publisher] = field(default_factory=dict)
 
     def play(self) -> Played:
-        """Play every line; raises :class:`UnexpectedAnswerError` at the first surprise."""
+        """Play every line; raise :class:`UnexpectedAnswerError` at the first unexpected response."""
         setup = self.scenario.setup
         authority = setup.authority.code
         self._publishers[authority] = self._publisher(
@@ -116,7 +116,7 @@ class Player:
         return self.played
 
     def settle(self, followers: Collection[str] = EVERYBODY) -> None:
-        """Return when *followers* have followed the log, and no deciding service has anything due."""
+        """Wait until *followers* have read the whole log and every deciding service's inbox is empty."""
         deadline = time.monotonic() + self.patience
         pause = 0.004
         while True:
@@ -130,7 +130,7 @@ class Player:
                 behind = any(followed.get(name) != position for name in followers)
                 if not behind and not any(last.get("inboxes", {None: 1}).values()):
                     return
-                # Asking is work for the door, and for the machine that the services settle on.
+                # Back off, because polling takes CPU from the services.
                 pause = min(2 * pause, 0.05)
             if time.monotonic() > deadline:
                 raise NotQuietError(last, self.patience)
@@ -155,11 +155,11 @@ class Player:
         return reply
 
     def deliver(self, jws: str, arrival: datetime) -> Reply:
-        """Send when the services have settled, until it is answered for good; the same bytes again are harmless."""
+        """Send an event once the services have caught up, retrying until the response is final; resending is idempotent."""
         deadline = time.monotonic() + self.patience
         while True:
             try:
-                # Pages and archive may come later: no judgement waits for them.
+                # Do not wait for the projector or the archive: no verdict depends on them.
                 self.settle(SERVICES)
                 reply = self.door.send(jws, arrival=arrival)
             except DoorUnreachableError:
@@ -176,7 +176,7 @@ class Player:
             return reply
 
     def _register_key(self, line: Line) -> None:
-        """The authority registers the new unit's key, when that unit publishes."""
+        """Register a key for a newly registered unit, if that unit publishes in the scenario."""
         code = str(line.data["unit"])
         alg = self.scenario.setup.publishers.get(code)
         if alg is None:
@@ -191,10 +191,12 @@ class Player:
             "spki": key.verifying_key.spki,
             "proof": possession_proof(key, self.scenario.setup.origin, kid),
         }
-        told = line.model_copy(update={"type": KEY_REGISTERED, "data": data, "expect": None})
-        reply = self._say(told)
+        registration = line.model_copy(
+            update={"type": KEY_REGISTERED, "data": data, "expect": None}
+        )
+        reply = self._say(registration)
         if reply.outcome != "recorded":
-            raise UnexpectedAnswerError(0, told, reply)
+            raise UnexpectedAnswerError(0, registration, reply)
 
     def _key(self, code: str) -> PrivateKey:
         algorithm = Algorithm(self.scenario.setup.publishers[code])
@@ -202,7 +204,7 @@ class Player:
             return SigningKey.generate(algorithm)
         path = self.keys / f"{code}.pem"
         kept_key(path, algorithm)
-        # The file of an RSA key does not say by which of its two algorithms it signs.
+        # An RSA key file does not specify which of the two RSA algorithms to use.
         return SigningKey.from_pem(path.read_bytes(), algorithm)
 
     def _publisher(self, code: str, source: str, kid: str, key: PrivateKey) -> Publisher:
@@ -215,5 +217,5 @@ class Player:
 
 
 def first_moment(scenario: Scenario) -> int:
-    """The sandbox's first moment: that of the first line, in milliseconds."""
+    """Return the arrival time of the scenario's first line in milliseconds."""
     return to_ms(scenario.lines[0].arrival) if scenario.lines else 0

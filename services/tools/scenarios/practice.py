@@ -1,4 +1,4 @@
-"""A unit's own folder beside the demo, for whoever wants to publish by hand: who it is, and an event to begin with."""
+"""A working folder for publishing manually to the demo, with a unit's settings and a sample event."""
 
 from __future__ import annotations
 
@@ -17,27 +17,27 @@ EVENT: Final = "delegate.json"
 
 
 def practice_folder(box: Sandbox, folder: Path) -> Path | None:
-    """The folder of the first unit that has a key by now, made ready; ``None`` while no unit has one."""
+    """Create the practice folder for the first unit that has a key, or return ``None`` if no unit has one yet."""
     keys = folder / "keys"
     unit = next(
         (code for code in box.scenario.setup.publishers if (keys / f"{code}.pem").exists()), None
     )
     if unit is None:
         return None
-    here = folder / unit
-    here.mkdir(exist_ok=True)
+    unit_folder = folder / unit
+    unit_folder.mkdir(exist_ok=True)
     settings = {
         "origin": box.founding.origin,
         "source": f"/units/{unit}",
         "kid": f"{unit}/1",
         "key_file": keys / f"{unit}.pem",
         "url": box.site,
-        # Beside the log that it belongs to: both go when the demo ends.
-        "outbox": here / "outbox",
+        # Keep the outbox with the demo's log, so that both are deleted when the demo ends.
+        "outbox": unit_folder / "outbox",
     }
     lines = [f"{name} = '{value}'\n" for name, value in settings.items()]
-    (here / PROJECT_FILE).write_text("".join(lines), encoding="utf-8")
-    # The event of the publishers' manual, whose next steps build on it.
+    (unit_folder / PROJECT_FILE).write_text("".join(lines), encoding="utf-8")
+    # The sample event from the publishers' manual, whose later steps build on it.
     event = {
         "id": "delegate-2026-1",
         "type": DelegateAppointed.TYPE,
@@ -50,5 +50,7 @@ def practice_folder(box: Sandbox, folder: Path) -> Path | None:
             "valid_from": f"{box.scenario.lines[0].time:%Y-%m-%d}",
         },
     }
-    (here / EVENT).write_text(json.dumps(event, ensure_ascii=False, indent=1), encoding="utf-8")
-    return here
+    (unit_folder / EVENT).write_text(
+        json.dumps(event, ensure_ascii=False, indent=1), encoding="utf-8"
+    )
+    return unit_folder

@@ -58,7 +58,7 @@ class System:
     keys: Path | None = None
     """The folder of the signing keys, if it is not ``folder/keys``."""
     spawn: Callable[..., subprocess.Popen[bytes]] = _spawn
-    """Starts a process from its name, its command and the options of ``Popen``."""
+    """The function that starts a process, given its name, its command and the options of ``Popen``."""
 
     def url(self, name: str) -> str:
         """Return the base URL of a process."""
@@ -162,7 +162,7 @@ class System:
         self,
         kind: type[BaseException] | None,
         error: BaseException | None,
-        where: TracebackType | None,
+        traceback: TracebackType | None,
     ) -> None:
         """Stop everything."""
         self.stop()

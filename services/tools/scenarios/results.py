@@ -1,4 +1,4 @@
-"""What the demo prints once its year is played: the outcome, and where to go from there."""
+"""The demo's final output: the year's results and suggested next steps."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     from services.tools.scenarios.sandbox import Sandbox
 
 SHOWN: Final = 5
-"""So many lines of what the scenario would tell next."""
+"""The number of upcoming scenario lines to show."""
 
 
 def say_outcome(outcome: dict[str, Any], year: Scenario) -> None:
-    """Print the outcome for people, Vietnamese first; codes of units and titles stay as the scenario has them."""
+    """Print the year's results as tables, in Vietnamese and English, using the scenario's codes for units and awards."""
     console = Console()
     console.print(f"[bold]{year.setup.title}[/bold]   (THỬ NGHIỆM / SANDBOX)")
     console.print(
@@ -83,7 +83,7 @@ def say_outcome(outcome: dict[str, Any], year: Scenario) -> None:
 
 
 def paper_policy(box: Sandbox, folder: Path) -> Path:
-    """What an auditor would have on paper: here the demo itself founded the log, so it writes it."""
+    """Write the demo log's trust policy, which an auditor would normally receive on paper, and return its path."""
     signer = NoteSigner(box.founding.origin, read_key(folder / "keys" / CHECKPOINT_KEY))
     policy = Policy(signer.public, root_spki=box.founding.root.verifying_key.spki)
     path = folder / "policy.txt"
@@ -91,24 +91,24 @@ def paper_policy(box: Sandbox, folder: Path) -> Path:
     return path
 
 
-def what_comes(left: Sequence[Line]) -> str:
-    """What the scenario would tell next, for people who now play it themselves."""
-    told = [
+def what_comes(remaining: Sequence[Line]) -> str:
+    """Describe the scenario's next lines for a user who continues manually."""
+    rows = [
         f"  {line.time.astimezone(LOCAL):%d/%m/%Y %H:%M}  {line.publisher:<8} "
         f"{event_name(line.type, 'vi')} / {event_name(line.type, 'en')}"
-        for line in left[:SHOWN]
+        for line in remaining[:SHOWN]
     ]
-    return "\n".join(["Kịch bản kể tiếp / what the scenario tells next:", *told])
+    return "\n".join(["Kịch bản kể tiếp / next in the scenario:", *rows])
 
 
 def places(box: Sandbox, folder: Path) -> str:
-    """Where a newcomer goes: people to the one site, programs to the door, auditors to the archive."""
-    # `make demo` runs the environment's own program, which is on nobody's path.
+    """Return the addresses and sample commands for exploring the running demo."""
+    # `make demo` runs the virtual environment's executable, which is not on PATH.
     program = which("thidua") or Path(sys.argv[0]).absolute()
     audit = f"{program} verify {folder / 'archive' / PUBLIC} --policy {paper_policy(box, folder)}"
-    here = practice_folder(box, folder)
+    unit_folder = practice_folder(box, folder)
     authority = box.scenario.setup.authority.code
-    practice = f"cd {here} && {program} event send {EVENT}" if here else "–"
+    practice = f"cd {unit_folder} && {program} event send {EVENT}" if unit_folder else "–"
     return f"""
 Mở bằng trình duyệt / open in a browser:  {box.site}
   Bàn làm việc / the desk:                {box.site}/ban-lam-viec

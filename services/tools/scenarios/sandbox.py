@@ -1,4 +1,4 @@
-"""A whole sandbox on this machine: founded for a scenario, every process running, ready to be played."""
+"""A complete local system with a sandbox log, initialised for a scenario and ready to play it."""
 
 from __future__ import annotations
 
@@ -40,25 +40,25 @@ PAGE: Final = 1000
 
 
 class NothingShownError(ThiduaError):
-    """The process of the pages does not say what it is asked for."""
+    """A request to the reporting API failed."""
 
     def __init__(self, path: str, error: Exception) -> None:
         super().__init__(f"trang xem không trả lời / the pages do not answer: {path}: {error}")
 
     def diagnostics(self) -> str:
-        """Say where the reason stands."""
-        return "Lý do ở cuối reporting.log. / The end of reporting.log says why."
+        """Return a pointer to the log file that contains the cause."""
+        return "Lý do ở cuối reporting.log. / See the end of reporting.log for the cause."
 
 
 @dataclass(slots=True)
 class Sandbox:
-    """A running system and the scenario it was founded for."""
+    """A running system and the scenario for which its log was initialised."""
 
     scenario: Scenario
     system: System
     founding: Founding
     site: str = ""
-    """The one address for people; empty where none was asked for."""
+    """The site's URL, or an empty string if no port was requested."""
 
     def play(self, on_progress: Callable[[int, int, str], None] = lambda *_: None) -> None:
         """Play the whole scenario through the door."""
@@ -71,33 +71,33 @@ class Sandbox:
     def player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
     ) -> Player:
-        """A player of the scenario through *door*."""
+        """Return a player that submits the scenario through *door*."""
         player = Player(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
         player.keys = self.system.folder / "keys"
 
-        def look(cycle: str, ballot: str) -> dict[str, Any]:
+        def fetch_setup(cycle: str, ballot: str) -> dict[str, Any]:
             player.settle((*SERVICES, "projector"))
             return self.set_up(cycle, ballot)
 
-        player.words = Desk(look, questions_of(self.scenario)).words
+        player.words = Desk(fetch_setup, questions_of(self.scenario)).words
         return player
 
     def set_up(self, cycle: str, ballot: str) -> dict[str, Any]:
-        """A secret ballot as the reporting API tells it; every service has followed when it is asked."""
-        told = self._shown(f"/v1/cycles/{cycle}/ballots/{ballot}/election")
-        return dict(told["data"])
+        """Fetch a secret ballot's election set-up from the reporting API; the services must have caught up first."""
+        response = self._get_json(f"/v1/cycles/{cycle}/ballots/{ballot}/election")
+        return dict(response["data"])
 
     def outcome(self, cycle: str = "") -> dict[str, Any]:
         """
-        What the reporting API says of *cycle*, else of the scenario's first.
+        Return the reporting API's results for *cycle* (default: the scenario's first), with two integrity checks.
 
-        ``fingerprints_equal``: the read models built anew from the log are those that are served;
-        ``verified``: every entry is signed and follows by the judges from what stands before it.
+        ``fingerprints_equal`` is true if read models rebuilt from the log match those being served.
+        ``verified`` is true if every entry is signed and replaying the judges gives the same verdicts.
         """
-        outcome = self._shown("/v1/outcome", cycle=cycle or self.scenario.cycle)
-        served = self._shown("/v1/fingerprints")["fingerprints"]
+        outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.cycle)
+        served = self._get_json("/v1/fingerprints")["fingerprints"]
         entries = self.entries()
         rejudged = self.rejudge(entries)
         outcome["fingerprints_equal"] = fingerprints_of_log(entries) == served
@@ -105,22 +105,22 @@ class Sandbox:
         outcome["sandbox"] = self.founding.is_sandbox
         return outcome
 
-    def _shown(self, path: str, **asked: str) -> dict[str, Any]:
-        """An answer of the reporting API; raises ``NothingShownError`` when it gives none."""
+    def _get_json(self, path: str, **params: str) -> dict[str, Any]:
+        """Return a JSON response of the reporting API; raise ``NothingShownError`` if the request fails."""
         try:
-            answer = httpx.get(self.system.url("reporting") + path, params=asked, timeout=60)
+            answer = httpx.get(self.system.url("reporting") + path, params=params, timeout=60)
             return dict(answer.raise_for_status().json())
         except httpx.HTTPError as error:
             raise NothingShownError(path, error) from error
 
     def rejudge(self, entries: list[Entry]) -> Rejudged:
-        """Judge the log again; raises ``NotFollowingError`` at the first entry that does not follow."""
+        """Replay the log through the judges; raise ``NotFollowingError`` at the first verdict that differs."""
         root = self.founding.root.verifying_key.spki
         return Rejudging(JUDGES, origin=self.founding.origin, root_spki=root).run(entries)
 
     def entries(self) -> list[Entry]:
-        """The whole log."""
-        return asyncio.run(_entries(self.system.redis_url))
+        """Return all entries of the log."""
+        return asyncio.run(_read_entries(self.system.redis_url))
 
 
 @contextmanager
@@ -133,12 +133,12 @@ def sandbox(
     say: Callable[[str], None] = lambda _text: None,
 ) -> Iterator[Sandbox]:
     """
-    Found a log for *scenario* on an embedded Valkey, start every process, and stop all of it in the end.
+    Initialise a log for *scenario* on an embedded Valkey, start every process, and stop them all on exit.
 
-    With a *port* (0: any that is free) pages, voting page and door are also reached there, as one site. *say* is
-    told what is being done.
+    If *port* is given (0 for any free port), the pages, the voting page and the door are also served there as
+    one site. *say* receives progress messages.
     """
-    say("Khởi động kho dữ liệu, lập sổ / starting the store, founding the log")
+    say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
     founding = founded(scenario, folder)
     valkey = RedisServer(folder / "valkey")
     valkey.start()
@@ -158,9 +158,10 @@ def sandbox(
 
 def founded(scenario: Scenario, folder: Path) -> Founding:
     """
-    What a log for *scenario* is founded with; its keys are under ``folder/keys``.
+    Return the genesis parameters for *scenario*, creating the keys in ``folder/keys``.
 
-    The authority's stands there under its code too, as those of the units do: whoever tries its desk looks for it so.
+    The root key is also copied to a file named after the authority's code, like the units' keys, where users
+    of the desk will look for it.
     """
     setup = scenario.setup
     founding = plan(
@@ -176,7 +177,7 @@ def founded(scenario: Scenario, folder: Path) -> Founding:
     return founding
 
 
-async def _entries(redis_url: str) -> list[Entry]:
+async def _read_entries(redis_url: str) -> list[Entry]:
     client = new_client(redis_url)
     try:
         log = RedisLog(client, Names())

@@ -1,8 +1,8 @@
 """
-A scenario with all its ballots in secret: the same nominees, the same voters, the same sums.
+Conversion of a scenario's ballots to secret electronic ballots with the same nominees, voters and totals.
 
-What a trustee or voter says depends on keys and on the log, so its line holds only who says what; the
-`Desk` puts the words in when the line's turn has come.
+The messages of trustees and voters depend on keys and on the log, so their lines contain only the publisher
+and the event type. :class:`Desk` computes the data when each line is played.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 _MINISTRY_SHARES: Final = ("vu-thi-dua", "van-phong")
 _MEMBER_SHARES: Final = ("khoa-1", "khoa-2", "khoa-3")
-_ON_PAPER: Final = (
+_PAPER_EVENTS: Final = (
     b.SlipsIssued,
     b.BoxSealed,
     b.BoxOpened,
@@ -48,26 +48,28 @@ _STEP: Final = timedelta(seconds=1)
 _VOTING: Final = timedelta(minutes=8)
 _COMPLAINTS: Final = 60
 _PATIENCE_SECONDS: Final = 180.0
-_SILENT: Final = (2, 1, 0, 3)
-"""How many of a ballot's voters do not say that they found their vote, one ballot after the other."""
+_UNCONFIRMED_VOTERS: Final = (2, 1, 0, 3)
+"""The number of voters who do not confirm their tracker, for each successive ballot."""
 
 
 class FingerprintError(StopError):
-    """An election is not the one that was drafted; a trustee's client does not take part then."""
+    """The published election differs from the draft, so a trustee's client refuses to take part."""
 
     def __init__(self, ballot: str) -> None:
-        super().__init__(f"{ballot}: nội dung phiếu không khớp / the election is another")
+        super().__init__(
+            f"{ballot}: nội dung phiếu không khớp / the election does not match the draft"
+        )
 
 
 class NotShownError(StopError):
-    """The read models do not show what a trustee needs of an election."""
+    """The read models did not provide an election field that a trustee needs before the timeout."""
 
-    def __init__(self, ballot: str, member: str) -> None:
-        super().__init__(f"{ballot}: no {member} is shown within {_PATIENCE_SECONDS:.0f} s")
+    def __init__(self, ballot: str, field_name: str) -> None:
+        super().__init__(f"{ballot}: no {field_name} is shown within {_PATIENCE_SECONDS:.0f} s")
 
 
 def in_secret(scenario: Scenario) -> Scenario:
-    """*scenario* with every ballot held in secret: trustees are two offices of the authority and three members."""
+    """Return *scenario* with every ballot made secret; the trustees are two offices of the authority and three member units."""
     conversion = _Conversion(scenario)
     lines = sorted(conversion.lines(), key=lambda line: line.arrival)
     return Scenario(scenario.setup, tuple(lines), tuple(range(2, len(lines) + 2)))
@@ -76,7 +78,7 @@ def in_secret(scenario: Scenario) -> Scenario:
 @dataclass(slots=True)
 class _Conversion:
     scenario: Scenario
-    held: dict[str, list[Line]] = field(default_factory=lambda: defaultdict(list))
+    ballot_lines: dict[str, list[Line]] = field(default_factory=lambda: defaultdict(list))
 
     def lines(self) -> Iterator[Line]:
         openings: list[Line] = []
@@ -84,20 +86,20 @@ class _Conversion:
             kind = event_of(line.type)
             if kind is b.BallotOpened:
                 openings.append(line)
-            elif kind in {*_ON_PAPER, b.VoteCast}:
-                self.held[line.data["ballot"]].append(line)
+            elif kind in {*_PAPER_EVENTS, b.VoteCast}:
+                self.ballot_lines[line.data["ballot"]].append(line)
             else:
                 yield line
         if openings:
-            yield from self._prepared(openings)
-            for opening, silent in zip(openings, cycle(_SILENT)):
-                votes = list(self._votes(opening))
+            yield from self._preparation_lines(openings)
+            for opening, silent in zip(openings, cycle(_UNCONFIRMED_VOTERS)):
+                votes = list(self._voting_lines(opening))
                 yield from votes
-                yield from self._counted(opening, votes, silent)
-            yield from self._destroyed(openings[0])
+                yield from self._counting_lines(opening, votes, silent)
+            yield from self._destruction_lines(openings[0])
 
-    def _prepared(self, openings: list[Line]) -> Iterator[Line]:
-        """Drafts, keys, drills and credentials in the quarter of an hour before the first opening."""
+    def _preparation_lines(self, openings: list[Line]) -> Iterator[Line]:
+        """Yield the drafts, key generation, drills and credentials, timed in the 15 minutes before the first ballot opens."""
         first = openings[0]
         clock = _Clock(first, first.time - timedelta(minutes=14))
         groups = self._groups()
@@ -124,19 +126,19 @@ class _Conversion:
 
     def _draft(self, opening: Line, keys_of: str | None) -> dict[str, Any]:
         names = ("ballot", "conference", "about", "nominees", "for_year", "previous")
-        kept = {name: opening.data[name] for name in names if name in opening.data}
-        each = any(
-            "no" in given
-            for line in self.held[opening.data["ballot"]]
+        copied = {name: opening.data[name] for name in names if name in opening.data}
+        marks_each_nominee = any(
+            "no" in counts
+            for line in self.ballot_lines[opening.data["ballot"]]
             if event_of(line.type) is b.CountRecorded
-            for given in line.data["marks"].values()
+            for counts in line.data["marks"].values()
         )
-        more = {} if keys_of is None else {"keys_of": keys_of}
+        shared_keys = {} if keys_of is None else {"keys_of": keys_of}
         return {
-            **kept,
-            **more,
+            **copied,
+            **shared_keys,
             "uuid": draw_base58(14, secrets.randbelow),
-            "form": "each" if each else "list",
+            "form": "each" if marks_each_nominee else "list",
             "trustees": [group.model_dump(mode="json") for group in self._groups()],
             "min_ballots": 3,
             "decrypt_hours": 48,
@@ -149,36 +151,39 @@ class _Conversion:
         return (
             s.TrusteeGroup(
                 threshold=1,
-                holders=tuple(s.Holder(source=authority, office=one) for one in _MINISTRY_SHARES),
+                holders=tuple(
+                    s.Holder(source=authority, office=office_name)
+                    for office_name in _MINISTRY_SHARES
+                ),
             ),
             s.TrusteeGroup(
                 threshold=2,
                 holders=tuple(
-                    s.Holder(source=f"/units/{unit}", office=one)
-                    for unit, one in zip(members, _MEMBER_SHARES, strict=True)
+                    s.Holder(source=f"/units/{unit}", office=office_name)
+                    for unit, office_name in zip(members, _MEMBER_SHARES, strict=True)
                 ),
             ),
         )
 
-    def _votes(self, opening: Line) -> Iterator[Line]:
-        """The opening, and the votes that come to the sums of the paper or were cast by call."""
+    def _voting_lines(self, opening: Line) -> Iterator[Line]:
+        """Yield a ballot's opening and secret votes that reproduce its paper count or roll-call votes."""
         name = opening.data["ballot"]
-        data = {**opening.data, "mode": "secret", "closes": _closes(opening).isoformat()}
+        data = {**opening.data, "mode": "secret", "closes": _closing_time(opening).isoformat()}
         yield opening.model_copy(update={"data": data})
-        for line in self.held[name]:
+        for line in self.ballot_lines[name]:
             if event_of(line.type) is not b.VoteCast:
                 continue
             update = {"type": s.SecretVoteCast.TYPE, "note": None}
             yield line.model_copy(update=update)
         clock = _Clock(opening, opening.time + timedelta(minutes=1))
-        for unit, marks in self._on_paper(name).items():
+        for unit, marks in self._marks_matching_paper_count(name).items():
             yield clock.line(unit, s.SecretVoteCast, {"ballot": name, "marks": marks})
 
-    def _counted(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
-        """The closing, the count, and the word of all voters but *silent* of them that their vote is in the box."""
+    def _counting_lines(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
+        """Yield a ballot's closing, its decryption, and tracker confirmations from all but *silent* voters."""
         name = opening.data["ballot"]
-        last = max([_closes(opening), *(line.arrival for line in votes)])
-        # Nobody can take part in opening a sum before the sandbox's clock has closed the box.
+        last = max([_closing_time(opening), *(line.arrival for line in votes)])
+        # Trustees cannot decrypt the tally until the sandbox clock has passed the closing time.
         closed = last + timedelta(seconds=9)
         yield Line(
             publisher=self.scenario.setup.authority.code,
@@ -191,30 +196,32 @@ class _Conversion:
         for seat in places(self._groups())[::2]:
             publisher = seat.source.rsplit("/", 1)[-1]
             yield clock.line(publisher, s.PartiallyDecrypted, {"ballot": name, "owner": seat.owner})
-        taken = [
+        accepted = [
             line for line in votes if event_of(line.type) is s.SecretVoteCast and not line.expect
         ]
-        for unit in list(dict.fromkeys(line.publisher for line in taken))[silent:]:
+        for unit in list(dict.fromkeys(line.publisher for line in accepted))[silent:]:
             yield clock.line(unit, s.TrackerChecked, {"ballot": name})
 
-    def _on_paper(self, name: str) -> dict[str, dict[str, str]]:
-        """Marks of each voter that add up to what the board counted on paper."""
-        issued = [line for line in self.held[name] if event_of(line.type) is b.SlipsIssued]
-        counts = [line for line in self.held[name] if event_of(line.type) is b.CountRecorded]
+    def _marks_matching_paper_count(self, name: str) -> dict[str, dict[str, str]]:
+        """Return marks for each voter that add up to the paper ballot's recorded count."""
+        issued = [line for line in self.ballot_lines[name] if event_of(line.type) is b.SlipsIssued]
+        counts = [
+            line for line in self.ballot_lines[name] if event_of(line.type) is b.CountRecorded
+        ]
         if not issued or not counts:
             return {}
         marks: dict[str, dict[str, str]] = {unit: {} for unit in issued[0].data["issued_to"]}
-        for nominee, given in counts[-1].data["marks"].items():
+        for nominee, tally in counts[-1].data["marks"].items():
             fewest = sorted(marks, key=lambda unit: list(marks[unit].values()).count("yes"))
-            for at, unit in enumerate(fewest):
-                if at < given["yes"]:
+            for index, unit in enumerate(fewest):
+                if index < tally["yes"]:
                     marks[unit][nominee] = "yes"
-                elif at < given["yes"] + given.get("no", 0):
+                elif index < tally["yes"] + tally.get("no", 0):
                     marks[unit][nominee] = "no"
         return marks
 
-    def _destroyed(self, opening: Line) -> Iterator[Line]:
-        """After minutes and complaints every share is destroyed, for all ballots of the cycle at once."""
+    def _destruction_lines(self, opening: Line) -> Iterator[Line]:
+        """Yield the destruction of every key share for the cycle's ballots, after the minutes and the complaint period."""
         minuted = max(
             line.arrival for line in self.scenario.lines if event_of(line.type) is b.MinutesIssued
         )
@@ -228,7 +235,7 @@ class _Conversion:
             yield clock.line(seat.source.rsplit("/", 1)[-1], s.KeyShareDestroyed, data)
 
 
-def _closes(opening: Line) -> datetime:
+def _closing_time(opening: Line) -> datetime:
     if "closes" in opening.data:
         return datetime.fromisoformat(opening.data["closes"])
     return opening.time + _VOTING
@@ -236,7 +243,7 @@ def _closes(opening: Line) -> datetime:
 
 @dataclass(slots=True)
 class _Clock:
-    """Lines one after the other from a moment on."""
+    """A factory of scenario lines at one-second intervals."""
 
     like: Line
     now: datetime
@@ -255,10 +262,10 @@ class _Clock:
 @dataclass(slots=True)
 class Desk:
     """
-    The clients of all trustees and voters of a sandbox.
+    The simulated clients of all trustees and voters in a sandbox.
 
-    *look* gives a ballot's set-up, by cycle and name, as the reporting API tells it. What it tells is believed
-    only as far as it fits the draft and the keys that were made here.
+    *look* fetches a ballot's set-up from the reporting API by cycle and ballot name. The response is trusted
+    only if it matches the draft and the keys generated here.
     """
 
     look: Callable[[str, str], dict[str, Any]]
@@ -266,19 +273,19 @@ class Desk:
     chance: Chance = field(default=secrets.randbelow, repr=False)
     _drafts: dict[str, s.ElectionDrafted] = field(default_factory=dict)
     custody: dict[str, Custody] = field(default_factory=dict, repr=False)
-    _said: dict[tuple[str, type[EventData], int], s.TrusteeEvent] = field(
+    _key_messages: dict[tuple[str, type[EventData], int], s.TrusteeEvent] = field(
         default_factory=dict, repr=False
     )
     voters: dict[str, Voters] = field(default_factory=dict, repr=False)
-    _noted: dict[tuple[str, str], str] = field(default_factory=dict)
-    """The tracker of the last vote that is to be recorded, by ballot and unit."""
+    _trackers: dict[tuple[str, str], str] = field(default_factory=dict)
+    """The tracker of each unit's latest vote that is expected to be recorded, keyed by ballot and unit."""
 
     def words(self, line: Line) -> dict[str, Any]:
-        """The data of *line*, with what only its publisher's client can add."""
-        told = self._told(line)
-        return line.data if told is None else told.model_dump(mode="json", exclude_none=True)
+        """Return the event data for *line*, including the cryptographic fields that its publisher's client computes."""
+        event = self._compute_event(line)
+        return line.data if event is None else event.model_dump(mode="json", exclude_none=True)
 
-    def _told(self, line: Line) -> EventData | None:
+    def _compute_event(self, line: Line) -> EventData | None:
         kind = event_of(line.type)
         if kind is None or not line.type.startswith("thidua.ballots."):
             return None
@@ -293,29 +300,29 @@ class Desk:
                 | s.TrusteeSharesSealed
                 | s.TrusteeKeyConfirmed
             ):
-                return self._said[name, kind, owner]
+                return self._key_messages[name, kind, owner]
             case s.TrusteeDrillPassed:
-                known = self._election(line.subject, name)
+                election = self._election(line.subject, name)
                 custody = self.custody[name]
-                return custody.drill(name, known.uuid, known.fingerprint, owner)
+                return custody.drill(name, election.uuid, election.fingerprint, owner)
             case s.CredentialRegistered:
                 return self.voters[name].register(line.publisher)
             case s.SecretVoteCast:
                 draft = self._drafts[name]
                 question = self.questions[draft.about]
                 choices = choices_of(draft.form, question, draft.nominees, line.data["marks"])
-                known = self._election(line.subject, name)
-                vote = self.voters[name].vote(line.publisher, known, choices)
+                election = self._election(line.subject, name)
+                vote = self.voters[name].vote(line.publisher, election, choices)
                 if not line.expect:
-                    self._noted[name, line.publisher] = vote.tracker
+                    self._trackers[name, line.publisher] = vote.tracker
                 return vote
             case s.TrackerChecked:
-                return s.TrackerChecked(ballot=name, tracker=self._noted[name, line.publisher])
+                return s.TrackerChecked(ballot=name, tracker=self._trackers[name, line.publisher])
             case s.PartiallyDecrypted:
-                told = self._seen(line.subject, name, "tally")
-                tally = tally_in(told["tally"], told["counted"])
-                known = self._election(line.subject, name)
-                return self.custody[name].decrypt(name, known, tally, owner)
+                setup = self._wait_for_setup(line.subject, name, "tally")
+                tally = tally_in(setup["tally"], setup["counted"])
+                election = self._election(line.subject, name)
+                return self.custody[name].decrypt(name, election, tally, owner)
             case _:
                 return None
 
@@ -326,29 +333,29 @@ class Desk:
             self.custody[draft.ballot] = self.custody[draft.keys_of]
             return
         custody = self.custody[draft.ballot] = Custody(draft, self.chance)
-        for one in custody.key_generation():
-            self._said[draft.ballot, type(one), one.owner] = one
+        for message in custody.key_generation():
+            self._key_messages[draft.ballot, type(message), message.owner] = message
 
-    def _seen(self, subject: str, name: str, member: str) -> dict[str, Any]:
-        """The set-up once *member* of it is told: the read models may come a moment after the services."""
+    def _wait_for_setup(self, subject: str, name: str, field_name: str) -> dict[str, Any]:
+        """Poll a ballot's set-up until *field_name* is present, since the read models may lag behind the services."""
         deadline = time.monotonic() + _PATIENCE_SECONDS
-        while (told := self.look(subject, name))[member] is None:
+        while (setup := self.look(subject, name))[field_name] is None:
             if time.monotonic() > deadline:
-                raise NotShownError(name, member)
+                raise NotShownError(name, field_name)
             time.sleep(0.05)
-        return told
+        return setup
 
     def _election(self, subject: str, name: str) -> Election:
-        """The election as it was fixed, once it is found to be the drafted one under the keys made here."""
+        """Return the published election after checking that it matches the draft and the keys generated here."""
         draft = self._drafts[name]
-        known = read_election(str(self._seen(subject, name, "election")["election"]))
-        if known.uuid != draft.uuid or known.key != self.custody[name].key:
+        election = read_election(str(self._wait_for_setup(subject, name, "election")["election"]))
+        if election.uuid != draft.uuid or election.key != self.custody[name].key:
             raise FingerprintError(name)
-        return known
+        return election
 
 
 def questions_of(scenario: Scenario) -> dict[str, Question]:
-    """How the scenario's rulebook asks, by matter; the last one where there are several."""
+    """Return the voting questions of the scenario's rulebooks, keyed by topic; later definitions override earlier ones."""
     return {
         question["about"]: Question.model_validate(question, strict=False)
         for line in scenario.lines

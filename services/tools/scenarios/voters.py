@@ -1,7 +1,7 @@
 """
-The hands of a secret ballot's trustees and voters, all in one process, for a sandbox that plays their parts.
+Simulated trustees and voters of a secret ballot, all in one process, for use in a sandbox.
 
-Outside a sandbox each of them has a client of its own, and nobody holds what is held together here.
+In production each participant has a separate client, and nobody has all of these secrets.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ GROUP = BELENIOS_2048.with_tables(BELENIOS_2048.g)
 
 @dataclass(slots=True)
 class Custody:
-    """All trustees of one key generation, held for the election *uuid* of the draft."""
+    """All simulated trustees of one key generation, for the election described by ``draft``."""
 
     draft: s.ElectionDrafted
     chance: Chance = field(repr=False)
@@ -44,7 +44,7 @@ class Custody:
     _parties: dict[int, Party] = field(default_factory=dict, repr=False)
 
     def __post_init__(self) -> None:
-        """Draw every trustee."""
+        """Generate every trustee's secrets."""
         self.seats = rounds.places(self.draft.trustees)
         self._parties = {
             seat.owner: draw_party(GROUP, seat.size, seat.threshold, seat.index, self.chance)
@@ -52,18 +52,18 @@ class Custody:
         }
 
     def source(self, owner: int) -> str:
-        """Who publishes for trustee *owner*."""
+        """Return the event source that publishes for trustee *owner*."""
         return self.seats[owner - 1].source
 
     @property
     def key(self) -> int:
-        """The key that votes are encrypted under."""
-        return self._known().election_key(GROUP)
+        """The election's public key."""
+        return self._ensure_trustees().election_key(GROUP)
 
     def key_generation(self) -> Iterator[s.TrusteeEvent]:
-        """Every message of the four rounds, in an order in which they may arrive."""
+        """Yield every message of the four key-generation rounds, in a valid order."""
         name = self.draft.ballot
-        said = [
+        messages = [
             s.TrusteePublished(
                 ballot=name,
                 owner=owner,
@@ -72,25 +72,25 @@ class Custody:
             )
             for owner, party in self._parties.items()
         ]
-        for one in said:
+        for message in messages:
             yield s.TrusteeCommitted(
                 ballot=name,
-                owner=one.owner,
-                certificate=hex_hash(one.certificate),
-                coefexps=hex_hash(one.coefexps),
+                owner=message.owner,
+                certificate=hex_hash(message.certificate),
+                coefexps=hex_hash(message.coefexps),
             )
-        yield from said
-        published = {one.owner: rounds.published(one, GROUP) for one in said}
-        sealed = {seat.owner: self._sealed(seat, published) for seat in self.seats}
+        yield from messages
+        published = {message.owner: rounds.published(message, GROUP) for message in messages}
+        sealed = {seat.owner: self._seal_shares(seat, published) for seat in self.seats}
         yield from sealed.values()
-        confirmed = {seat.owner: self._confirmed(seat, published, sealed) for seat in self.seats}
+        confirmed = {seat.owner: self._confirm_key(seat, published, sealed) for seat in self.seats}
         yield from confirmed.values()
-        by_owner = {one.owner: one for one in said}
+        by_owner = {message.owner: message for message in messages}
         self.trustees = rounds.trustees_of(GROUP, self.seats, by_owner, sealed, confirmed)
 
     def drill(self, name: str, uuid: str, fingerprint: str, owner: int) -> s.TrusteeDrillPassed:
-        """Trustee *owner* tries its share for the ballot *name*."""
-        passed = pass_drill(GROUP, uuid, self._known(), self.secrets[owner], self.chance)
+        """Return trustee *owner*'s proof that its key share works for the ballot *name*."""
+        passed = pass_drill(GROUP, uuid, self._ensure_trustees(), self.secrets[owner], self.chance)
         return s.TrusteeDrillPassed(
             ballot=name,
             owner=owner,
@@ -102,11 +102,11 @@ class Custody:
     def decrypt(
         self, name: str, election: Election, tally: EncryptedTally, owner: int
     ) -> s.PartiallyDecrypted:
-        """Trustee *owner* takes its part in opening *tally*."""
-        given = decrypt_partially(election, tally, self.secrets[owner], self.chance)
-        return s.PartiallyDecrypted(ballot=name, owner=owner, decryption=given.text)
+        """Return trustee *owner*'s partial decryption of *tally*."""
+        partial = decrypt_partially(election, tally, self.secrets[owner], self.chance)
+        return s.PartiallyDecrypted(ballot=name, owner=owner, decryption=partial.text)
 
-    def _known(self) -> Trustees:
+    def _ensure_trustees(self) -> Trustees:
         if self.trustees is None:
             for _ in self.key_generation():
                 pass
@@ -116,7 +116,7 @@ class Custody:
             raise RuntimeError(msg)
         return trustees
 
-    def _sealed(
+    def _seal_shares(
         self, seat: rounds.Place, published: Mapping[int, rounds.Published]
     ) -> s.TrusteeSharesSealed:
         party = self._parties[seat.owner]
@@ -140,7 +140,7 @@ class Custody:
             shares=tuple(s.SealedShare(ephemeral=str(b.ephemeral), box=b.box) for b in boxes),
         )
 
-    def _confirmed(
+    def _confirm_key(
         self,
         seat: rounds.Place,
         published: Mapping[int, rounds.Published],
@@ -168,7 +168,7 @@ class Custody:
 
 @dataclass(slots=True)
 class Voters:
-    """The voters of one election, each with a credential of its own."""
+    """The simulated voters of one election, each with its own credential."""
 
     name: str
     uuid: str
@@ -178,7 +178,7 @@ class Voters:
     cast: dict[str, int] = field(default_factory=dict)
 
     def register(self, unit: str) -> s.CredentialRegistered:
-        """*unit* registers a new credential."""
+        """Generate a credential for *unit* and return its registration event."""
         text = draw_credential(self.chance)
         self.texts.append(text)
         credential = open_credential(GROUP, self.uuid, text)
@@ -189,7 +189,7 @@ class Voters:
         )
 
     def vote(self, unit: str, election: Election, choices: Sequence[Choice]) -> s.SecretVoteCast:
-        """The next vote of *unit*."""
+        """Encrypt *choices* and return the next vote event of *unit*."""
         ballot = make_ballot(election, self.credentials[unit], choices, self.chance)
         self.cast[unit] = self.cast.get(unit, 0) + 1
         return s.SecretVoteCast(
@@ -198,5 +198,5 @@ class Voters:
 
 
 def proof_of(proof: Proof) -> s.Proof:
-    """A proof as an event carries it."""
+    """Convert a proof to its representation in events."""
     return s.Proof(challenge=str(proof.challenge), response=str(proof.response))

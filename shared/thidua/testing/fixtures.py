@@ -1,7 +1,7 @@
 """
-A pytest plugin: a Redis and a PostgreSQL for the tests that ask for one, and lines that say what they ran on.
+A pytest plugin that provides Redis and PostgreSQL fixtures and reports which servers the tests used.
 
-Name it in the top ``conftest.py``: ``pytest_plugins = ["thidua.testing.fixtures"]``.
+Enable it in the top-level ``conftest.py``: ``pytest_plugins = ["thidua.testing.fixtures"]``.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ RAN_ON: Final = "thidua-server"
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Make the marker known that every test with a server of ours carries."""
+    """Register the ``servers`` marker."""
     config.addinivalue_line("markers", "servers: runs on a real Redis or PostgreSQL")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark the tests that ask for a server, so that they can be chosen: ``-m servers``."""
+    """Mark the tests that use a server fixture, so that ``-m servers`` selects them."""
     for item in items:
         if ASKING.intersection(getattr(item, "fixturenames", ())):
             item.add_marker(pytest.mark.servers)
@@ -35,15 +35,15 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture(scope="session")
 def running_redis() -> Iterator[Server]:
-    """The Redis of this run."""
+    """Provide the Redis server shared by the test session."""
     with redis_server() as server:
         yield server
 
 
 @pytest.fixture
 def redis_url(running_redis: Server, request: pytest.FixtureRequest) -> str:
-    """Where a Redis answers that has nothing in it: it is emptied first, a named one too."""
-    _note(request, "Redis", running_redis)
+    """Flush the session's Redis, even one configured in the environment, and return its URL."""
+    _record_server(request, "Redis", running_redis)
     with redis.Redis.from_url(running_redis.url) as client:
         client.flushall()
     return running_redis.url
@@ -51,7 +51,7 @@ def redis_url(running_redis: Server, request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(scope="session")
 def running_postgres() -> Iterator[Server]:
-    """The PostgreSQL of this run."""
+    """Provide the PostgreSQL server shared by the test session."""
     with postgres_server() as server:
         yield server
 
@@ -60,41 +60,41 @@ def running_postgres() -> Iterator[Server]:
 def new_postgres_database(
     running_postgres: Server, request: pytest.FixtureRequest
 ) -> Iterator[Callable[[], str]]:
-    """Makes an empty database and says where it is, as often as a test asks; all are gone afterwards."""
-    import psycopg  # noqa: PLC0415 - most runs ask for no PostgreSQL
-    from sqlalchemy import make_url  # noqa: PLC0415 - most runs ask for no PostgreSQL
+    """Provide a factory that creates an empty database and returns its URL; the databases are dropped afterwards."""
+    import psycopg  # noqa: PLC0415 - most runs do not use PostgreSQL
+    from sqlalchemy import make_url  # noqa: PLC0415 - as above
 
-    _note(request, "PostgreSQL", running_postgres)
+    _record_server(request, "PostgreSQL", running_postgres)
     url = make_url(running_postgres.url)
-    made: list[str] = []
+    databases: list[str] = []
     plain = url.set(drivername="postgresql").render_as_string(hide_password=False)
     with psycopg.connect(plain, autocommit=True) as admin:
         [run] = admin.execute("SELECT pg_backend_pid()").fetchone() or (0,)
 
         def new() -> str:
-            name = f"thidua_test_{run}_{len(made)}"
+            name = f"thidua_test_{run}_{len(databases)}"
             admin.execute(f'CREATE DATABASE "{name}"'.encode())
-            made.append(name)
+            databases.append(name)
             return url.set(database=name).render_as_string(hide_password=False)
 
         yield new
-        for name in made:
+        for name in databases:
             admin.execute(f'DROP DATABASE "{name}" WITH (FORCE)'.encode())
 
 
 @pytest.fixture
 def postgres_url(new_postgres_database: Callable[[], str]) -> str:
-    """Where an empty PostgreSQL database answers."""
+    """Return the URL of an empty PostgreSQL database."""
     return new_postgres_database()
 
 
-def _note(request: pytest.FixtureRequest, what: str, server: Server) -> None:
-    """Hang it on the test itself: its reports reach the summary from other processes too."""
+def _record_server(request: pytest.FixtureRequest, what: str, server: Server) -> None:
+    """Record the server in the test's properties, which reach the summary even from worker processes."""
     request.node.user_properties.append((RAN_ON, f"{what}: {server.kind}"))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Say how many tests ran on which server, and how many of them on one in a container."""
+    """Print how many tests ran on each server, and how many of them used a container."""
     tests: defaultdict[str, set[str]] = defaultdict(set)
     for reports in terminalreporter.stats.values():
         for report in reports:

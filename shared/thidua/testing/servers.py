@@ -1,11 +1,11 @@
 """
 Real servers for tests: Redis and Valkey in several versions, and PostgreSQL.
 
-``THIDUA_TEST_REDIS_URL`` and ``THIDUA_TEST_POSTGRES_URL`` name servers to use. Without them
-``THIDUA_TEST_SERVERS`` says which kind is started: ``containers`` (testcontainers), ``local`` (installed
-binaries), or, when it is not set, containers if an engine answers. ``THIDUA_TEST_REDIS_BIN`` and
-``THIDUA_TEST_POSTGRES_BIN`` name folders of other binaries for ``local``. A server that cannot be had fails the
-test; none is ever skipped.
+``THIDUA_TEST_REDIS_URL`` and ``THIDUA_TEST_POSTGRES_URL`` select existing servers. Otherwise
+``THIDUA_TEST_SERVERS`` selects how they are started: ``containers`` (testcontainers) or ``local`` (installed
+binaries). The default is containers if Docker is available. ``THIDUA_TEST_REDIS_BIN`` and
+``THIDUA_TEST_POSTGRES_BIN`` select other folders of binaries for ``local``. If a server is unavailable, the
+test fails; it is never skipped.
 """
 
 from __future__ import annotations
@@ -53,14 +53,19 @@ class ServerMissingError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A running server: where it answers, and what it is, in words for the summary of a test run."""
+    """A running server's URL, and its description for the test run's summary."""
 
     url: str
     kind: str
 
 
 def redis_binary(generation: Generation) -> Path:
-    """A server of the support matrix; "named" is that of the folder which the environment names, else the machine's own."""
+    """
+    Return the path of a supported Redis or Valkey version.
+
+    ``"named"`` selects the binary in ``THIDUA_TEST_REDIS_BIN`` if that is set, and otherwise the installed
+    server.
+    """
     remedy = f"set {REDIS_FOLDER}"
     match generation:
         case "valkey-9" | "redis-6.2":
@@ -82,10 +87,10 @@ def redis_binary(generation: Generation) -> Path:
 
 @contextmanager
 def redis_server() -> Iterator[Server]:
-    """A Redis to test with: named by the environment, in a container, or the machine's own."""
-    given = os.environ.get("THIDUA_TEST_REDIS_URL")
-    if given:
-        yield Server(given, NAMED)
+    """Provide a Redis server for tests: the one in the environment, a container, or a local process."""
+    configured_url = os.environ.get("THIDUA_TEST_REDIS_URL")
+    if configured_url:
+        yield Server(configured_url, NAMED)
     elif in_containers():
         with _redis_container() as server:
             yield server
@@ -98,7 +103,7 @@ def redis_server() -> Iterator[Server]:
 def own_redis(
     binary: Path | None = None, *, appendonly: bool = True, **settings: str
 ) -> Iterator[RedisServer]:
-    """A local server for one test to kill and start again; its folder is gone afterwards."""
+    """Run a local Redis server that a test may kill and restart, and delete its data afterwards."""
     folder = Path(tempfile.mkdtemp(prefix="thidua-redis-"))
     server = RedisServer(
         folder, binary or redis_binary("named"), appendonly=appendonly, settings=settings
@@ -113,10 +118,10 @@ def own_redis(
 
 @contextmanager
 def postgres_server() -> Iterator[Server]:
-    """A PostgreSQL to test with: named, in a container, or Debian's under an unprivileged user."""
-    given = os.environ.get("THIDUA_TEST_POSTGRES_URL")
-    if given:
-        yield Server(given, NAMED)
+    """Provide a PostgreSQL server for tests: the one in the environment, a container, or a local process."""
+    configured_url = os.environ.get("THIDUA_TEST_POSTGRES_URL")
+    if configured_url:
+        yield Server(configured_url, NAMED)
     elif in_containers():
         with _postgres_container() as server:
             yield server
@@ -128,36 +133,38 @@ def postgres_server() -> Iterator[Server]:
 @contextmanager
 def own_postgres(**settings: str) -> Iterator[Server]:
     """
-    A cluster of Debian's newest PostgreSQL, or of the named one, in a folder of its own, gone afterwards.
+    Run a temporary PostgreSQL cluster from ``THIDUA_TEST_POSTGRES_BIN`` or Debian's newest installed version.
 
-    It waits for no disk, unless *settings*, lines of its configuration, say ``fsync="on"``.
+    *settings* are configuration parameters. ``fsync`` is off unless they turn it on.
     """
     binaries, kind = _postgres_binaries()
     folder = Path(tempfile.mkdtemp(prefix="thidua-postgres-"))
-    user = _unprivileged()
+    user = _unprivileged_user()
     if user is not None:
         shutil.chown(folder, user.pw_uid)
     data, port = folder / "data", free_port()
     try:
-        told = ("-U", "thidua", "--auth=trust", "--no-sync", "--no-locale", "-E", "UTF8")
-        _as(user, binaries / "initdb", "-D", data, *told)
-        places = {"listen_addresses": LOOPBACK, "unix_socket_directories": str(folder)}
-        said = {**places, "fsync": "off", **settings}
-        options = " ".join((f"-p {port}", *(f"-c {name}={value}" for name, value in said.items())))
+        init_options = ("-U", "thidua", "--auth=trust", "--no-sync", "--no-locale", "-E", "UTF8")
+        _run_as(user, binaries / "initdb", "-D", data, *init_options)
+        addresses = {"listen_addresses": LOOPBACK, "unix_socket_directories": str(folder)}
+        parameters = {**addresses, "fsync": "off", **settings}
+        options = " ".join(
+            (f"-p {port}", *(f"-c {name}={value}" for name, value in parameters.items()))
+        )
         control = (binaries / "pg_ctl", "-D", data, "-w", "-t", f"{START_SECONDS:.0f}")
-        _as(user, *control, "-l", folder / "log", "-o", options, "start")
+        _run_as(user, *control, "-l", folder / "log", "-o", options, "start")
         try:
             url = f"postgresql+psycopg://thidua@{LOOPBACK}:{port}/postgres"
             yield Server(url, kind)
         finally:
-            _as(user, *control, "-m", "immediate", "stop")
+            _run_as(user, *control, "-m", "immediate", "stop")
     finally:
         shutil.rmtree(folder, ignore_errors=True)
 
 
 @lru_cache
 def in_containers() -> bool:
-    """Whether servers are started as containers."""
+    """Return whether test servers are started as containers."""
     wanted = os.environ.get("THIDUA_TEST_SERVERS")
     if wanted in ("containers", "local"):
         return wanted == "containers"
@@ -166,12 +173,12 @@ def in_containers() -> bool:
 
 @lru_cache
 def engine_answers() -> bool:
-    """Whether a Docker engine answers on this machine."""
+    """Return whether a Docker engine is reachable."""
     docker = shutil.which("docker")
     if docker is None:
         return False
-    asked = subprocess.run([docker, "version"], capture_output=True, check=False, timeout=30)
-    return asked.returncode == 0
+    result = subprocess.run([docker, "version"], capture_output=True, check=False, timeout=30)
+    return result.returncode == 0
 
 
 @contextmanager
@@ -179,13 +186,13 @@ def _redis_container() -> Iterator[Server]:
     with _container(REDIS_IMAGE, 6379, command="redis-server --appendonly yes") as port:
         url = f"redis://{LOOPBACK}:{port}/0"
         with redis.Redis.from_url(url) as client:
-            _until(client.ping, redis.RedisError, REDIS_IMAGE)
+            _wait_until_ready(client.ping, redis.RedisError, REDIS_IMAGE)
         yield Server(url, f"a container of {REDIS_IMAGE}")
 
 
 @contextmanager
 def _postgres_container() -> Iterator[Server]:
-    import psycopg  # noqa: PLC0415 - most runs ask for no PostgreSQL
+    import psycopg  # noqa: PLC0415 - most runs do not use PostgreSQL
 
     environment = {
         "POSTGRES_USER": "thidua",
@@ -194,7 +201,7 @@ def _postgres_container() -> Iterator[Server]:
     }
     with _container(POSTGRES_IMAGE, 5432, **environment) as port:
         address = f"thidua@{LOOPBACK}:{port}/postgres"
-        _until(
+        _wait_until_ready(
             lambda: psycopg.connect(f"postgresql://{address}").close(),
             psycopg.OperationalError,
             POSTGRES_IMAGE,
@@ -204,14 +211,14 @@ def _postgres_container() -> Iterator[Server]:
 
 @contextmanager
 def _container(image: str, port: int, *, command: str = "", **environment: str) -> Iterator[int]:
-    """A container by testcontainers; gives the loopback port on which its *port* is reached."""
+    """Run a container with testcontainers and yield the loopback port mapped to its *port*."""
     from testcontainers.core.config import testcontainers_config  # noqa: PLC0415 - a development package
     from testcontainers.core.container import DockerContainer  # noqa: PLC0415 - a development package
 
-    # The container ends with this block; the reaper's own image is not on a machine without a registry.
+    # This block removes the container itself, and the reaper's image is unavailable without a registry.
     testcontainers_config.ryuk_disabled = True
     container = DockerContainer(image, command=command or None)
-    # Docker takes (address, port) too; without an address the port would be open to the network.
+    # Docker also accepts (address, port); without an address the port would be open to the network.
     container.ports[f"{port}/tcp"] = (LOOPBACK, None)  # type: ignore[assignment]
     for name, value in environment.items():
         container.with_env(name, value)
@@ -219,12 +226,12 @@ def _container(image: str, port: int, *, command: str = "", **environment: str) 
         yield int(container.get_exposed_port(port))
 
 
-def _until(answers: Callable[[], object], error: type[Exception], what: str) -> None:
-    """Return when *answers* raises no *error* any more; fails after a minute."""
+def _wait_until_ready(probe: Callable[[], object], error: type[Exception], what: str) -> None:
+    """Call *probe* until it no longer raises *error*, failing after a minute."""
     deadline = time.monotonic() + CONTAINER_SECONDS
     while True:
         try:
-            answers()
+            probe()
         except error as fault:
             if time.monotonic() > deadline:
                 raise ServerMissingError(what, f"it does not answer: {fault}") from fault
@@ -234,10 +241,10 @@ def _until(answers: Callable[[], object], error: type[Exception], what: str) -> 
 
 
 def _postgres_binaries() -> tuple[Path, str]:
-    """The folder of ``initdb`` and ``pg_ctl``, and what they are, in words."""
-    named = os.environ.get(POSTGRES_FOLDER)
-    if named:
-        return Path(named), f"the PostgreSQL in {named}"
+    """Return the folder of ``initdb`` and ``pg_ctl``, and a description of that installation."""
+    configured = os.environ.get(POSTGRES_FOLDER)
+    if configured:
+        return Path(configured), f"the PostgreSQL in {configured}"
     versions = sorted(
         Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: float(path.parent.name)
     )
@@ -246,19 +253,19 @@ def _postgres_binaries() -> tuple[Path, str]:
     return versions[-1], f"Debian's PostgreSQL {versions[-1].parent.name}"
 
 
-def _unprivileged() -> pwd.struct_passwd | None:
-    """Whom PostgreSQL runs as: ourselves, unless we are root, whom it refuses."""
+def _unprivileged_user() -> pwd.struct_passwd | None:
+    """Return the account to run PostgreSQL as if the current user is root, which it refuses; otherwise ``None``."""
     if os.geteuid() != 0:
         return None
     accounts = {account.pw_name: account for account in pwd.getpwall()}
     return accounts.get("postgres") or accounts["nobody"]
 
 
-def _as(user: pwd.struct_passwd | None, *command: str | Path) -> None:
-    """Run a command of PostgreSQL, which refuses to be root, as an unprivileged user."""
-    words = [str(word) for word in command]
-    done = subprocess.run(
-        words,
+def _run_as(user: pwd.struct_passwd | None, *command: str | Path) -> None:
+    """Run a PostgreSQL command as *user*, or as the current user if that is ``None``."""
+    arguments = [str(word) for word in command]
+    result = subprocess.run(
+        arguments,
         user=None if user is None else user.pw_uid,
         group=None if user is None else user.pw_gid,
         extra_groups=None if user is None else (),
@@ -267,5 +274,5 @@ def _as(user: pwd.struct_passwd | None, *command: str | Path) -> None:
         text=True,
         check=False,
     )
-    if done.returncode:
-        raise ServerMissingError(f"{words[0]} failed", done.stdout + done.stderr)
+    if result.returncode:
+        raise ServerMissingError(f"{arguments[0]} failed", result.stdout + result.stderr)

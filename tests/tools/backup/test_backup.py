@@ -163,7 +163,7 @@ def test_keys_are_never_written_into_the_backup_nor_the_backup_among_them(
 ) -> None:
     for keys in (tmp_path / "new" / "keys", tmp_path / "new"):
         done = played.house.backup(tmp_path / "new", "--keys", str(keys))
-        assert (done.exit_code, "elsewhere than the backup" in done.output) == (1, True)
+        assert (done.exit_code, "outside the backup" in done.output) == (1, True)
     assert not (tmp_path / "new").exists()
     apart(tmp_path / "one", tmp_path / "other")
 
@@ -200,7 +200,7 @@ def test_a_file_of_evidence_that_rotted_in_the_store_is_left_out_and_named_by_th
 def test_a_disk_with_too_little_room_is_named_before_anything_is_written(tmp_path: Path) -> None:
     free = shutil.disk_usage(tmp_path).free
     with pytest.raises(NoRoomError, match=str(tmp_path / "new")), Draft(tmp_path / "new") as draft:
-        draft.room(free)
+        draft.check_space(free)
     assert list(tmp_path.iterdir()) == []
 
 
@@ -356,7 +356,7 @@ def test_the_last_backup_and_what_was_proven_of_it_stand_on_the_operators_screen
     (target / "redis.json").write_bytes(b"{}")
     assert played.house.check(target).exit_code == 4
     assert told()["backup"]["proof"] == "fails"
-    assert any("does not hold" in need for need in told()["needs"])
+    assert any("failed verification" in need for need in told()["needs"])
 
 
 def test_a_machine_reads_a_backup_as_one_object(played: Played, tmp_path: Path) -> None:
