@@ -14,7 +14,7 @@ from starlette.exceptions import HTTPException
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.portal.site import ArchiveFiles
 from services.tools.backup.atomic_folder import Draft
-from services.tools.backup.create import ARCHIVE, copy_members, members_of
+from services.tools.backup.create import ARCHIVE, archive_paths, copy_archive_files
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.log.entry import write_recorded
 from thidua.tlog.addresses import read_address
@@ -161,11 +161,11 @@ def test_a_backup_of_an_archive_that_shrinks_holds_all_up_to_its_checkpoint(
     before = files_in(archive.public)
     if moment == "before":
         shrunk(archive)
-    members = list(members_of(archive.public, size))
+    members = list(archive_paths(archive.public, size))
     if moment != "before":
         shrunk(archive)
     with Draft(tmp_path / "backup") as draft:
-        copy_members(draft, archive.public, members)
+        copy_archive_files(draft, archive.public, members)
         copy = draft.folder / ARCHIVE
         files = TileFolder(copy, size)
         assert [raw for _, raw in files.entries()] == [raw for _, raw in ENTRIES[:size]]

@@ -14,7 +14,12 @@ from typer.testing import CliRunner
 
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
-from services.tools.operations.restore_log import NotRestoredError, look, restore, verified
+from services.tools.operations.restore_log import (
+    NotRestoredError,
+    inspect_redis,
+    restore,
+    verify_for_restore,
+)
 from services.tools.scenarios.sandbox import JUDGES
 from thidua.audit.rejudging import Rejudging
 from thidua.log import Names, read_entry
@@ -65,18 +70,18 @@ def run(url: str, act: Callable[[RedisLog], Coroutine[Any, Any, Any]]) -> Any:
 
 
 def restored(copy: Copy, url: str) -> int:
-    restoration = verified(copy.folder, copy.policy)
+    restoration = verify_for_restore(copy.folder, copy.policy)
 
     async def act(log: RedisLog) -> int:
-        return await restore(log, restoration, await look(log, restoration), NOW)
+        return await restore(log, restoration, await inspect_redis(log, restoration), NOW)
 
     written: int = run(url, act)
     return written
 
 
 def found(copy: Copy, url: str) -> Any:
-    restoration = verified(copy.folder, copy.policy)
-    return run(url, lambda log: look(log, restoration))
+    restoration = verify_for_restore(copy.folder, copy.policy)
+    return run(url, lambda log: inspect_redis(log, restoration))
 
 
 def test_whoever_was_at_work_before_the_loss_is_fenced_by_the_inboxes_offsets(

@@ -26,8 +26,8 @@ from services.tools.operations.provision import (
     publisher_rule,
     publishers_in,
 )
-from services.tools.operations.redis_access import NotGrantedError, NotKeptError, app
-from services.tools.operations.redis_connection import NoUrlError, RedisAwayError
+from services.tools.operations.redis_access import AclNotSavedError, NotGrantedError, app
+from services.tools.operations.redis_connection import NoUrlError, RedisUnavailableError
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app
@@ -309,7 +309,7 @@ def test_a_file_that_cannot_be_read_or_written_is_named(operator: Operator) -> N
     operator.record("access-granted", unit="LCA", basis="QĐ 1")
     missing = operator.folder / "missing" / "users.acl"
     kept = operator.grant("--access-list", str(missing))
-    assert isinstance(kept.exception, NotKeptError)
+    assert isinstance(kept.exception, AclNotSavedError)
     assert str(missing) in str(kept.exception)
     operator.url_file.unlink()
     unread = operator.grant()
@@ -321,7 +321,7 @@ def test_the_program_says_in_two_lines_that_redis_lets_the_operator_not_in(
 ) -> None:
     wrong = f"redis://operator:khong-dung@127.0.0.1:{operator.server.port}/0"
     operator.url_file.write_text(wrong)
-    assert isinstance(operator.grant().exception, RedisAwayError)
+    assert isinstance(operator.grant().exception, RedisUnavailableError)
     words = ["thidua", "access", "list", "--redis-url-file", str(operator.url_file)]
     monkeypatch.setattr(sys, "argv", words)
     with pytest.raises(SystemExit, match="7"):

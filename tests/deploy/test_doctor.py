@@ -12,7 +12,7 @@ import typer
 from typer.testing import CliRunner
 
 from services.tools.operations.doctor import (
-    BundleThereError,
+    BundleExistsError,
     bundle,
     doctor,
     without_secrets,
@@ -60,7 +60,7 @@ def test_it_is_its_owners_alone_and_overwrites_nothing(tmp_path: Path) -> None:
     assert path.stat().st_mode & 0o777 == 0o600
     with zipfile.ZipFile(path) as found:
         assert found.read("a.txt").decode() == "ă"
-    with pytest.raises(BundleThereError):
+    with pytest.raises(BundleExistsError):
         write_bundle(path, {})
 
 

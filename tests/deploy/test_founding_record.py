@@ -13,8 +13,8 @@ from services.tools.operations.founding_record import (
     is_example,
 )
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD, kept_key
-from services.tools.operations.log_commands import known_policy
-from services.tools.operations.provision import ExampleNameError, OtherNameError, check_name
+from services.tools.operations.log_commands import load_trust_policy
+from services.tools.operations.provision import ExampleNameError, LogNameMismatchError, check_name
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 
@@ -40,7 +40,7 @@ def founded(home: Path, **told: object) -> None:
 def test_a_record_that_names_no_key_of_the_archive_takes_the_one_beside_it(tmp_path: Path) -> None:
     founded(tmp_path)
     key = kept_key(tmp_path / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
-    policy = known_policy(None, tmp_path, tmp_path / "archive")
+    policy = load_trust_policy(None, tmp_path, tmp_path / "archive")
     assert policy.log == NoteSigner(ORIGIN, key).public
     assert policy.root_spki == OLD["root_spki"]
 
@@ -79,6 +79,6 @@ def test_a_changed_name_is_refused_by_the_recorded_one_and_an_example_that_was_f
     example = "so.example.vn/thi-dua/p0"
     founded(tmp_path / "founding", origin=example)
     check_name(tmp_path, example)
-    with pytest.raises(OtherNameError, match=example) as refused:
+    with pytest.raises(LogNameMismatchError, match=example) as refused:
         check_name(tmp_path, ORIGIN)
     assert f"THIDUA_ORIGIN={example}" in refused.value.diagnostics()

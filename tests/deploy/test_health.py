@@ -12,8 +12,15 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.health import DECIDING, FOLLOWERS, PROCESSES, Look, WayIn, condition
-from services.tools.operations.status import Watch, addresses, read_figures, status
+from services.tools.operations.health import (
+    DECIDING,
+    FOLLOWERS,
+    PROCESSES,
+    EntryPointStatus,
+    HealthSnapshot,
+    assess_health,
+)
+from services.tools.operations.status import HealthPoller, addresses, parse_metrics, status
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -35,7 +42,7 @@ MEMORY: Final = {
     ("thidua_redis_memory_bytes", ""): 40.0,
     ("thidua_redis_memory_most_bytes", ""): 100.0,
 }
-WELL: Final = Look(
+WELL: Final = HealthSnapshot(
     ready=dict.fromkeys(PROCESSES, (True, "position=90")),
     figures={"archive": {**DISK, **MEMORY}},
     door=DOOR,
@@ -46,8 +53,8 @@ WELL: Final = Look(
 )
 
 
-def needs(now: Look, before: Look | None = None) -> tuple[str, ...]:
-    return condition(before or now, now, HOST).needs
+def needs(now: HealthSnapshot, before: HealthSnapshot | None = None) -> tuple[str, ...]:
+    return assess_health(before or now, now, HOST).needs
 
 
 def door(**changed: Any) -> dict[str, Any]:
@@ -59,7 +66,7 @@ def figures(**changed: float) -> dict[str, Any]:
 
 
 def test_a_system_in_which_all_are_ready_and_have_followed_needs_nobody() -> None:
-    told = condition(WELL, WELL, HOST)
+    told = assess_health(WELL, WELL, HOST)
     assert told.needs == ()
     assert told.document()["good"] is True
     assert (told.sealed, told.recorded, told.refused) == (90, 80, 10)
@@ -68,7 +75,7 @@ def test_a_system_in_which_all_are_ready_and_have_followed_needs_nobody() -> Non
 def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> None:
     hidden = replace(WELL, ready=dict.fromkeys(HOST, (True, "")))
     assert needs(hidden) == ()
-    assert [one.state for one in condition(hidden, hidden, HOST).processes].count("unseen") == 5
+    assert [one.state for one in assess_health(hidden, hidden, HOST).processes].count("unseen") == 5
 
 
 @pytest.mark.parametrize(
@@ -102,13 +109,19 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
             replace(WELL, figures=figures(last_arrival_timestamp_seconds=WELL.now + 60)),
             "a clock is wrong",
         ),
-        (replace(WELL, ways=(WayIn("site", leads=False),)), "site: người dùng không gửi được"),
-        (replace(WELL, ways=(WayIn("proxy", leads=True, days=3.2),)), "holds for 3 more days"),
+        (
+            replace(WELL, ways=(EntryPointStatus("site", leads=False),)),
+            "site: người dùng không gửi được",
+        ),
+        (
+            replace(WELL, ways=(EntryPointStatus("proxy", leads=True, days=3.2),)),
+            "holds for 3 more days",
+        ),
         (replace(WELL, backup_asked=True), "no backup was found"),
         (replace(WELL, backup_asked=True, backup_hours=27.0), "27 hours old"),
     ],
 )
-def test_what_a_person_must_see_to_is_said(look: Look, words: str) -> None:
+def test_what_a_person_must_see_to_is_said(look: HealthSnapshot, words: str) -> None:
     [need] = needs(look)
     assert words in need
 
@@ -135,14 +148,14 @@ def test_entries_that_wait_are_work_while_the_log_grows_and_a_fault_when_nothing
 
 def test_a_page_of_figures_is_read_by_name_and_label() -> None:
     page = '# TYPE a gauge\na 1.5\n# TYPE b gauge\nb{folder="archive"} 2\nc{x="1",y="2"} 3\n'
-    assert read_figures(page) == {("a", ""): 1.5, ("b", "archive"): 2.0}
+    assert parse_metrics(page) == {("a", ""): 1.5, ("b", "archive"): 2.0}
 
 
 def test_reporting_in_one_process_stands_for_its_three_parts() -> None:
     whole = dict.fromkeys(("door", *DECIDING, "reporting"), (True, "position=90"))
     one = replace(WELL, ready=whole)
     assert needs(one) == ()
-    assert [process.name for process in condition(one, one, HOST).processes] == list(whole)
+    assert [process.name for process in assess_health(one, one, HOST).processes] == list(whole)
 
 
 def test_a_process_is_asked_where_it_was_said_else_by_its_name_inside_compose() -> None:
@@ -175,5 +188,5 @@ def test_processes_that_hang_take_their_seconds_together() -> None:
         asked.wait()
         raise httpx.ReadTimeout("hangs")
 
-    look = Watch(addresses({}, inside=True), None, httpx.MockTransport(hangs)).look()
+    look = HealthPoller(addresses({}, inside=True), None, httpx.MockTransport(hangs)).look()
     assert (look.ready, look.door) == ({}, None)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.operations.status import ReportingAwayError, parked
+from services.tools.operations.status import ReportingUnavailableError, parked
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
@@ -49,10 +49,10 @@ def test_when_nothing_is_parked_nobody_is_needed() -> None:
 def test_what_answers_and_is_not_reporting_is_told_from_an_empty_list(document: Any) -> None:
     with reporting_that_says(document) as url:
         done = CliRunner().invoke(parked, ["list", "--reporting", url])
-    assert isinstance(done.exception, ReportingAwayError)
+    assert isinstance(done.exception, ReportingUnavailableError)
 
 
 def test_a_reporting_that_does_not_answer_is_said_in_words() -> None:
     done = CliRunner().invoke(parked, ["list", "--reporting", f"http://{LOOPBACK}:{free_port()}"])
-    assert isinstance(done.exception, ReportingAwayError)
+    assert isinstance(done.exception, ReportingUnavailableError)
     assert "không trả lời" in str(done.exception)

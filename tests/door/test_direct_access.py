@@ -10,7 +10,12 @@ import pytest_asyncio
 from redis.exceptions import ResponseError
 
 from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM_BYTES
-from services.tools.operations.redis_access import LAST_ID, Access, NotGrantedError, NotKeptError
+from services.tools.operations.redis_access import (
+    LAST_ID,
+    Access,
+    AclNotSavedError,
+    NotGrantedError,
+)
 from tests.door.direct import (
     APPOINTED,
     GRANTED,
@@ -58,7 +63,7 @@ async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: DoorSt
     with pytest.raises(ResponseError):
         await add(direct, TWO, "rác")
     # This server keeps no ACL file, and a right that does not last is said to be one.
-    with pytest.raises(NotKeptError):
+    with pytest.raises(AclNotSavedError):
         await Access(direct.redis).grant(TWO, DIGEST)
     jws = sign_appointment(direct, TWO)
     await add(direct, TWO, jws)

@@ -15,8 +15,8 @@ from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
 from services.combined import create_app as reporting_app
-from services.tools.operations.health import condition
-from services.tools.operations.status import Watch, addresses, lines_of, read_figures
+from services.tools.operations.health import assess_health
+from services.tools.operations.status import HealthPoller, addresses, format_report, parse_metrics
 from services.units.app import create_app as units_app
 from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, DoorStack, running_app, running_stack
 from thidua.client.door_client import Publisher
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from pathlib import Path
 
-    from services.tools.operations.health import Figures, Look
+    from services.tools.operations.health import Figures, HealthSnapshot
 
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -45,9 +45,9 @@ class Shop:
         return (await self.http[name].get(path)).text
 
     async def figures(self, name: str) -> Figures:
-        return read_figures(await self.text(name, "/metrics"))
+        return parse_metrics(await self.text(name, "/metrics"))
 
-    async def screen(self, *hidden: str) -> Look:
+    async def screen(self, *hidden: str) -> HealthSnapshot:
         """What ``thidua status`` sees, but for *hidden*; asked through the real answers of the real apps."""
         answers: dict[tuple[str, str], httpx.Response] = {}
         for name, http in self.http.items():
@@ -65,7 +65,7 @@ class Shop:
                 raise httpx.ConnectError("refused")
             return httpx.Response(found.status_code, text=found.text)
 
-        return Watch(addresses({}, inside=True), None, httpx.MockTransport(answer)).look()
+        return HealthPoller(addresses({}, inside=True), None, httpx.MockTransport(answer)).look()
 
 
 @asynccontextmanager
@@ -182,7 +182,7 @@ async def test_no_page_of_figures_names_a_publisher_a_key_a_subject_or_an_event(
 async def test_the_screen_of_a_system_at_rest_asks_for_nobody(shop: Shop) -> None:
     await at_rest(shop)
     look = await shop.screen()
-    told = condition(look, look, frozenset({"door", "units", "web"}))
+    told = assess_health(look, look, frozenset({"door", "units", "web"}))
     # The two services that do not run here have followed nothing, and do not move.
     assert [need.partition(":")[0] for need in told.needs] == ["ballots", "pledges"]
     assert told.position == told.sealed == len(await shop.house.entries())
@@ -191,12 +191,12 @@ async def test_the_screen_of_a_system_at_rest_asks_for_nobody(shop: Shop) -> Non
     states = {one.name: one.state for one in told.processes}
     expected = ("door", "units", "ballots", "pledges", "reporting")
     assert states == {name: "ready" if name in shop.http else "unseen" for name in expected}
-    assert any("mở / open" in line for line in lines_of(told))
+    assert any("mở / open" in line for line in format_report(told))
 
 
 async def test_the_screen_says_who_does_not_answer_and_what_it_cannot_see(shop: Shop) -> None:
     look = await shop.screen("reporting", "units")
-    told = condition(look, look, frozenset({"door", "web"}))
+    told = assess_health(look, look, frozenset({"door", "web"}))
     states = {one.name: one.state for one in told.processes}
     assert (states["web"], states["units"]) == ("down", "unseen")
     assert any(need.startswith("web: không trả lời") for need in told.needs)
@@ -213,6 +213,6 @@ async def test_while_redis_hangs_the_figures_still_come_and_say_so(tmp_path: Pat
                 page = (await house.http.get("/metrics")).text
         finally:
             os.kill(house.server.pid, signal.SIGCONT)
-        figures = read_figures(page)
+        figures = parse_metrics(page)
         for state in ("redis_up", "gate_open", "ready"):
             assert figures[f"thidua_{state}", ""] == 0, state

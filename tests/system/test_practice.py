@@ -13,7 +13,7 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import before, read_scenario
-from services.tools.scenarios.results import places
+from services.tools.scenarios.results import describe_next_steps
 from services.tools.scenarios.sandbox import sandbox
 from tests.publishers.test_readme import PAGE
 
@@ -37,7 +37,7 @@ def test_the_printed_command_and_the_documented_steps_work_in_the_folder_that_is
     begun, _ = before(read_scenario(SEED), "2020-01-10")
     with sandbox(begun, tmp_path, port=0) as box:
         box.play()
-        printed = re.search(r"try one event: +(.+)", places(box, tmp_path))
+        printed = re.search(r"try one event: +(.+)", describe_next_steps(box, tmp_path))
         assert printed is not None
         here = box.system.folder / "LCA"
         assert len(documented()) == 5

@@ -10,7 +10,7 @@ from services.reporting.database import open_engine
 from services.reporting.outcome import outcome as outcome_of
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.results import say_outcome
+from services.tools.scenarios.results import print_outcome
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played
 from tests.conftest import SEED
@@ -91,7 +91,7 @@ def test_the_demo_tells_its_outcome_in_words(
     outcome: dict[str, Any], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("COLUMNS", "240")
-    say_outcome({**outcome, "fingerprints_equal": True}, read_scenario(SEED))
+    print_outcome({**outcome, "fingerprints_equal": True}, read_scenario(SEED))
     told = capsys.readouterr().out
     for word in ("Cụm trưởng / Chair", "biểu quyết công khai / roll call", "Đã tặng", "98,5"):
         assert word in told

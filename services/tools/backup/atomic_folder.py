@@ -9,7 +9,14 @@ import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Self
 
-from services.tools.backup.manifest import MANIFEST, PIECE, SUM, HeldFile, size_and_sha256, sum_line
+from services.tools.backup.manifest import (
+    CHUNK_BYTES,
+    MANIFEST,
+    SUM,
+    ManifestFile,
+    checksum_file_content,
+    size_and_sha256,
+)
 from thidua.errors import RejectError, RetryError, StopError
 from thidua.tlog.writing import sync_folders
 
@@ -22,7 +29,7 @@ FOLDER: Final = 0o700
 FILE: Final = 0o600
 
 
-class TargetThereError(RejectError):
+class TargetExistsError(RejectError):
     """The target folder already exists; nothing was changed."""
 
     remedy = "Chọn tên mới, ví dụ theo ngày. / Choose a new name, such as today's date."
@@ -38,7 +45,7 @@ class BeingWrittenError(RetryError):
         super().__init__(f"{folder}: đang được ghi / is being written by another process")
 
 
-class NoRoomError(StopError):
+class DiskSpaceError(StopError):
     """The disk does not have enough free space."""
 
     remedy = "Dọn chỗ hoặc chọn đĩa khác. / Free some space, or choose another disk."
@@ -49,7 +56,7 @@ class NoRoomError(StopError):
         )
 
 
-class NotWrittenError(StopError):
+class ReadBackError(StopError):
     """A file read back from disk differs from what was written."""
 
     def __init__(self, path: Path) -> None:
@@ -67,13 +74,13 @@ class Draft:
     def __init__(self, target: Path) -> None:
         self.target = target
         self.folder = target.with_name(f".{target.name}.part")
-        self.files: list[HeldFile] = []
+        self.files: list[ManifestFile] = []
         self._lock: int | None = None
 
     def __enter__(self) -> Self:
         """Create and lock the temporary folder, or raise :class:`TargetExistsError` or :class:`BeingWrittenError`."""
         if os.path.lexists(self.target):
-            raise TargetThereError(self.target)
+            raise TargetExistsError(self.target)
         self.target.parent.mkdir(parents=True, exist_ok=True)
         self.folder.mkdir(mode=FOLDER, exist_ok=True)
         self._lock = os.open(self.folder, os.O_RDONLY)
@@ -98,17 +105,17 @@ class Draft:
             os.close(self._lock)
 
     def check_space(self, needed: int) -> None:
-        """Raise :class:`NoRoomError` unless *needed* bytes plus 10 % are free."""
+        """Raise :class:`DiskSpaceError` unless *needed* bytes plus 10 % are free."""
         free = shutil.disk_usage(self.folder).free
         if free < needed + needed // 10:
-            raise NoRoomError(self.target, needed, free)
+            raise DiskSpaceError(self.target, needed, free)
 
     def copy(self, source: Path, relative: str) -> str:
         """Copy a file into the draft and return its SHA-256."""
         path = self._prepare_path(relative)
         digest, size = hashlib.sha256(), 0
         with source.open("rb") as reader, path.open("xb", buffering=0) as file:
-            while chunk := reader.read(PIECE):
+            while chunk := reader.read(CHUNK_BYTES):
                 file.write(chunk)
                 digest.update(chunk)
                 size += len(chunk)
@@ -130,18 +137,18 @@ class Draft:
         """Sync and verify every file, rename the folder to its final name, and return the manifest's SHA-256."""
         raw = manifest.model_dump_json(indent=1).encode()
         self.write(MANIFEST, raw)
-        self.write(SUM, sum_line(raw).encode())
+        self.write(SUM, checksum_file_content(raw).encode())
         folders = {self.folder}
         for entry in self.files:
             path = self.folder / entry.path
             with path.open("rb") as file:
                 os.fsync(file.fileno())
             if size_and_sha256(path) != (entry.bytes, entry.sha256):
-                raise NotWrittenError(path)
+                raise ReadBackError(path)
             folders.update(parent for parent in path.parents if parent.is_relative_to(self.folder))
         sync_folders(folders)
         if os.path.lexists(self.target):
-            raise TargetThereError(self.target)
+            raise TargetExistsError(self.target)
         self.folder.rename(self.target)
         sync_folders([self.target.parent])
         return hashlib.sha256(raw).hexdigest()
@@ -153,4 +160,4 @@ class Draft:
 
     def _record_file(self, path: Path, relative: str, size: int, sha256: str) -> None:
         path.chmod(FILE)
-        self.files.append(HeldFile(path=relative, bytes=size, sha256=sha256))
+        self.files.append(ManifestFile(path=relative, bytes=size, sha256=sha256))

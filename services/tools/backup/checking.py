@@ -8,19 +8,19 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.temporary_rebuilds import fingerprints_at
-from services.tools.backup.create import ARCHIVE, EVIDENCE, shapes
+from services.tools.backup.create import ARCHIVE, EVIDENCE, read_model_schemas
 from services.tools.backup.manifest import (
     MANIFEST,
-    MOST_BYTES,
+    MAX_FILE_BYTES,
     BackupFaultError,
-    HeldFigures,
     Manifest,
+    ManifestFingerprints,
     check_files,
     read_manifest,
 )
 from services.tools.backup.redis_state import FILE as REDIS
-from services.tools.backup.redis_state import Beyond, read_beyond
-from services.tools.operations.restore_log import Restoration, verified
+from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
+from services.tools.operations.restore_log import Restoration, verify_for_restore
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceStoredV2
@@ -38,7 +38,7 @@ _STORED: Final = wire_names(EvidenceStoredV2)
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class VerifiedBackup:
     """
     A backup that passed verification.
 
@@ -48,12 +48,12 @@ class Checked:
 
     manifest: Manifest
     restoration: Restoration
-    beyond: Beyond
+    beyond: RedisSnapshot
     equal: tuple[str, ...]
     unlike: tuple[str, ...]
 
 
-def check(folder: Path, policy: Policy, *, figures: bool = True) -> Checked:
+def check(folder: Path, policy: Policy, *, figures: bool = True) -> VerifiedBackup:
     """
     Verify a backup against a trust policy that was obtained independently of it.
 
@@ -62,12 +62,12 @@ def check(folder: Path, policy: Policy, *, figures: bool = True) -> Checked:
     """
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
-    restoration = verified(folder / ARCHIVE, policy)
+    restoration = verify_for_restore(folder / ARCHIVE, policy)
     if (manifest.origin, manifest.log.sealed) != (restoration.origin, restoration.sealed):
         actual = f"{manifest.origin} {manifest.log.sealed}"
         expected = f"{restoration.origin} {restoration.sealed}"
         raise BackupFaultError(MANIFEST, expected, actual)
-    beyond = read_beyond(read_inside(folder, REDIS, MOST_BYTES))
+    beyond = parse_snapshot(read_inside(folder, REDIS, MAX_FILE_BYTES))
     for position, raw in enumerate(beyond.entries, restoration.sealed + 1):
         try:
             restoration.add(raw)
@@ -78,24 +78,24 @@ def check(folder: Path, policy: Policy, *, figures: bool = True) -> Checked:
         raise BackupFaultError(REDIS, f"{manifest.log.position} entries", actual)
     equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
     _check_evidence(folder, manifest, restoration)
-    return Checked(manifest, restoration, beyond, equal, unlike)
+    return VerifiedBackup(manifest, restoration, beyond, equal, unlike)
 
 
-def pages_of(restoration: Restoration, after: int, most: int) -> list[tuple[int, bytes]]:
+def read_log_page(restoration: Restoration, after: int, most: int) -> list[tuple[int, bytes]]:
     """Return up to *most* log entries following position *after*, for rebuilding the read models."""
     return list(islice(restoration.entries(after), most))
 
 
 def _compare_read_models(
-    figures: HeldFigures | None, restoration: Restoration
+    figures: ManifestFingerprints | None, restoration: Restoration
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     if figures is None:
         return (), ()
     if figures.position > restoration.kept.position:
         actual = str(figures.position)
         raise BackupFaultError("figures", f"at most position {restoration.kept.position}", actual)
-    current_shapes = shapes()
-    built = fingerprints_at(lambda *page: pages_of(restoration, *page), figures.position)
+    current_shapes = read_model_schemas()
+    built = fingerprints_at(lambda *page: read_log_page(restoration, *page), figures.position)
     unlike = sorted(
         name for name, shape in figures.shapes.items() if current_shapes.get(name) != shape
     )

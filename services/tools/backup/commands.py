@@ -13,18 +13,23 @@ from redis.exceptions import NoPermissionError, ReadOnlyError
 from sqlalchemy import make_url
 
 from services.reporting.database import open_engine
-from services.tools.backup.atomic_folder import TargetThereError
-from services.tools.backup.checking import Checked, check
-from services.tools.backup.create import Sources, apart, make, make_keys
-from services.tools.backup.marker import mark_made, mark_proven
+from services.tools.backup.atomic_folder import TargetExistsError
+from services.tools.backup.checking import VerifiedBackup, check
+from services.tools.backup.create import (
+    Sources,
+    back_up_keys,
+    check_folders_separate,
+    create_backup,
+)
+from services.tools.backup.marker import record_backup, record_verification
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import (
     HOME,
     Home,
     PolicyFile,
     RedisUrl,
-    known_policy,
-    said,
+    exit_on_error,
+    load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from thidua.cli.answers import AsJson, show
@@ -127,15 +132,15 @@ def backup(
     The folder must not exist yet and is created atomically. Keys are never included: use --keys to copy them
     elsewhere.
     """
-    with said():
+    with exit_on_error():
         if check_only:
             _check(folder, policy, home, as_json=as_json)
             return
         for target in (folder, keys):
             if target is not None and os.path.lexists(target):
-                raise TargetThereError(target)
+                raise TargetExistsError(target)
         if keys is not None:
-            apart(folder, keys)
+            check_folders_separate(folder, keys)
         settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
@@ -143,26 +148,28 @@ def backup(
             database_url=database_url,
             redis_url=redis_url,
         )
-        trust_policy = known_policy(policy, home, settings.archive_dir)
+        trust_policy = load_trust_policy(policy, home, settings.archive_dir)
         public_files = [
             path for path in (home / RECORD, policy) if path is not None and path.exists()
         ]
         engine = settings.engine()
         files = (*public_files, *(configuration or ()))
         try:
-            manifest, sha256 = asyncio.run(made(settings, trust_policy, folder, engine, files))
+            manifest, sha256 = asyncio.run(
+                back_up_from_settings(settings, trust_policy, folder, engine, files)
+            )
         finally:
             if engine is not None:
                 engine.dispose()
-        mark_made(folder, manifest, sha256)
+        record_backup(folder, manifest, sha256)
         keys_manifest = (
-            None if keys is None else make_keys(secrets or home, keys, trust_policy.log.name)
+            None if keys is None else back_up_keys(secrets or home, keys, trust_policy.log.name)
         )
     document = {"folder": str(folder), "sha256": sha256, **manifest.model_dump(exclude={"files"})}
     show(document, _backup_report(folder, manifest, sha256, keys, keys_manifest), as_json=as_json)
 
 
-async def made(
+async def back_up_from_settings(
     settings: BackupSettings,
     policy: Policy,
     folder: Path,
@@ -183,7 +190,7 @@ async def made(
             vault=settings.vault_url is not None,
             configuration=configuration,
         )
-        manifest, sha256 = await make(sources, folder, WallClock().now(), _report_waiting)
+        manifest, sha256 = await create_backup(sources, folder, WallClock().now(), _report_waiting)
         try:
             await sources.log.note_backup(manifest.log.checkpoint)
         except (NoPermissionError, ReadOnlyError):
@@ -198,13 +205,13 @@ def _report_waiting(archive: Path) -> None:
 
 
 def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> None:
-    trust_policy = known_policy(policy, home, folder)
+    trust_policy = load_trust_policy(policy, home, folder)
     try:
         checked = check(folder, trust_policy)
     except ArchiveFaultError:
-        mark_proven(folder, "fails", WallClock().now())
+        record_verification(folder, "fails", WallClock().now())
         raise
-    mark_proven(folder, "whole", WallClock().now())
+    record_verification(folder, "whole", WallClock().now())
     manifest = checked.manifest
     document = {
         "folder": str(folder),
@@ -216,7 +223,7 @@ def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> N
     show(document, _check_report(folder, checked), as_json=as_json)
 
 
-def _check_report(folder: Path, checked: Checked) -> Iterator[str]:
+def _check_report(folder: Path, checked: VerifiedBackup) -> Iterator[str]:
     manifest, counts = checked.manifest, checked.restoration.rejudging.counts
     yield f"ĐÚNG / HOLDS   {folder}"
     yield from _contents_report(manifest)

@@ -29,13 +29,13 @@ from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
-    HeldFigures,
-    HeldLog,
     KeysManifest,
     Manifest,
+    ManifestFingerprints,
+    ManifestLog,
 )
 from services.tools.backup.redis_state import FILE as REDIS
-from services.tools.backup.redis_state import Beyond, take_beyond
+from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import without_secrets
 from services.tools.operations.restore_log import archive_folder, check_tree
 from thidua.clock import WallClock, format_instant
@@ -94,7 +94,7 @@ class NotSealedError(StopError):
         )
 
 
-class SecretInsideError(RejectError):
+class SecretInConfigurationError(RejectError):
     """A configuration file contains a key or a password."""
 
     remedy = "Dùng --secrets và --keys. / Use --secrets with --keys."
@@ -106,7 +106,7 @@ class SecretInsideError(RejectError):
         )
 
 
-class SamePlaceError(RejectError):
+class NestedFoldersError(RejectError):
     """The folder for the keys is inside the backup folder, or the reverse."""
 
     def __init__(self, keys: Path) -> None:
@@ -135,7 +135,7 @@ class Sources:
     configuration: tuple[Path, ...] = ()
 
 
-async def make(
+async def create_backup(
     sources: Sources,
     target: Path,
     now: datetime,
@@ -145,12 +145,12 @@ async def make(
     Write a backup to *target* atomically; return the manifest and its SHA-256.
 
     A newly initialised log has no checkpoint yet, so *on_wait* is called before waiting for the first one.
-    Raises ``TargetThereError``, ``BeingWrittenError``, ``NoRoomError``, ``ArchiveFaultError`` or
+    Raises ``TargetExistsError``, ``BeingWrittenError``, ``DiskSpaceError``, ``ArchiveFaultError`` or
     :class:`NotSealedError`, in which case nothing is written.
     """
     for path in sources.configuration:
         if without_secrets(text := path.read_text(encoding="utf-8")) != text:
-            raise SecretInsideError(path)
+            raise SecretInConfigurationError(path)
     origin = (await sources.log.meta()).get("origin")
     if origin != sources.policy.log.name:
         raise OtherLogError(sources.policy.log.name, origin)
@@ -159,7 +159,7 @@ async def make(
         public = archive_folder(sources.archive)
         checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
         figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
-        beyond = await take_beyond(sources.log, checkpoint.size)
+        beyond = await take_snapshot(sources.log, checkpoint.size)
         return await asyncio.to_thread(
             _write, draft, sources, (checkpoint, final), figures, beyond, now
         )
@@ -181,16 +181,16 @@ def _write(
     draft: Draft,
     sources: Sources,
     sealed: tuple[Checkpoint, bool],
-    figures: HeldFigures | None,
-    beyond: Beyond,
+    figures: ManifestFingerprints | None,
+    beyond: RedisSnapshot,
     now: datetime,
 ) -> tuple[Manifest, str]:
     checkpoint, final = sealed
     public = archive_folder(sources.archive)
-    members = list(members_of(public, checkpoint.size))
+    members = list(archive_paths(public, checkpoint.size))
     stored = list(_evidence_files(sources.evidence)) if sources.evidence else []
     draft.check_space(sum(map(_file_size, (*(public / member for member in members), *stored))))
-    copy_members(draft, public, members)
+    copy_archive_files(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
@@ -210,7 +210,7 @@ def _write(
         origin=checkpoint.origin,
         made=format_instant(now),
         release=version("thidua-services"),
-        log=HeldLog(
+        log=ManifestLog(
             position=checkpoint.size + len(beyond.entries),
             sealed=checkpoint.size,
             root=checkpoint.root.hex(),
@@ -226,7 +226,7 @@ def _write(
     return manifest, draft.finish(manifest)
 
 
-def members_of(public: Path, size: int) -> Iterator[str]:
+def archive_paths(public: Path, size: int) -> Iterator[str]:
     """
     Yield the archive paths needed for the Merkle tree of *size* entries and earlier trees.
 
@@ -241,7 +241,7 @@ def members_of(public: Path, size: int) -> Iterator[str]:
         yield from KeptNotes(public, folder).addresses(size)
 
 
-def copy_members(draft: Draft, public: Path, members: Iterable[str]) -> None:
+def copy_archive_files(draft: Draft, public: Path, members: Iterable[str]) -> None:
     """Copy archive files while the archive may be compacted; a file removed meanwhile is read from its new location."""
     for relative in members:
         try:
@@ -250,7 +250,7 @@ def copy_members(draft: Draft, public: Path, members: Iterable[str]) -> None:
             draft.write(f"{ARCHIVE}/{relative}", read_address(public, relative))
 
 
-def make_keys(source: Path, target: Path, origin: str) -> KeysManifest:
+def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     """
     Copy all files under *source* to *target*, readable only by their owner.
 
@@ -269,14 +269,14 @@ def make_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     return manifest
 
 
-def apart(target: Path, keys: Path) -> None:
-    """Raise :class:`SamePlaceError` if either folder is inside the other."""
+def check_folders_separate(target: Path, keys: Path) -> None:
+    """Raise :class:`NestedFoldersError` if either folder is inside the other."""
     backup_folder, keys_folder = target.resolve(), keys.resolve()
     if backup_folder.is_relative_to(keys_folder) or keys_folder.is_relative_to(backup_folder):
-        raise SamePlaceError(keys)
+        raise NestedFoldersError(keys)
 
 
-def shapes() -> dict[str, str]:
+def read_model_schemas() -> dict[str, str]:
     """Return each read model's schema identifier, which is derived from its version and columns."""
     return {projection.name: ProjectionPlan((projection,)).version for projection in ALL}
 
@@ -289,7 +289,7 @@ def _latest_checkpoint(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
         return read_checkpoint(read_inside(public, CHECKPOINT, MOST_NOTE_BYTES)), False
 
 
-def _read_fingerprints(engine: Engine | None) -> HeldFigures | None:
+def _read_fingerprints(engine: Engine | None) -> ManifestFingerprints | None:
     """Return the live read models' fingerprints, or ``None`` if the database is unavailable or from another release."""
     if engine is None:
         return None
@@ -298,8 +298,10 @@ def _read_fingerprints(engine: Engine | None) -> HeldFigures | None:
             live = next((g for g in all_generations(connection) if g.state == "live"), None)
             if live is None or not is_built_by_this_release(read := ReadSnapshot(connection, live)):
                 return None
-            return HeldFigures(
-                position=read.position, fingerprints=fingerprints_of(read), shapes=shapes()
+            return ManifestFingerprints(
+                position=read.position,
+                fingerprints=fingerprints_of(read),
+                shapes=read_model_schemas(),
             )
     except SQLAlchemyError:
         return None
@@ -330,7 +332,7 @@ def _evidence_files(folder: Path) -> Iterator[Path]:
                 yield path
 
 
-def _omissions(sources: Sources, figures: HeldFigures | None) -> Iterator[str]:
+def _omissions(sources: Sources, figures: ManifestFingerprints | None) -> Iterator[str]:
     yield "khóa: cất riêng / keys: kept apart"
     yield "số liệu để xem: dựng lại từ sổ / read models: made again from the log"
     if figures is None:

@@ -15,9 +15,9 @@ from services.archive.store import SealedLog
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import RECORD
-from services.tools.operations.log_commands import HOME, Home, RedisUrl, said
+from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import OURS
+from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
 from thidua.contracts import SERVICES
@@ -33,7 +33,7 @@ KEYS: Final = "keys"
 PAGE: Final = 1000
 
 
-class HoldsMoreError(RejectError):
+class LogNotDiscardableError(RejectError):
     """A production log contains more than its genesis entries and therefore must not be deleted."""
 
     remedy = (
@@ -95,7 +95,7 @@ def discard(
     A production log is deleted only if it contains nothing but its genesis entries. Its keys and founded.json
     are moved to HOME/discarded.
     """
-    with said():
+    with exit_on_error():
         record = FoundingRecord.read(home)
         settings = BackupSettings.with_overrides(
             origin=record.origin,
@@ -126,12 +126,12 @@ async def _discard(
         contents = await _count_contents(log, settings)
         redis_origin = (await log.meta()).get("origin", record.origin)
         if redis_origin != record.origin:
-            raise HoldsMoreError(redis_origin, f"founded.json: {record.origin}")
+            raise LogNotDiscardableError(redis_origin, f"founded.json: {record.origin}")
         extra = contents.beyond(record.entries)
         if extra is not None and not settings.is_sandbox:
-            raise HoldsMoreError(record.origin, extra)
+            raise LogNotDiscardableError(record.origin, extra)
         client_names = {connection["name"] for connection in await client.client_list()}
-        if running := sorted(name for name in client_names if name.startswith(OURS)):
+        if running := sorted(name for name in client_names if name.startswith(CLIENT_NAME_PREFIX)):
             raise StillRunningError(", ".join(running))
         if remove:
             # Delete from Redis last, so that an interrupted run can be completed by repeating the command.

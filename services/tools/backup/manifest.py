@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 MANIFEST: Final = "manifest.json"
 SUM: Final = "manifest.sha256"
 """The file with the manifest's hash, in the format of ``sha256sum --check``."""
-MOST_BYTES: Final = 1 << 30
-PIECE: Final = 1 << 20
+MAX_FILE_BYTES: Final = 1 << 30
+CHUNK_BYTES: Final = 1 << 20
 _SUM: Final = re.compile(rf"([0-9a-f]{{64}})  {re.escape(MANIFEST)}\n")
 
 Sha256 = Annotated[str, Field(pattern=r"^[0-9a-f]{64}$")]
@@ -37,7 +37,7 @@ class _StrictModel(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
 
 
-class HeldFile(_StrictModel):
+class ManifestFile(_StrictModel):
     """A file in the backup: its relative path, size and hash."""
 
     path: str
@@ -45,7 +45,7 @@ class HeldFile(_StrictModel):
     sha256: Sha256
 
 
-class HeldLog(_StrictModel):
+class ManifestLog(_StrictModel):
     """
     The extent of the log in a backup.
 
@@ -60,7 +60,7 @@ class HeldLog(_StrictModel):
     final: bool
 
 
-class HeldFigures(_StrictModel):
+class ManifestFingerprints(_StrictModel):
     """
     The fingerprint and schema identifier of every read model at one log position.
 
@@ -84,12 +84,12 @@ class Manifest(_StrictModel):
     origin: str
     made: str
     release: str
-    log: HeldLog
-    figures: HeldFigures | None
+    log: ManifestLog
+    figures: ManifestFingerprints | None
     waiting: Annotated[int, Field(ge=0)]
     evidence: Annotated[int, Field(ge=0)] | None
     absent: list[str]
-    files: list[HeldFile]
+    files: list[ManifestFile]
 
     @property
     def bytes(self) -> int:
@@ -103,10 +103,10 @@ class KeysManifest(_StrictModel):
     v: Literal[1] = 1
     origin: str
     made: str
-    files: list[HeldFile]
+    files: list[ManifestFile]
 
 
-def sum_line(manifest: bytes) -> str:
+def checksum_file_content(manifest: bytes) -> str:
     """Return the content of the manifest's checksum file."""
     return f"{hashlib.sha256(manifest).hexdigest()}  {MANIFEST}\n"
 
@@ -132,7 +132,7 @@ def manifest_sha256(folder: Path) -> str:
     return hashlib.sha256(_manifest_bytes(folder)).hexdigest()
 
 
-def check_files(folder: Path, files: list[HeldFile]) -> None:
+def check_files(folder: Path, files: list[ManifestFile]) -> None:
     """
     Check that *folder* contains exactly *files*, each with the listed size and hash.
 
@@ -159,7 +159,7 @@ def size_and_sha256(path: Path) -> tuple[int, str]:
     """Return a file's size in bytes and its SHA-256."""
     digest, size = hashlib.sha256(), 0
     with path.open("rb") as file:
-        while chunk := file.read(PIECE):
+        while chunk := file.read(CHUNK_BYTES):
             digest.update(chunk)
             size += len(chunk)
     return size, digest.hexdigest()
@@ -170,7 +170,7 @@ def _manifest_bytes(folder: Path) -> bytes:
     match = _SUM.fullmatch(checksum_line.decode("ascii", "replace"))
     if match is None:
         raise BackupFaultError(SUM, f"sha256  {MANIFEST}", ascii(checksum_line[:80]))
-    raw = read_inside(folder, MANIFEST, MOST_BYTES)
+    raw = read_inside(folder, MANIFEST, MAX_FILE_BYTES)
     actual = hashlib.sha256(raw).hexdigest()
     if actual != match[1]:
         raise BackupFaultError(MANIFEST, f"sha256 {match[1]} ({SUM})", actual)

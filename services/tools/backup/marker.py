@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from services.tools.backup.manifest import Manifest
 
 
-def mark_made(target: Path, manifest: Manifest, sha256: str) -> None:
+def record_backup(target: Path, manifest: Manifest, sha256: str) -> None:
     """Record *target* as the latest backup."""
     marker = Marker(
         folder=target.name,
@@ -29,7 +29,7 @@ def mark_made(target: Path, manifest: Manifest, sha256: str) -> None:
     _write(target.parent / FILE, marker)
 
 
-def mark_proven(target: Path, proof: Proof, now: datetime) -> None:
+def record_verification(target: Path, proof: Proof, now: datetime) -> None:
     """Record the result of verifying *target*, if it is the latest backup."""
     path = target.parent / FILE
     last = read_marker(path)

@@ -33,7 +33,7 @@ class _SnapshotModel(BaseModel):
     )
 
 
-class Waiting(_SnapshotModel):
+class PendingEvent(_SnapshotModel):
     """A pending event in an inbox, with its arrival time in milliseconds."""
 
     rx_ms: Annotated[int, Field(ge=0)]
@@ -47,7 +47,7 @@ class StreamEntry(_SnapshotModel):
     fields: dict[str, bytes]
 
 
-class Beyond(_SnapshotModel):
+class RedisSnapshot(_SnapshotModel):
     """
     A snapshot of the Redis data that is not in the archive.
 
@@ -55,7 +55,7 @@ class Beyond(_SnapshotModel):
     """
 
     entries: list[bytes]
-    waiting: dict[Service, list[Waiting]]
+    waiting: dict[Service, list[PendingEvent]]
     incoming: dict[str, list[StreamEntry]]
     receipts: dict[str, list[StreamEntry]]
     answers: list[StreamEntry]
@@ -68,10 +68,10 @@ class Beyond(_SnapshotModel):
         return sum(map(len, self.waiting.values()))
 
 
-def read_beyond(raw: bytes) -> Beyond:
+def parse_snapshot(raw: bytes) -> RedisSnapshot:
     """Parse a stored Redis snapshot; raise :class:`BackupFaultError` if it is invalid."""
     try:
-        return Beyond.model_validate_json(raw)
+        return RedisSnapshot.model_validate_json(raw)
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])
@@ -80,7 +80,7 @@ def read_beyond(raw: bytes) -> Beyond:
         ) from None
 
 
-async def take_beyond(log: RedisLog, sealed: int) -> Beyond:
+async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
     """Take an atomic snapshot of the Redis data, omitting the first *sealed* log entries."""
     names, client = log.names, log.client
     publishers = [
@@ -110,12 +110,12 @@ async def take_beyond(log: RedisLog, sealed: int) -> Beyond:
         next(replies),
         next(replies),
     )
-    return Beyond(
+    return RedisSnapshot(
         entries=entries,
         waiting={
             service: [
                 # Skip wake-ups, which recur on their own, and dry runs, for which no client will be waiting.
-                Waiting(rx_ms=int(fields[b"rx"]), jws=fields[b"jws"])
+                PendingEvent(rx_ms=int(fields[b"rx"]), jws=fields[b"jws"])
                 for _, fields in _entries_after(page, offsets.get(f"inbox:{service}".encode()))
                 if b"jws" in fields
             ]
@@ -134,7 +134,7 @@ async def take_beyond(log: RedisLog, sealed: int) -> Beyond:
     )
 
 
-async def put_beyond(log: RedisLog, beyond: Beyond) -> None:
+async def restore_snapshot(log: RedisLog, beyond: RedisSnapshot) -> None:
     """
     Restore the snapshot's auxiliary Redis data; call this before the log itself is written.
 
@@ -155,7 +155,7 @@ async def put_beyond(log: RedisLog, beyond: Beyond) -> None:
         await pipe.execute()
 
 
-async def put_waiting(log: RedisLog, beyond: Beyond) -> None:
+async def restore_pending_events(log: RedisLog, beyond: RedisSnapshot) -> None:
     """Restore the pending events to the inboxes, keeping their order and arrival times."""
     names = log.names
     async with log.client.pipeline(transaction=True) as pipe:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.reporting.database import open_engine
-from services.tools.backup.checking import Checked, check
+from services.tools.backup.checking import VerifiedBackup, check
 from services.tools.backup.commands import (
     ArchiveDir,
     BackupSettings,
@@ -21,31 +21,31 @@ from services.tools.backup.commands import (
     Target,
 )
 from services.tools.backup.restore_files import (
-    Place,
-    bring_back,
-    founding_in,
-    hold_empty,
-    hold_keys,
-    put_keys,
+    RestoreTarget,
+    check_empty,
+    check_keys,
+    find_genesis_folder,
+    restore_backup,
+    restore_keys,
 )
 from services.tools.backup.witnesses import (
     EntriesLostError,
-    Heard,
     WitnessesSilentError,
+    WitnessResponses,
     ask_witnesses,
-    hold_to,
+    check_no_entries_lost,
 )
 from services.tools.operations.log_commands import (
     HOME,
     Home,
     PolicyFile,
     RedisUrl,
-    known_policy,
-    root_key_in,
-    said,
+    exit_on_error,
+    load_root_key,
+    load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import NotRestoredError, fit_reason
+from services.tools.operations.restore_log import NotRestoredError, validate_reason
 from services.units.domain import JUDGE as UNITS
 from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
@@ -97,8 +97,8 @@ def restore(
     The backup is verified and the witnesses are queried first. If verification fails, nothing is written
     (exit 4).
     """
-    with said():
-        reason = fit_reason(reason)
+    with exit_on_error():
+        reason = validate_reason(reason)
         settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
@@ -106,11 +106,11 @@ def restore(
             database_url=database_url,
             redis_url=redis_url,
         )
-        genesis_folder = home if keys is None else founding_in(keys)
-        trust_policy = known_policy(policy, genesis_folder, folder)
+        genesis_folder = home if keys is None else find_genesis_folder(keys)
+        trust_policy = load_trust_policy(policy, genesis_folder, folder)
         checked = check(folder, trust_policy, figures=verify)
-        missing = hold_keys(genesis_folder / "keys", checked, trust_policy)
-        root = root_key_in(genesis_folder / "keys" / "root.pem")
+        missing = check_keys(genesis_folder / "keys", checked, trust_policy)
+        root = load_root_key(genesis_folder / "keys" / "root.pem")
         if accept_loss and root is None:
             raise NotRestoredError(
                 "chấp nhận mất thì phải ghi lý do vào sổ: cần khóa gốc root.pem",
@@ -136,7 +136,7 @@ def restore(
 @dataclass(frozen=True, slots=True)
 class _RestorePlan:
     folder: Path
-    checked: Checked
+    checked: VerifiedBackup
     policy: Policy
     settings: BackupSettings
     home: Path
@@ -152,16 +152,16 @@ class _RestorePlan:
         try:
             await wait_for_redis(client, seconds=ANSWER_SECONDS)
             log = RedisLog(client, Names(self.settings.partition))
-            target = Place(
+            target = RestoreTarget(
                 log, self.settings.archive_dir, engine, self.settings.evidence, self.home
             )
-            await hold_empty(target)
+            await check_empty(target)
             answers = await self._check_witnesses()
             if self.keys is not None:
-                put_keys(self.keys, self.home)
+                restore_keys(self.keys, self.home)
             now_ms = WallClock().now_ms()
             self._complete(now_ms)
-            summary = await bring_back(
+            summary = await restore_backup(
                 self.folder, self.checked, target, now_ms, verify=self.verify
             )
             return {**asdict(summary), "witnesses": asdict(answers)}
@@ -169,11 +169,11 @@ class _RestorePlan:
             await client.aclose()
             engine.dispose()
 
-    async def _check_witnesses(self) -> Heard:
+    async def _check_witnesses(self) -> WitnessResponses:
         ours = self.checked.restoration.kept.position
         answers = await ask_witnesses(self.folder, self.policy, ours)
         try:
-            hold_to(answers, self.policy, ours)
+            check_no_entries_lost(answers, self.policy, ours)
         except (EntriesLostError, WitnessesSilentError) as error:
             if not self.accept_loss:
                 raise

@@ -21,12 +21,12 @@ from services.reporting.database import generations as generations_table
 from services.reporting.fingerprint import fingerprints
 from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at
-from services.tools.backup.checking import pages_of
+from services.tools.backup.checking import read_log_page
 from services.tools.backup.create import ARCHIVE, EVIDENCE
 from services.tools.backup.manifest import BackupFaultError, check_files, read_keys_manifest
-from services.tools.backup.redis_state import put_beyond, put_waiting
-from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SPEAKERS
-from services.tools.operations.restore_log import look, restore
+from services.tools.backup.redis_state import restore_pending_events, restore_snapshot
+from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SIGNING_SERVICES
+from services.tools.operations.restore_log import inspect_redis, restore
 from thidua.deciding.log_index import own_kid
 from thidua.errors import RejectError, StopError
 from thidua.signing import SigningKey
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.backup.checking import Checked
+    from services.tools.backup.checking import VerifiedBackup
     from thidua.log.redis_log import RedisLog
     from thidua.tlog.policy import Policy
 
@@ -58,7 +58,7 @@ class NotEmptyError(RejectError):
         super().__init__(f"{what}: không trống / is not empty; nothing was written")
 
 
-class KeyForeignError(StopError):
+class KeyMismatchError(StopError):
     """A private key does not match the public key registered for the log."""
 
     remedy = "Dùng thư mục khóa của chính sổ này. / Use the key folder that belongs to this log."
@@ -68,7 +68,7 @@ class KeyForeignError(StopError):
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class RestoreTarget:
     """The destination of a restore: the log, archive, read-model database, evidence folder and home folder for keys."""
 
     log: RedisLog
@@ -79,7 +79,7 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
-class Brought:
+class RestoreSummary:
     """The result of a restore: last log position, counts of pending events and evidence files, and verified read models."""
 
     position: int
@@ -88,7 +88,7 @@ class Brought:
     equal: tuple[str, ...]
 
 
-async def hold_empty(place: Place) -> None:
+async def check_empty(place: RestoreTarget) -> None:
     """Raise :class:`NotEmptyError` naming the first existing data found in the restore target."""
     names = place.log.names
     async for name in place.log.client.scan_iter(match=f"{names.prefix}*", count=1000):
@@ -102,40 +102,40 @@ async def hold_empty(place: Place) -> None:
                 raise NotEmptyError(place.engine.url.render_as_string())
 
 
-def founding_in(keys: Path) -> Path:
+def find_genesis_folder(keys: Path) -> Path:
     """Return the folder that contains the genesis record: *keys* itself or its subfolder ``founding/``."""
     subfolder = keys / "founding"
     return subfolder if (subfolder / RECORD).exists() else keys
 
 
-def hold_keys(folder: Path, checked: Checked, policy: Policy) -> tuple[str, ...]:
+def check_keys(folder: Path, checked: VerifiedBackup, policy: Policy) -> tuple[str, ...]:
     """
     Check the private keys in *folder* against the log and return the names of missing key files.
 
-    Raises :class:`KeyForeignError` if a key does not match.
+    Raises :class:`KeyMismatchError` if a key does not match.
     """
     authentic = checked.restoration.rejudging.authentic
     missing = []
-    for service in SPEAKERS:
+    for service in SIGNING_SERVICES:
         path, known = folder / f"{service}.pem", authentic.key(own_kid(service))
         if not path.exists():
             missing.append(path.name)
         # A log created before the door published events of its own has no key registered for it.
         elif known and SigningKey.from_pem(path.read_bytes()).verifying_key.spki != known.spki:
-            raise KeyForeignError(path, own_kid(service))
+            raise KeyMismatchError(path, own_kid(service))
     path = folder / CHECKPOINT_KEY
     if not path.exists():
         missing.append(path.name)
     elif NoteSigner(policy.log.name, SigningKey.from_pem(path.read_bytes())).public != policy.log:
-        raise KeyForeignError(path, policy.log.vkey)
+        raise KeyMismatchError(path, policy.log.vkey)
     return tuple(missing)
 
 
-def put_keys(keys: Path, home: Path) -> None:
+def restore_keys(keys: Path, home: Path) -> None:
     """Copy the backed-up keys to *home*; raise :class:`NotEmptyError` if a file there has different content."""
     manifest = read_keys_manifest(keys)
     check_files(keys, manifest.files)
-    source = founding_in(keys)
+    source = find_genesis_folder(keys)
     wanted = [path for path in source.rglob("*") if path.suffix == ".pem" or path.name == RECORD]
     for path in wanted:
         destination = home / path.relative_to(source)
@@ -150,9 +150,9 @@ def put_keys(keys: Path, home: Path) -> None:
         _chown_to_folder_owner(home)
 
 
-async def bring_back(
-    backup: Path, checked: Checked, place: Place, now_ms: int, *, verify: bool = True
-) -> Brought:
+async def restore_backup(
+    backup: Path, checked: VerifiedBackup, place: RestoreTarget, now_ms: int, *, verify: bool = True
+) -> RestoreSummary:
     """
     Write the evidence files, the archive, the read models and finally Redis.
 
@@ -160,7 +160,7 @@ async def bring_back(
     before anything is written to Redis.
     """
     restoration = checked.restoration
-    redis_contents = await look(place.log, restoration)
+    redis_contents = await inspect_redis(place.log, restoration)
     evidence = 0
     if place.evidence is not None:
         place.evidence.mkdir(parents=True, exist_ok=True)
@@ -178,17 +178,17 @@ async def bring_back(
     sync_folders([place.archive])
     _chown_to_folder_owner(place.archive)
     equal = _build_read_models(place.engine, checked, verify=verify)
-    await put_beyond(place.log, checked.beyond)
+    await restore_snapshot(place.log, checked.beyond)
     await restore(place.log, restoration, redis_contents, now_ms)
-    await put_waiting(place.log, checked.beyond)
-    return Brought(restoration.kept.position, checked.beyond.unjudged, evidence, equal)
+    await restore_pending_events(place.log, checked.beyond)
+    return RestoreSummary(restoration.kept.position, checked.beyond.unjudged, evidence, equal)
 
 
-def _build_read_models(engine: Engine, checked: Checked, *, verify: bool) -> tuple[str, ...]:
+def _build_read_models(engine: Engine, checked: VerifiedBackup, *, verify: bool) -> tuple[str, ...]:
     restoration = checked.restoration
 
     def pages(after: int, most: int) -> list[tuple[int, bytes]]:
-        return pages_of(restoration, after, most)
+        return read_log_page(restoration, after, most)
 
     rebuild(engine, pages)
     if not verify:

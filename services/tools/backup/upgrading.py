@@ -15,26 +15,26 @@ from services.reporting.rebuild import (
     roll_back_generation,
     switch_if_caught_up,
 )
-from services.tools.backup.atomic_folder import NoRoomError
-from services.tools.backup.checking import check, pages_of
+from services.tools.backup.atomic_folder import DiskSpaceError
+from services.tools.backup.checking import check, read_log_page
 from services.tools.backup.commands import (
     ArchiveDir,
     BackupSettings,
     DatabaseUrl,
     EvidenceDir,
-    made,
+    back_up_from_settings,
 )
-from services.tools.backup.marker import mark_made, mark_proven
+from services.tools.backup.marker import record_backup, record_verification
 from services.tools.operations.log_commands import (
     HOME,
     Home,
     PolicyFile,
     RedisUrl,
-    known_policy,
-    said,
+    exit_on_error,
+    load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import OURS
+from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.errors import RejectError, StopError
@@ -45,9 +45,9 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.backup.checking import Checked
+    from services.tools.backup.checking import VerifiedBackup
 
-REPORTING: Final = {f"{OURS}reporting", f"{OURS}projector"}
+REPORTING: Final = {f"{CLIENT_NAME_PREFIX}reporting", f"{CLIENT_NAME_PREFIX}projector"}
 
 
 class NothingToUpgradeError(StopError):
@@ -106,7 +106,7 @@ def upgrade(
 
     Run this from the new release while the old one is running; it changes nothing that the old release uses.
     """
-    with said():
+    with exit_on_error():
         settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
@@ -124,11 +124,13 @@ def upgrade(
                 return
             if folder is None:
                 raise BackupMissingError
-            trust_policy = known_policy(policy, home, settings.archive_dir)
-            manifest, sha256 = asyncio.run(made(settings, trust_policy, folder, engine))
-            mark_made(folder, manifest, sha256)
+            trust_policy = load_trust_policy(policy, home, settings.archive_dir)
+            manifest, sha256 = asyncio.run(
+                back_up_from_settings(settings, trust_policy, folder, engine)
+            )
+            record_backup(folder, manifest, sha256)
             checked = check(folder, trust_policy)
-            mark_proven(folder, "whole", WallClock().now())
+            record_verification(folder, "whole", WallClock().now())
             build_result = _build(settings, engine, checked)
         finally:
             engine.dispose()
@@ -142,9 +144,9 @@ def upgrade(
     show(document, _upgrade_report(document), as_json=as_json)
 
 
-def _build(settings: BackupSettings, engine: Engine, checked: Checked) -> BuildResult:
+def _build(settings: BackupSettings, engine: Engine, checked: VerifiedBackup) -> BuildResult:
     _check_space(engine)
-    built = build_next_generation(engine, lambda *page: pages_of(checked.restoration, *page))
+    built = build_next_generation(engine, lambda *page: read_log_page(checked.restoration, *page))
     if built is None:
         return BuildResult(changed=False)
     # A running reporting process of the old release would rebuild its own read models and switch back.
@@ -153,12 +155,12 @@ def _build(settings: BackupSettings, engine: Engine, checked: Checked) -> BuildR
 
 
 def _check_space(engine: Engine) -> None:
-    """Raise :class:`NoRoomError` if the disk lacks the space for an SQLite database to double in size."""
+    """Raise :class:`DiskSpaceError` if the disk lacks the space for an SQLite database to double in size."""
     if engine.dialect.name == "sqlite":
         path = Path(engine.url.database or "")
         needed, free = path.stat().st_size, shutil.disk_usage(path.parent).free
         if free < needed:
-            raise NoRoomError(path, needed, free)
+            raise DiskSpaceError(path, needed, free)
 
 
 def _roll_back(settings: BackupSettings, engine: Engine) -> int:

@@ -53,7 +53,7 @@ class WitnessesSilentError(RetryError):
 
 
 @dataclass(frozen=True, slots=True)
-class Heard:
+class WitnessResponses:
     """The witnesses by response: confirmed the backup, saw a longer log (with its size), or did not respond."""
 
     vouching: tuple[str, ...]
@@ -63,7 +63,7 @@ class Heard:
 
 async def ask_witnesses(
     backup: Path, policy: Policy, size: int, transport: httpx.AsyncBaseTransport | None = None
-) -> Heard:
+) -> WitnessResponses:
     """
     Send the backup's checkpoint to every witness and classify the responses.
 
@@ -89,10 +89,10 @@ async def ask_witnesses(
     within = {name for name, seen in poller.ahead.items() if seen <= size}
     beyond = {name: seen for name, seen in poller.ahead.items() if seen > size}
     silent = policy.witnesses.keys() - set(vouching) - within - beyond.keys()
-    return Heard(tuple(sorted(vouching)), beyond, tuple(sorted(silent)))
+    return WitnessResponses(tuple(sorted(vouching)), beyond, tuple(sorted(silent)))
 
 
-def hold_to(answers: Heard, policy: Policy, size: int) -> None:
+def check_no_entries_lost(answers: WitnessResponses, policy: Policy, size: int) -> None:
     """
     Raise :class:`EntriesLostError` if a witness has seen more than *size* entries.
 

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from thidua.log import EventLog
 
 PAGE: Final = 500
-SHORTEST: Final = 5
+MIN_REASON_LENGTH: Final = 5
 """The minimum length of a reason in characters, the same as in the event contracts."""
 
 
@@ -38,13 +38,13 @@ async def lift(
     Raises :class:`NotLiftedError` if there is no alarm, no reason is given, or the fault persists, and
     ``ArchiveLockedError`` while another process is writing to the archive.
     """
-    if len(reason.strip()) < SHORTEST:
+    if len(reason.strip()) < MIN_REASON_LENGTH:
         raise NotLiftedError("cần nêu lý do", "a reason is needed")
     with archive.lock_out_writers():
         alarm = archive.gate().alarm
         if alarm is None:
             raise NotLiftedError("không có cảnh báo nào", "there is no alarm")
-        if (fault := await standing_fault(archive, event_log, policy)) is not None:
+        if (fault := await find_remaining_fault(archive, event_log, policy)) is not None:
             raise NotLiftedError(f"lỗi vẫn còn: {fault}", f"the fault persists: {fault}")
         lifted: dict[str, object] = {
             "alarm": alarm,
@@ -56,7 +56,9 @@ async def lift(
     return lifted
 
 
-async def standing_fault(archive: SealedLog, event_log: EventLog, policy: Policy) -> str | None:
+async def find_remaining_fault(
+    archive: SealedLog, event_log: EventLog, policy: Policy
+) -> str | None:
     """Describe why the log does not match the archive or cannot be sealed further; return ``None`` if it is sound."""
     sealed, tail = archive.position, await event_log.tail()
     if sealed:

@@ -12,15 +12,21 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.operations.health import PROCESSES, condition
-from services.tools.operations.status import PUBLISHED, Watch, addresses, lines_of, named
+from services.tools.operations.health import PROCESSES, assess_health
+from services.tools.operations.status import (
+    PUBLISHED,
+    HealthPoller,
+    addresses,
+    format_report,
+    parse_process_url,
+)
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.tools.operations.health import Look
+    from services.tools.operations.health import HealthSnapshot
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
 """The fixed timestamp of every zip member, which makes the bundle reproducible."""
@@ -31,7 +37,7 @@ _SECRET: Final = (
 )
 
 
-class BundleThereError(RejectError):
+class BundleExistsError(RejectError):
     """The output file already exists; nothing was overwritten."""
 
     remedy = "Chọn tên khác: --out TỆP. / Choose another name: --out FILE."
@@ -40,9 +46,9 @@ class BundleThereError(RejectError):
         super().__init__(f"{path} đã có / exists already; nothing was written")
 
 
-def bundle(snapshot: Look, expected: frozenset[str]) -> dict[str, str]:
+def bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> dict[str, str]:
     """Return the text of each file in the support bundle, by file name."""
-    health = condition(snapshot, snapshot, expected)
+    health = assess_health(snapshot, snapshot, expected)
     versions = {package.metadata["Name"]: package.version for package in distributions()}
     machine = {
         "python": platform.python_version(),
@@ -50,7 +56,7 @@ def bundle(snapshot: Look, expected: frozenset[str]) -> dict[str, str]:
         "packages": dict(sorted(versions.items())),
     }
     members = {
-        "status.txt": "\n".join(lines_of(health)) + "\n",
+        "status.txt": "\n".join(format_report(health)) + "\n",
         "status.json": _json({"schema_version": SCHEMA_VERSION, **health.document()}),
         "door.json": _json(snapshot.door),
         "archive.json": _json(snapshot.archive),
@@ -73,11 +79,11 @@ def without_secrets(text: str) -> str:
 
 
 def write_bundle(path: Path, members: Mapping[str, str]) -> None:
-    """Write the zip file, readable only by its owner; raise :class:`BundleThereError` if it exists."""
+    """Write the zip file, readable only by its owner; raise :class:`BundleExistsError` if it exists."""
     try:
         path.touch(mode=0o600, exist_ok=False)
     except FileExistsError:
-        raise BundleThereError(path) from None
+        raise BundleExistsError(path) from None
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as out:
         for name, text in sorted(members.items()):
             out.writestr(zipfile.ZipInfo(name, DATE), text.encode())
@@ -105,8 +111,8 @@ def doctor(
 
     The contents are listed before the file is written.
     """
-    overrides = dict(named(option) for option in at or ())
-    watch = Watch(addresses(overrides, inside=inside))
+    overrides = dict(parse_process_url(option) for option in at or ())
+    watch = HealthPoller(addresses(overrides, inside=inside))
     expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
     members = bundle(watch.look(), expected)
     for name, text in sorted(members.items()):

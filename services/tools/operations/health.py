@@ -14,14 +14,14 @@ from typing import Any, Final, Literal
 
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")
-WHOLE: Final = "reporting"
+COMBINED_REPORTING: Final = "reporting"
 """The process name used when the projector, the archive and the web pages run as one process."""
 PROCESSES: Final = ("door", *DECIDING, *REPORTING)
 FOLLOWERS: Final = (*DECIDING, "projector", "archive")
-DISK_LEAST: Final = 0.10
+MIN_DISK_FREE: Final = 0.10
 """The minimum free fraction of a disk."""
 DISK_FULL: Final = 0.01
-MEMORY_MOST: Final = 0.85
+MAX_MEMORY_USED: Final = 0.85
 """The maximum fraction of its memory limit that Redis may use; at the limit, all writes fail."""
 BACKUP_HOURS: Final = 26
 CLOCK_SECONDS: Final = 2.0
@@ -32,7 +32,7 @@ Figures = Mapping[tuple[str, str], float]
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class HealthSnapshot:
     """
     The responses of all processes at one moment; processes that did not respond are omitted.
 
@@ -50,11 +50,11 @@ class Look:
     backup_hours: float | None = None
     backup_asked: bool = False
     backup: Backup | None = None
-    ways: tuple[WayIn, ...] = ()
+    ways: tuple[EntryPointStatus, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class WayIn:
+class EntryPointStatus:
     """The result of probing a public entry point: whether it reaches the door, and the days until its certificate expires."""
 
     name: str
@@ -95,7 +95,7 @@ class Disk:
 
 
 @dataclass(frozen=True, slots=True)
-class Condition:
+class HealthReport:
     """
     A health report; ``None`` marks a value that could not be observed.
 
@@ -124,13 +124,17 @@ class Condition:
         return {"good": not self.needs, **asdict(self)}
 
 
-def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
+def assess_health(
+    before: HealthSnapshot, now: HealthSnapshot, expected: frozenset[str]
+) -> HealthReport:
     """
     Build a health report from two consecutive snapshots.
 
     The processes in *expected* must respond; any other that does not is only reported as unseen.
     """
-    names = ("door", *DECIDING, WHOLE) if WHOLE in now.ready else PROCESSES
+    names = (
+        ("door", *DECIDING, COMBINED_REPORTING) if COMBINED_REPORTING in now.ready else PROCESSES
+    )
     processes = tuple(_process(name, now, expected) for name in names)
     lag, waiting = _lag(now), _inbox_sizes(now)
     door, archive = now.door or {}, now.archive or {}
@@ -143,7 +147,7 @@ def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
         *(
             _disk_problem(item)
             for item in disks
-            if item.size and item.free / item.size < DISK_LEAST
+            if item.size and item.free / item.size < MIN_DISK_FREE
         ),
         *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
         *_entry_point_problems(now),
@@ -153,7 +157,7 @@ def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
         *_store_problems(now, memory),
         *_backup_problems(now),
     ]
-    return Condition(
+    return HealthReport(
         processes=processes,
         position=door.get("position"),
         last_event=door.get("clock"),
@@ -173,7 +177,7 @@ def condition(before: Look, now: Look, expected: frozenset[str]) -> Condition:
     )
 
 
-def _process(name: str, now: Look, expected: frozenset[str]) -> Process:
+def _process(name: str, now: HealthSnapshot, expected: frozenset[str]) -> Process:
     if name not in now.ready:
         return Process(name, "down" if name in expected else "unseen")
     is_ready, status_text = now.ready[name]
@@ -186,18 +190,18 @@ def _process_problem(process: Process) -> str:
     return f"{process.name}: chưa sẵn sàng / not ready: {process.words}"
 
 
-def _lag(snapshot: Look) -> dict[str, int]:
+def _lag(snapshot: HealthSnapshot) -> dict[str, int]:
     if snapshot.door is None:
         return {}
     followed, tail = snapshot.door["followed"], snapshot.door["position"]
     return {name: max(0, tail - followed.get(name, 0)) for name in FOLLOWERS}
 
 
-def _inbox_sizes(snapshot: Look) -> dict[str, int]:
+def _inbox_sizes(snapshot: HealthSnapshot) -> dict[str, int]:
     return {} if snapshot.door is None else dict(snapshot.door["inboxes"])
 
 
-def _stuck_problems(before: Look, now: Look) -> list[str]:
+def _stuck_problems(before: HealthSnapshot, now: HealthSnapshot) -> list[str]:
     """Return a message for each process that is behind and made no progress between the two snapshots."""
     if before.door is None or now.door is None:
         return []
@@ -217,7 +221,7 @@ def _stuck_problems(before: Look, now: Look) -> list[str]:
     return needs
 
 
-def _entry_point_problems(snapshot: Look) -> list[str]:
+def _entry_point_problems(snapshot: HealthSnapshot) -> list[str]:
     needs = []
     for entry_point in snapshot.ways:
         # If the door itself is down, every entry point fails; do not report those separately.
@@ -250,7 +254,7 @@ def _parked_problems(parked: int | None) -> list[str]:
     return [f"{parked} mục để riêng / entries parked: `thidua parked list`"]
 
 
-def _disks(snapshot: Look) -> tuple[Disk, ...]:
+def _disks(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
     disks = {}
     for figures in snapshot.figures.values():
         for (name, folder), free in figures.items():
@@ -267,7 +271,7 @@ def _disk_problem(disk: Disk) -> str:
     return f"ổ đĩa của {disk.folder} còn {percent:.0f} % / {percent:.0f} % of the disk of {disk.folder} is free"
 
 
-def _redis_memory_fraction(snapshot: Look) -> float | None:
+def _redis_memory_fraction(snapshot: HealthSnapshot) -> float | None:
     for figures in snapshot.figures.values():
         limit = figures.get(("thidua_redis_memory_most_bytes", ""), 0)
         if limit:
@@ -275,9 +279,9 @@ def _redis_memory_fraction(snapshot: Look) -> float | None:
     return None
 
 
-def _store_problems(snapshot: Look, memory: float | None) -> list[str]:
+def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> list[str]:
     needs = []
-    if memory is not None and memory > MEMORY_MOST:
+    if memory is not None and memory > MAX_MEMORY_USED:
         percent = f"{100 * memory:.0f} %"
         needs.append(f"Redis dùng {percent} bộ nhớ / Redis uses {percent} of its memory")
     all_metrics = list(snapshot.figures.values())
@@ -310,7 +314,7 @@ def _store_problems(snapshot: Look, memory: float | None) -> list[str]:
     return needs
 
 
-def _backup_problems(snapshot: Look) -> list[str]:
+def _backup_problems(snapshot: HealthSnapshot) -> list[str]:
     if not snapshot.backup_asked:
         return []
     if snapshot.backup is not None and snapshot.backup.proof == "fails":

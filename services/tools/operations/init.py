@@ -11,7 +11,7 @@ from typing import Annotated, Final
 import typer
 from pydantic import ValidationError
 
-from services.tools.operations.redis_connection import ANSWER_SECONDS, store_is_away
+from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from thidua.client.receipts import DOOR
 from thidua.clock import WallClock, parse_rfc3339, to_ms
 from thidua.contracts import SERVICES
@@ -29,12 +29,12 @@ from thidua.tlog.notes import NoteSigner
 from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
-SPEAKERS: Final = (*SERVICES, DOOR)
+SIGNING_SERVICES: Final = (*SERVICES, DOOR)
 """The services that sign log entries with their own key; the door signs to confirm stored evidence."""
 
 CHECKPOINT_KEY: Final = "reporting.pem"
 """The file of the key that signs the archive's checkpoints; its public key is distributed on paper, not in the log."""
-MOST_FOUNDING: Final = 2 + len(SERVICES) + len(SPEAKERS)
+MAX_GENESIS_ENTRIES: Final = 2 + len(SERVICES) + len(SIGNING_SERVICES)
 """The maximum number of genesis entries: the opening, the authority, the judge versions and the service keys."""
 RECORD: Final = "founded.json"
 """The file name of the genesis record, which contains the log's name and public root key."""
@@ -99,7 +99,8 @@ def plan(
         name_en=name_en,
         root=kept_key(keys / "root.pem", Algorithm.ES256),
         services={
-            service: kept_key(keys / f"{service}.pem", Algorithm.EDDSA) for service in SPEAKERS
+            service: kept_key(keys / f"{service}.pem", Algorithm.EDDSA)
+            for service in SIGNING_SERVICES
         },
         rx_ms=rx_ms,
     )
@@ -190,7 +191,7 @@ def init(
         url = settings.redis_url.get_secret_value()
         if once and is_founded(origin, url, home / RECORD):
             if not (home / RECORD).exists():
-                asyncio.run(record_again(home, url))
+                asyncio.run(recreate_genesis_record(home, url))
             typer.echo(f"{origin}: đã khởi tạo từ trước / already initialised, nothing was written")
             return
         founding = plan(
@@ -204,7 +205,7 @@ def init(
         typer.echo(f"không dùng được / not usable: {details}", err=True)
         raise typer.Exit(1) from None
     except TimeoutError as error:
-        typer.echo(store_is_away("Redis", error), err=True)
+        typer.echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(1) from None
     except StoreRefusedError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
@@ -235,11 +236,11 @@ def write_record(home: Path, origin: str, entries: int, root_kid: str, root_spki
     return record
 
 
-async def record_again(home: Path, redis_url: str) -> None:
+async def recreate_genesis_record(home: Path, redis_url: str) -> None:
     """Recreate the genesis record from the log's first entries, if present, after an interrupted initialisation."""
     client = new_client(redis_url)
     try:
-        entries = await RedisLog(client, Names()).read(0, MOST_FOUNDING)
+        entries = await RedisLog(client, Names()).read(0, MAX_GENESIS_ENTRIES)
     finally:
         await client.aclose()
     first = [entry for entry in entries if entry.by == BY]

@@ -66,7 +66,7 @@ def judge_version(
     Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
     written after the switch. The switch cannot be undone.
     """
-    publisher = speaker_of(home, root_key)
+    publisher = root_publisher(home, root_key)
     with closing(DoorClient(url)) as door:
         publisher.heads[UNITS] = door.head(publisher.kid, UNITS)
         steps = [
@@ -87,7 +87,7 @@ def judge_version(
     typer.echo(json.dumps({"activated": done}))
 
 
-def speaker_of(home: Path, root_key: Path | None) -> Publisher:
+def root_publisher(home: Path, root_key: Path | None) -> Publisher:
     """Return a publisher that signs as the log's authority with the root key."""
     record = FoundingRecord.read(home)
     key = read_key(root_key or home / "keys" / "root.pem")

@@ -21,13 +21,13 @@ from services.tools.operations.correct_clock import correct_clock
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.judge_version import judge_version
-from services.tools.operations.redis_connection import ANSWER_SECONDS, store_is_away
+from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from services.tools.operations.restore_log import (
     NotRestoredError,
-    fit_reason,
-    look,
+    inspect_redis,
     restore,
-    verified,
+    validate_reason,
+    verify_for_restore,
 )
 from services.tools.operations.trim_log import verified_bounds
 from thidua.audit.authentic import NotAuthenticError
@@ -68,7 +68,7 @@ Home = Annotated[
 HOME = Path("thidua-home")
 
 
-def known_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
+def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
     """Load the trust policy from a file, or else build it from the keys in the genesis record."""
     if policy is not None:
         return policy_in(policy, archive)
@@ -102,17 +102,17 @@ def restore_log(
     The whole archive is verified first. The log opens for writing once reporting has compared it with the
     archive.
     """
-    with said():
-        reason = fit_reason(reason)
-        key = root_key_in(root_key or home / "keys" / "root.pem")
-        restoration = verified(archive, known_policy(policy, home, archive))
+    with exit_on_error():
+        reason = validate_reason(reason)
+        key = load_root_key(root_key or home / "keys" / "root.pem")
+        restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
         restoration.complete(home / "keys")
         now_ms = WallClock().now_ms()
         if key is not None:
             restoration.announce(reason, key, now_ms)
 
         async def run(log: RedisLog) -> dict[str, Any]:
-            found = await look(log, restoration)
+            found = await inspect_redis(log, restoration)
             written = 0
             if found.ends < restoration.sealed:
                 written = await restore(log, restoration, found, now_ms)
@@ -163,10 +163,10 @@ def trim_log(
 
     Services started later need THIDUA_ARCHIVE_URL or THIDUA_ARCHIVE_DIR to read the trimmed part.
     """
-    with said():
+    with exit_on_error():
         if (to is None) != sealed:
             raise NotTrimmedError("cần --to hoặc --sealed", "give either --to or --sealed")
-        trust_policy = known_policy(policy, home, archive)
+        trust_policy = load_trust_policy(policy, home, archive)
 
         async def run(log: RedisLog) -> dict[str, Any]:
             files, limits = await verified_bounds(
@@ -204,8 +204,8 @@ def lift_alarm(
     Fails if the fault persists or a process is writing to the archive. The log reopens after its next
     comparison with the archive.
     """
-    with said():
-        trust_policy = known_policy(policy, home, archive)
+    with exit_on_error():
+        trust_policy = load_trust_policy(policy, home, archive)
         moment = format_ms(WallClock().now_ms())
 
         async def run(log: RedisLog) -> dict[str, Any]:
@@ -216,7 +216,7 @@ def lift_alarm(
 
 
 @contextmanager
-def said() -> Iterator[None]:
+def exit_on_error() -> Iterator[None]:
     """Print errors as messages and exit with 4 for a failed verification, 7 for a temporary error, and 1 otherwise."""
     try:
         yield
@@ -224,10 +224,10 @@ def said() -> Iterator[None]:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except (RedisError, TimeoutError) as error:
-        typer.echo(store_is_away("Redis", error), err=True)
+        typer.echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(Exit.FAILED) from None
     except OperationalError as error:
-        typer.echo(store_is_away("Cơ sở dữ liệu / the database", error), err=True)
+        typer.echo(describe_store_error("Cơ sở dữ liệu / the database", error), err=True)
         raise typer.Exit(Exit.FAILED) from None
     except (ThiduaError, OSError) as error:
         fault = MachineFaultError(error) if isinstance(error, OSError) else error
@@ -249,11 +249,11 @@ async def with_log(
         await client.aclose()
 
 
-app.command("judge-version")(said()(judge_version))
-app.command("correct-clock")(said()(correct_clock))
-app.command("authority-keys")(said()(authority_keys))
+app.command("judge-version")(exit_on_error()(judge_version))
+app.command("correct-clock")(exit_on_error()(correct_clock))
+app.command("authority-keys")(exit_on_error()(authority_keys))
 
 
-def root_key_in(path: Path) -> SigningKey | None:
+def load_root_key(path: Path) -> SigningKey | None:
     """Load the authority's root key, or return ``None`` if the file does not exist."""
     return SigningKey.from_pem(path.read_bytes()) if path.exists() else None

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
 from services.tools.operations.founding_record import FoundingRecord, is_example
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD, SPEAKERS, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES, kept_key
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
@@ -27,9 +27,9 @@ from thidua.signing import Algorithm, SigningKey
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-APPLICATION: Final = 10001
+APPLICATION_UID: Final = 10001
 """The user id of the services in their containers."""
-STORE: Final = 999
+STORE_UID: Final = 999
 """The user id of Redis and PostgreSQL in their containers."""
 PRIVATE: Final = 0o600
 READABLE: Final = 0o644
@@ -155,7 +155,7 @@ def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, 
     return "\n".join(lines) + "\n"
 
 
-class OtherNameError(RejectError):
+class LogNameMismatchError(RejectError):
     """The configured log name differs from that of the log initialised with these secrets."""
 
     def __init__(self, recorded: str, configured: str) -> None:
@@ -192,13 +192,13 @@ def check_name(folder: Path, origin: str) -> None:
     """
     Check the configured log name against the genesis record in *folder*, or validate it if the log is new.
 
-    Raises :class:`OtherNameError` or :class:`ExampleNameError`.
+    Raises :class:`LogNameMismatchError` or :class:`ExampleNameError`.
     """
     home = folder / FOUNDING
     if (home / RECORD).exists():
         recorded = FoundingRecord.read(home).origin
         if recorded and recorded != origin:
-            raise OtherNameError(recorded, origin)
+            raise LogNameMismatchError(recorded, origin)
     elif is_example(origin) and not origin.startswith("sandbox/"):
         raise ExampleNameError(origin)
 
@@ -217,27 +217,31 @@ class Provision:
         before = self._contents()
         self._create_keys()
         passwords = {role: self._password(f"redis_url_{role}", self.redis, role) for role in ROLES}
-        operator = self._read_or_create("redis_operator_password", STORE, new_password)
+        operator = self._read_or_create("redis_operator_password", STORE_UID, new_password)
         publishers_folder = self.folder / PUBLISHERS
         publishers_folder.mkdir(mode=0o700, exist_ok=True)
-        self._chown(publishers_folder, STORE)
+        self._chown(publishers_folder, STORE_UID)
         operator_url = self.redis.of("operator", operator)
-        stored_url = self._read_or_create("redis_url_operator", STORE, lambda: operator_url)
+        stored_url = self._read_or_create("redis_url_operator", STORE_UID, lambda: operator_url)
         if self.redis.is_given or urlsplit(stored_url).password != operator:
-            self._write_if_changed("redis_url_operator", STORE, operator_url)
+            self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
         publishers = publishers_in(acl_file.read_text("utf-8")) if acl_file.exists() else {}
-        self._write_if_changed(ACCESS_LIST, STORE, access_list(passwords, operator, publishers))
-        self._read_or_create("publisher_tokens", APPLICATION, lambda: TOKENS)
-        self._read_or_create("witnesses", APPLICATION, lambda: WITNESSES)
-        self._read_or_create("postgres_password", STORE, new_password)
-        self._read_or_create("store_authorities.pem", APPLICATION, lambda: AUTHORITIES, READABLE)
-        self._read_or_create("signature_roots.pem", APPLICATION, lambda: SIGNATURE_ROOTS, READABLE)
+        self._write_if_changed(ACCESS_LIST, STORE_UID, access_list(passwords, operator, publishers))
+        self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
+        self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
+        self._read_or_create("postgres_password", STORE_UID, new_password)
+        self._read_or_create(
+            "store_authorities.pem", APPLICATION_UID, lambda: AUTHORITIES, READABLE
+        )
+        self._read_or_create(
+            "signature_roots.pem", APPLICATION_UID, lambda: SIGNATURE_ROOTS, READABLE
+        )
         passwords = {
             role: self._password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
-        self._write_if_changed("postgres_roles.sql", STORE, _roles_sql(passwords))
+        self._write_if_changed("postgres_roles.sql", STORE_UID, _roles_sql(passwords))
         after = self._contents()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
@@ -246,27 +250,29 @@ class Provision:
         keys = home / "keys"
         for folder in (home, keys):
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            self._chown(folder, APPLICATION)
+            self._chown(folder, APPLICATION_UID)
         # The root key may have been removed from the machine after the log was initialised.
         if not (home / RECORD).exists():
             kept_key(keys / "root.pem", Algorithm.ES256)
-        for service in SPEAKERS:
+        for service in SIGNING_SERVICES:
             kept_key(keys / f"{service}.pem", Algorithm.EDDSA)
         kept_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
         for key in keys.glob("*.pem"):
-            self._chown(key, APPLICATION)
+            self._chown(key, APPLICATION_UID)
         if (keys / "root.pem").exists():
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
-            self._write_if_changed("root_spki", APPLICATION, root.verifying_key.spki)
+            self._write_if_changed("root_spki", APPLICATION_UID, root.verifying_key.spki)
         elif (home / RECORD).exists():
-            self._write_if_changed("root_spki", APPLICATION, FoundingRecord.read(home).root_spki)
+            self._write_if_changed(
+                "root_spki", APPLICATION_UID, FoundingRecord.read(home).root_spki
+            )
 
     def _password(self, name: str, store: StoreAddress, role: str) -> str:
         """Return a role's password from the URL file *name*, keeping the password if the store's address changes."""
-        url = self._read_or_create(name, APPLICATION, lambda: store.of(role, new_password()))
+        url = self._read_or_create(name, APPLICATION_UID, lambda: store.of(role, new_password()))
         password = urlsplit(url).password or ""
         if store.is_given:
-            self._write_if_changed(name, APPLICATION, store.of(role, password))
+            self._write_if_changed(name, APPLICATION_UID, store.of(role, password))
         return password
 
     def _read_or_create(

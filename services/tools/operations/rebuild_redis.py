@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 MOST_RECEIPTS: Final = 1000
 
 
-class Judged(NamedTuple):
+class StoredReceipt(NamedTuple):
     """A receipt as stored in a publisher's receipt stream."""
 
     hash: str
@@ -29,7 +29,7 @@ class Judged(NamedTuple):
 
 
 @dataclass(slots=True)
-class Kept:
+class DerivedState:
     """
     The subject heads, chain heads, used event ids, clocks and receipts after ``position`` log entries.
 
@@ -43,7 +43,7 @@ class Kept:
     chains: dict[str, str] = field(default_factory=dict)
     ids: dict[str, int] = field(default_factory=dict)
     clock: dict[str, int] = field(default_factory=dict)
-    receipts: dict[str, deque[Judged]] = field(default_factory=dict)
+    receipts: dict[str, deque[StoredReceipt]] = field(default_factory=dict)
 
     def take(self, entry: Entry, authentic: Authenticity) -> None:
         """Apply the next entry, which *authentic* must already have processed."""
@@ -79,7 +79,7 @@ class Kept:
         outcome = "recorded" if entry.refused is None else "refused"
         code = "" if entry.refused is None else str(entry.refused["code"])
         receipts = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
-        receipts.append(Judged(event_hash, entry.position, outcome, code))
+        receipts.append(StoredReceipt(event_hash, entry.position, outcome, code))
 
     def beyond(
         self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]

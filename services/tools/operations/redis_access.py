@@ -19,7 +19,7 @@ from services.tools.operations.provision import (
     publishers_in,
     write_private,
 )
-from services.tools.operations.redis_connection import ask_redis, log_from_start
+from services.tools.operations.redis_connection import log_from_start, run_with_redis
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
 
@@ -40,7 +40,7 @@ class NotGrantedError(RejectError):
         )
 
 
-class NotKeptError(StopError):
+class AclNotSavedError(StopError):
     """The ACL change took effect but could not be saved, so a Redis restart will undo it."""
 
     remedy = "Chạy lại với --access-list TỆP. / Run it again with --access-list FILE, the file Redis reads at startup."
@@ -71,7 +71,7 @@ class Access:
         """
         Create the Redis user for *publisher* with the given password digest, and reset its stream if its ids are exhausted.
 
-        Raises :class:`NotGrantedError` if the log does not grant access, and :class:`NotKeptError` if the
+        Raises :class:`NotGrantedError` if the log does not grant access, and :class:`AclNotSavedError` if the
         change could not be saved.
         """
         if publisher not in await self.granted():
@@ -122,7 +122,7 @@ class Access:
         try:
             await self.client.execute_command("ACL", "SAVE")
         except ResponseError as error:
-            raise NotKeptError(str(error)) from None
+            raise AclNotSavedError(str(error)) from None
 
     @staticmethod
     def _write(path: Path, publisher: str, digest: str | None) -> None:
@@ -138,7 +138,7 @@ class Access:
                 lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
             write_private(path, "\n".join(lines) + "\n")
         except OSError as error:
-            raise NotKeptError(f"{path}: {error.strerror}") from None
+            raise AclNotSavedError(f"{path}: {error.strerror}") from None
 
 
 def _publisher(line: str) -> str:
@@ -242,4 +242,4 @@ def list_access(redis_url_file: _UrlFile) -> None:
 def _run(
     url_file: Path, access_list: Path | None, work: Callable[[Access], Awaitable[None]]
 ) -> None:
-    ask_redis(url_file, lambda client: work(Access(client, access_list)))
+    run_with_redis(url_file, lambda client: work(Access(client, access_list)))

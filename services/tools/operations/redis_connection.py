@@ -26,7 +26,7 @@ ANSWER_SECONDS: Final = 5.0
 """The timeout for a server that does not respond."""
 
 
-class RedisAwayError(RetryError):
+class RedisUnavailableError(RetryError):
     """Redis did not respond or rejected the user."""
 
     def __init__(self, fault: StoreFault, reason: str) -> None:
@@ -47,7 +47,7 @@ class NoUrlError(RejectError):
         super().__init__(f"không đọc được {path} / cannot read {path}: {reason}")
 
 
-def store_is_away(store: str, reason: BaseException) -> str:
+def describe_store_error(store: str, reason: BaseException) -> str:
     """Return the error message and remedy for a *store* that did not respond or denied access."""
     fault = fault_of(reason)
     detail = str(getattr(reason, "orig", reason)).partition("\n")[0] or type(reason).__name__
@@ -60,11 +60,11 @@ async def log_from_start(client: Any) -> WholeLog:
     return whole_log(client, Settings.model_validate({"origin": origin}))
 
 
-def ask_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answer:
+def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answer:
     """
     Run *work* with a temporary Redis client and return its result.
 
-    Raises :class:`NoUrlError` if the file cannot be read, and :class:`RedisAwayError` if Redis does not
+    Raises :class:`NoUrlError` if the file cannot be read, and :class:`RedisUnavailableError` if Redis does not
     respond or the URL is invalid.
     """
 
@@ -83,4 +83,4 @@ def ask_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answe
         return asyncio.run(connected(url))
     except (RedisError, OSError, ValueError) as error:
         # The error message for an invalid URL may contain the password.
-        raise RedisAwayError(fault_of(error), type(error).__name__) from None
+        raise RedisUnavailableError(fault_of(error), type(error).__name__) from None

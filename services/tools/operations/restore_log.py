@@ -17,7 +17,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.rebuild_redis import Kept
+from services.tools.operations.rebuild_redis import DerivedState
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import Publisher
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
 
 PAGE: Final = 1000
 PUBLIC: Final = "archive"
-OURS: Final = "thidua-"
+CLIENT_NAME_PREFIX: Final = "thidua-"
 """The prefix of the Redis client names of the services."""
 
 
@@ -59,7 +59,7 @@ class NotRestoredError(ThiduaError):
         super().__init__(f"{vi} / {en}")
 
 
-def fit_reason(reason: str) -> str:
+def validate_reason(reason: str) -> str:
     """Return *reason* stripped and validated for the log, or raise :class:`NotRestoredError`."""
     try:
         return TypeAdapter(Reason).validate_python(reason.strip())
@@ -107,7 +107,7 @@ class Restoration:
 
     files: TileFolder
     origin: str
-    kept: Kept
+    kept: DerivedState
     rejudging: Rejudging
     added: list[bytes] = field(default_factory=list)
     _root: tuple[str, str] = ("", "")
@@ -177,7 +177,7 @@ class Restoration:
         self.added.append(raw)
 
 
-def verified(folder: Path, policy: Policy) -> Restoration:
+def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
     """
     Verify a whole archive: checkpoint, quorum, Merkle tree, and every signature, chain and verdict.
 
@@ -190,14 +190,16 @@ def verified(folder: Path, policy: Policy) -> Restoration:
         raise NotRestoredError("kho lưu trống", "the archive is empty")
     origin = checkpoint.origin
     rejudging = Rejudging((UNITS, BALLOTS, PLEDGES), origin=origin, root_spki=policy.root_spki)
-    restoration = Restoration(files, origin, Kept(sandbox=origin.startswith("sandbox/")), rejudging)
+    restoration = Restoration(
+        files, origin, DerivedState(sandbox=origin.startswith("sandbox/")), rejudging
+    )
     for position, raw in files.entries():
         restoration.take(read_entry(position, raw))
     return restoration
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class RedisContents:
     """The part of the log still in Redis: positions ``begins`` to ``ends``, and the number of unjudged inbox entries."""
 
     begins: int = 0
@@ -205,7 +207,7 @@ class Found:
     unjudged: int = 0
 
 
-async def look(log: RedisLog, restoration: Restoration) -> Found:
+async def inspect_redis(log: RedisLog, restoration: Restoration) -> RedisContents:
     """Return the part of the log that Redis contains; raise :class:`NotRestoredError` unless it matches the archive."""
     meta = await log.meta()
     if meta and meta.get("origin") != restoration.origin:
@@ -218,7 +220,7 @@ async def look(log: RedisLog, restoration: Restoration) -> Found:
         {
             connection["name"]
             for connection in await log.client.client_list()
-            if connection["name"].startswith(OURS)
+            if connection["name"].startswith(CLIENT_NAME_PREFIX)
         }
     ):
         # Running services would keep state from entries that were never sealed and are now lost.
@@ -234,14 +236,14 @@ async def look(log: RedisLog, restoration: Restoration) -> Found:
             f"Redis keeps what the archive does not account for ({beyond})",
         )
     unjudged = [await log.client.xlen(log.names.inbox(service)) for service in SERVICES]
-    return Found(found.begins, found.ends, sum(unjudged))
+    return RedisContents(found.begins, found.ends, sum(unjudged))
 
 
-async def _compare_with_archive(log: RedisLog, restoration: Restoration) -> Found:
+async def _compare_with_archive(log: RedisLog, restoration: Restoration) -> RedisContents:
     try:
         first = await log.read(0, 1)
         if not first:
-            return Found()
+            return RedisContents()
         begins = first[0].position
         sealed = restoration.files.entries(begins - 1)
         after = begins - 1
@@ -255,12 +257,12 @@ async def _compare_with_archive(log: RedisLog, restoration: Restoration) -> Foun
                     )
             after = page[-1].position
             if len(kept) < len(page):
-                return Found(begins, await log.tail())
+                return RedisContents(begins, await log.tail())
     except EntryError as error:
         raise NotRestoredError(
             f"Redis giữ thứ khác: {error}", f"Redis holds something else: {error}"
         ) from None
-    return Found(begins, after)
+    return RedisContents(begins, after)
 
 
 def _sign_derived_entry(derived: Missing, path: Path) -> bytes:
@@ -290,7 +292,9 @@ async def _index_keys(log: RedisLog) -> list[bytes]:
     return keys
 
 
-async def restore(log: RedisLog, restoration: Restoration, found: Found, now_ms: int) -> int:
+async def restore(
+    log: RedisLog, restoration: Restoration, found: RedisContents, now_ms: int
+) -> int:
     """Write the entries that Redis lacks and return their number."""
     names, client = log.names, log.client
     missing = restoration.entries(found.ends)

@@ -15,8 +15,15 @@ import typer
 from prometheus_client.parser import text_string_to_metric_families
 
 from services.tools.operations.backup_marker import read_marker
-from services.tools.operations.health import PROCESSES, WHOLE, Backup, Condition, Look, condition
-from services.tools.operations.ways_in import tried, ways_in
+from services.tools.operations.entry_points import entry_point_urls, probe_entry_point
+from services.tools.operations.health import (
+    COMBINED_REPORTING,
+    PROCESSES,
+    Backup,
+    HealthReport,
+    HealthSnapshot,
+    assess_health,
+)
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant, to_ms
 from thidua.errors import RetryError
@@ -44,7 +51,7 @@ TIMEOUT: Final = 5.0
 HOUR: Final = 3600.0
 
 
-class ReportingAwayError(RetryError):
+class ReportingUnavailableError(RetryError):
     """The reporting service did not return a valid response."""
 
     def __init__(self, url: str, reason: str) -> None:
@@ -52,7 +59,7 @@ class ReportingAwayError(RetryError):
 
 
 @dataclass(frozen=True, slots=True)
-class Watch:
+class HealthPoller:
     """
     A poller of the processes at *addresses* and of the public entry points in *ways*.
 
@@ -64,20 +71,23 @@ class Watch:
     transport: httpx.BaseTransport | None = None
     ways: Mapping[str, str] = field(default_factory=dict)
 
-    def look(self) -> Look:
+    def look(self) -> HealthSnapshot:
         """Query every process and return a snapshot of the responses."""
         # Query concurrently, so that the timeouts of unresponsive processes overlap.
         with (
             httpx.Client(timeout=TIMEOUT, transport=self.transport) as http,
             ThreadPoolExecutor(2 * len(PROCESSES)) as pool,
         ):
-            ways = pool.map(tried, self.ways.keys(), self.ways.values())
+            ways = pool.map(probe_entry_point, self.ways.keys(), self.ways.values())
             urls = self._discover_processes(http, pool)
             metrics = {
                 process: pool.submit(_get, http, f"{url}/metrics")
                 for process, (url, _) in urls.items()
             }
-            pages = next((urls[process][0] for process in (PAGES, WHOLE) if process in urls), None)
+            pages = next(
+                (urls[process][0] for process in (PAGES, COMBINED_REPORTING) if process in urls),
+                None,
+            )
             door = urls["door"][0] if "door" in urls else None
             status, archive, entries, parked = (
                 pool.submit(_get_json, http, url, path)
@@ -91,10 +101,10 @@ class Watch:
         now = WallClock().now_ms() / 1000
         last = None if self.marker is None else read_marker(self.marker)
         parked_page = parked.result()
-        return Look(
+        return HealthSnapshot(
             ready={process: readiness for process, (_, readiness) in urls.items()},
             figures={
-                process: read_figures(page.text)
+                process: parse_metrics(page.text)
                 for process, answer in metrics.items()
                 if (page := answer.result()) is not None and page.is_success
             },
@@ -122,13 +132,13 @@ class Watch:
             process, _, status_text = ("" if response is None else response.text).partition(" ")
             # Another program may be listening on the port, and the web port may belong to the combined
             # reporting process.
-            known = process == name or (name == PAGES and process == WHOLE)
+            known = process == name or (name == PAGES and process == COMBINED_REPORTING)
             if response is not None and known and status_text.startswith("position="):
                 processes[process] = url, (response.is_success, status_text.strip())
         return processes
 
 
-def read_figures(page: str) -> Figures:
+def parse_metrics(page: str) -> Figures:
     """Parse metrics in the Prometheus text format, skipping those with more than one label."""
     values: dict[tuple[str, str], float] = {}
     for family in text_string_to_metric_families(page):
@@ -139,7 +149,7 @@ def read_figures(page: str) -> Figures:
     return values
 
 
-def lines_of(report: Condition) -> Iterator[str]:
+def format_report(report: HealthReport) -> Iterator[str]:
     """Yield the lines of the human-readable status report."""
     if report.needs:
         yield "CẦN NGƯỜI XEM / NEEDS ATTENTION"
@@ -208,17 +218,19 @@ def status(
 
     By default this queries the local ports, on which Compose publishes only the door and the pages.
     """
-    overrides = dict(named(option) for option in at or ())
-    watch = Watch(
-        addresses(overrides, inside=inside), backup_marker, ways=ways_in(profiles) if inside else {}
+    overrides = dict(parse_process_url(option) for option in at or ())
+    watch = HealthPoller(
+        addresses(overrides, inside=inside),
+        backup_marker,
+        ways=entry_point_urls(profiles) if inside else {},
     )
     expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
     before = watch.look()
-    report = condition(before, before, expected)
+    report = assess_health(before, before, expected)
     if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
-        report = condition(before, watch.look(), expected)
-    show(report.document(), lines_of(report), as_json=as_json)
+        report = assess_health(before, watch.look(), expected)
+    show(report.document(), format_report(report), as_json=as_json)
     if not (inside or overrides) and not before.ready:
         note(
             "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
@@ -239,10 +251,10 @@ def addresses(overrides: Mapping[str, str], *, inside: bool) -> dict[str, str]:
     }
 
 
-def named(text: str) -> tuple[str, str]:
+def parse_process_url(text: str) -> tuple[str, str]:
     """Parse a ``NAME=URL`` option; raise ``typer.BadParameter`` if it is invalid."""
     name, _, url = text.partition("=")
-    name = PAGES if name == WHOLE else name
+    name = PAGES if name == COMBINED_REPORTING else name
     if name not in PROCESSES or not url.startswith(("http://", "https://")):
         known = ", ".join(PROCESSES)
         raise typer.BadParameter(
@@ -279,7 +291,7 @@ def parked_list(
         answer = httpx.get(url, timeout=TIMEOUT).raise_for_status()
         entries: list[dict[str, Any]] = answer.json()["data"]
     except (httpx.HTTPError, ValueError, KeyError, TypeError) as error:
-        raise ReportingAwayError(url, type(error).__name__) from None
+        raise ReportingUnavailableError(url, type(error).__name__) from None
     lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]
     show({"parked": entries}, lines or ["không có / none"], as_json=as_json)
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 
-def backed_up(copy: Path, files: TileFolder, policy: Policy) -> int:
+def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> int:
     """
     Return the number of entries that a copy of the archive verifiably contains.
 
@@ -52,7 +52,9 @@ async def verified_bounds(
     final = latest_final_checkpoint(folder, policy)
     files = check_tree(folder, final)
     if copy is not None:
-        backup = TrimLimit(backed_up(copy, files, policy), "có trong bản sao", "in the backup")
+        backup = TrimLimit(
+            count_backed_up_entries(copy, files, policy), "có trong bản sao", "in the backup"
+        )
     elif backup_position is not None:
         backup = TrimLimit(backup_position, "đã sao lưu theo lời khai", "backed up, as stated")
     else:

@@ -56,7 +56,7 @@ def demo(
     folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
     try:
         outcome = _run(
-            shipped(scenario),
+            resolve_scenario_path(scenario),
             folder,
             progress,
             secret=secret,
@@ -80,7 +80,7 @@ def demo(
         raise typer.Exit(4)
 
 
-def shipped(scenario: Path) -> Path:
+def resolve_scenario_path(scenario: Path) -> Path:
     """Resolve the bare name of a bundled scenario to its file; return any other path unchanged."""
     bundled = SEED.with_name(f"{scenario.name}.jsonl")
     return bundled if scenario.name == str(scenario) and bundled.exists() else scenario
@@ -98,7 +98,11 @@ def _run(
 ) -> dict[str, Any]:
     # These imports take seconds, so they come after the first progress message.
     from services.tools.scenarios.format import before, read_scenario  # noqa: PLC0415 - see above
-    from services.tools.scenarios.results import places, say_outcome, what_comes  # noqa: PLC0415 - see above
+    from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
+        describe_next_lines,
+        describe_next_steps,
+        print_outcome,
+    )
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
     from services.tools.scenarios.secret_ballots import in_secret  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
@@ -115,11 +119,11 @@ def _run(
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         elif until is None:
-            say_outcome(outcome, year)
+            print_outcome(outcome, year)
         if remaining:
-            progress.say(what_comes(remaining))
+            progress.say(describe_next_lines(remaining))
         if port is not None:
-            typer.echo(places(box, folder), err=True)
+            typer.echo(describe_next_steps(box, folder), err=True)
             with suppress(KeyboardInterrupt):
                 threading.Event().wait()
     return outcome

@@ -30,7 +30,7 @@ SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""
 
 
-def say_outcome(outcome: dict[str, Any], year: Scenario) -> None:
+def print_outcome(outcome: dict[str, Any], year: Scenario) -> None:
     """Print the year's results as tables, in Vietnamese and English, using the scenario's codes for units and awards."""
     console = Console()
     console.print(f"[bold]{year.setup.title}[/bold]   (THỬ NGHIỆM / SANDBOX)")
@@ -91,7 +91,7 @@ def paper_policy(box: Sandbox, folder: Path) -> Path:
     return path
 
 
-def what_comes(remaining: Sequence[Line]) -> str:
+def describe_next_lines(remaining: Sequence[Line]) -> str:
     """Describe the scenario's next lines for a user who continues manually."""
     rows = [
         f"  {line.time.astimezone(LOCAL):%d/%m/%Y %H:%M}  {line.publisher:<8} "
@@ -101,7 +101,7 @@ def what_comes(remaining: Sequence[Line]) -> str:
     return "\n".join(["Kịch bản kể tiếp / next in the scenario:", *rows])
 
 
-def places(box: Sandbox, folder: Path) -> str:
+def describe_next_steps(box: Sandbox, folder: Path) -> str:
     """Return the addresses and sample commands for exploring the running demo."""
     # `make demo` runs the virtual environment's executable, which is not on PATH.
     program = which("thidua") or Path(sys.argv[0]).absolute()

@@ -39,7 +39,7 @@ JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
 PAGE: Final = 1000
 
 
-class NothingShownError(ThiduaError):
+class ReportingRequestError(ThiduaError):
     """A request to the reporting API failed."""
 
     def __init__(self, path: str, error: Exception) -> None:
@@ -106,12 +106,12 @@ class Sandbox:
         return outcome
 
     def _get_json(self, path: str, **params: str) -> dict[str, Any]:
-        """Return a JSON response of the reporting API; raise ``NothingShownError`` if the request fails."""
+        """Return a JSON response of the reporting API; raise ``ReportingRequestError`` if the request fails."""
         try:
             answer = httpx.get(self.system.url("reporting") + path, params=params, timeout=60)
             return dict(answer.raise_for_status().json())
         except httpx.HTTPError as error:
-            raise NothingShownError(path, error) from error
+            raise ReportingRequestError(path, error) from error
 
     def rejudge(self, entries: list[Entry]) -> Rejudged:
         """Replay the log through the judges; raise ``NotFollowingError`` at the first verdict that differs."""

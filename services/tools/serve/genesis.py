@@ -16,7 +16,7 @@ from services.tools.operations.init import (
     founded_origin,
     is_founded,
     plan,
-    record_again,
+    recreate_genesis_record,
     write_record,
 )
 from services.tools.serve.settings import read_settings
@@ -84,7 +84,7 @@ def ensure_log(
     saved = read_settings(folder)
     if not folder.record.exists() and asyncio.run(founded_origin(redis_url)):
         # The first start was killed between writing the log and writing its record.
-        asyncio.run(record_again(folder.home, redis_url))
+        asyncio.run(recreate_genesis_record(folder.home, redis_url))
     if folder.record.exists():
         record = FoundingRecord.read(folder.home)
         recorded = saved | {ORIGIN: record.origin, AUTHORITY: record.authority}

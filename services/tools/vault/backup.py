@@ -10,13 +10,13 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 
 from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.manifest import (
-    MOST_BYTES,
+    MAX_FILE_BYTES,
     BackupFaultError,
     KeysManifest,
     check_files,
     read_keys_manifest,
 )
-from services.tools.operations.redis_connection import ask_redis, log_from_start
+from services.tools.operations.redis_connection import log_from_start, run_with_redis
 from services.tools.vault.store import Erasure, Vault
 from thidua.client.personal_data import DisclosedRow
 from thidua.clock import WallClock, format_instant
@@ -78,7 +78,7 @@ def restore(
 ) -> None:
     """Khôi phục vào kho trống; đã xóa thì không trở lại. / Restore into an empty vault, except rows the log lists as erased."""
     copy = read_copy(folder)
-    erased = ask_redis(redis_url_file, _read_erasures)
+    erased = run_with_redis(redis_url_file, _read_erasures)
     rows = [row for row in copy.rows if row.commitment not in erased]
     erased_since = [
         _erasure_from_event(row, *erased[row.commitment])
@@ -99,7 +99,7 @@ def read_copy(folder: Path) -> VaultBackup:
     """Read and check a vault backup; raise :class:`BackupFaultError`, which names the file but never a value in it."""
     check_files(folder, read_keys_manifest(folder).files)
     try:
-        return VaultBackup.model_validate_json(read_inside(folder, FILE, MOST_BYTES))
+        return VaultBackup.model_validate_json(read_inside(folder, FILE, MAX_FILE_BYTES))
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import write_private
-from services.tools.operations.redis_connection import ask_redis, log_from_start
+from services.tools.operations.redis_connection import log_from_start, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
 from thidua.cli.answers import (
@@ -205,7 +205,7 @@ def put(
     origin: Origin = None,
 ) -> None:
     """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
-    receipts = ask_redis(redis_url_file, lambda client: LogAccess(client, Names()).receipts())
+    receipts = run_with_redis(redis_url_file, lambda client: LogAccess(client, Names()).receipts())
     disclosure = read_verified_disclosure(file, receipts, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
         for row in disclosure.rows:
@@ -317,7 +317,7 @@ def erase(
     if said is not None and ref is None:
         if redis_url_file is None:
             raise typer.BadParameter("--redis-url-file")
-        position, existed = ask_redis(
+        position, existed = run_with_redis(
             redis_url_file, lambda client: LogAccess(client, Names()).erase_refused_bytes(said)
         )
         status = "đã xóa / erased" if existed else "đã xóa từ trước / erased before"

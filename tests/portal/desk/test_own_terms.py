@@ -9,14 +9,14 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
-from services.tools.scenarios.demo import shipped
+from services.tools.scenarios.demo import resolve_scenario_path
 from tests.audit.played import played
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.reporting.archives import archive_in
 
 DESK = "/ban-lam-viec"
-LINES = shipped(Path("khoi-xa")).read_text(encoding="utf-8").splitlines()
+LINES = resolve_scenario_path(Path("khoi-xa")).read_text(encoding="utf-8").splitlines()
 
 
 def first(kind):

@@ -21,24 +21,30 @@ from hypothesis import strategies as st
 from typer.testing import CliRunner
 
 from services.tools.backup import create
-from services.tools.backup.atomic_folder import Draft, NoRoomError, TargetThereError
+from services.tools.backup.atomic_folder import DiskSpaceError, Draft, TargetExistsError
 from services.tools.backup.checking import check
-from services.tools.backup.create import EVIDENCE, NotSealedError, Sources, apart, make
+from services.tools.backup.create import (
+    EVIDENCE,
+    NotSealedError,
+    Sources,
+    check_folders_separate,
+    create_backup,
+)
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
     KeysManifest,
     check_files,
+    checksum_file_content,
     read_keys_manifest,
     read_manifest,
     size_and_sha256,
-    sum_line,
 )
 from services.tools.operations.backup_marker import FILE as MARKER
 from services.tools.operations.health import PROCESSES
 from services.tools.operations.init import RECORD
 from services.tools.operations.status import status
-from services.tools.operations.trim_log import backed_up
+from services.tools.operations.trim_log import count_backed_up_entries
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.embedded_redis import free_port
@@ -91,13 +97,13 @@ async def test_a_log_that_is_not_sealed_yet_is_backed_up_once_it_has_a_checkpoin
         sealed.rename(archive)
 
     sources = Sources(RedisLog(client, Names()), tmp_path / "archive", played.house.policy)
-    await make(sources, tmp_path / "new", datetime.now(UTC), seal)
+    await create_backup(sources, tmp_path / "new", datetime.now(UTC), seal)
     assert waited == [sources.archive]
     check(tmp_path / "new", played.house.policy)
     monkeypatch.setattr(create, "SEAL_SECONDS", 0)
     never = replace(sources, archive=tmp_path / "never")
     with pytest.raises(NotSealedError, match="never"):
-        await make(never, tmp_path / "none", datetime.now(UTC))
+        await create_backup(never, tmp_path / "none", datetime.now(UTC))
     assert not (tmp_path / "none").exists()
     await client.aclose()
 
@@ -115,9 +121,9 @@ def test_a_backup_holds_the_whole_log_the_evidence_and_the_figures_and_says_so(
     assert set(checked.equal) == manifest.figures.fingerprints.keys()
     files = TileFolder(played.last / "archive", manifest.log.sealed)
     assert files.root().hex() == manifest.log.root
-    assert backed_up(played.last, files, played.house.policy) == manifest.log.sealed, (
-        "trim takes it"
-    )
+    assert (
+        count_backed_up_entries(played.last, files, played.house.policy) == manifest.log.sealed
+    ), "trim takes it"
 
 
 async def test_a_backup_leaves_word_in_redis_of_what_may_be_trimmed(played: Played) -> None:
@@ -165,7 +171,7 @@ def test_keys_are_never_written_into_the_backup_nor_the_backup_among_them(
         done = played.house.backup(tmp_path / "new", "--keys", str(keys))
         assert (done.exit_code, "outside the backup" in done.output) == (1, True)
     assert not (tmp_path / "new").exists()
-    apart(tmp_path / "one", tmp_path / "other")
+    check_folders_separate(tmp_path / "one", tmp_path / "other")
 
 
 @pytest.mark.parametrize(
@@ -199,7 +205,10 @@ def test_a_file_of_evidence_that_rotted_in_the_store_is_left_out_and_named_by_th
 
 def test_a_disk_with_too_little_room_is_named_before_anything_is_written(tmp_path: Path) -> None:
     free = shutil.disk_usage(tmp_path).free
-    with pytest.raises(NoRoomError, match=str(tmp_path / "new")), Draft(tmp_path / "new") as draft:
+    with (
+        pytest.raises(DiskSpaceError, match=str(tmp_path / "new")),
+        Draft(tmp_path / "new") as draft,
+    ):
         draft.check_space(free)
     assert list(tmp_path.iterdir()) == []
 
@@ -254,7 +263,7 @@ def rewritten(folder: Path, name: str, content: bytes) -> None:
             one.update(bytes=size, sha256=sha256)
     raw = json.dumps(manifest).encode()
     (folder / MANIFEST).write_bytes(raw)
-    (folder / SUM).write_text(sum_line(raw), encoding="ascii")
+    (folder / SUM).write_text(checksum_file_content(raw), encoding="ascii")
 
 
 def without_an_entry(told: dict[str, Any]) -> None:
@@ -329,7 +338,7 @@ def test_a_target_that_appears_while_the_backup_is_written_is_not_replaced(tmp_p
     manifest = KeysManifest(origin="sandbox/test", made="2026-01-01T00:00:00Z", files=[])
     with Draft(tmp_path / "new") as draft:
         (tmp_path / "new").mkdir()
-        with pytest.raises(TargetThereError):
+        with pytest.raises(TargetExistsError):
             draft.finish(manifest)
     assert [path.name for path in tmp_path.iterdir()] == ["new"]
 

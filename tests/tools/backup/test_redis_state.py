@@ -9,11 +9,11 @@ import pytest
 import redis
 
 from services.tools.backup.redis_state import (
-    Beyond,
-    put_beyond,
-    put_waiting,
-    read_beyond,
-    take_beyond,
+    RedisSnapshot,
+    parse_snapshot,
+    restore_pending_events,
+    restore_snapshot,
+    take_snapshot,
 )
 from thidua.errors import LogCorruptError
 from thidua.log import Names
@@ -56,9 +56,9 @@ def fill(client: redis.Redis) -> None:
     client.hset(N.clock, "units", "120")
 
 
-def taken(url: str, sealed: int) -> Beyond:
-    found: Beyond = acting(url, lambda log: take_beyond(log, sealed))
-    return read_beyond(found.model_dump_json().encode())
+def taken(url: str, sealed: int) -> RedisSnapshot:
+    found: RedisSnapshot = acting(url, lambda log: take_snapshot(log, sealed))
+    return parse_snapshot(found.model_dump_json().encode())
 
 
 def test_what_was_not_sealed_not_judged_or_not_drained_is_taken_and_nothing_else(
@@ -86,8 +86,8 @@ def test_it_comes_back_with_its_ids_arrivals_and_bytes(redis_url: str) -> None:
         client.hset(N.offsets, mapping={"inbox:units": "900-0", "last:units": "900"})
 
         async def put(log: RedisLog) -> None:
-            await put_beyond(log, beyond)
-            await put_waiting(log, beyond)
+            await restore_snapshot(log, beyond)
+            await restore_pending_events(log, beyond)
 
         acting(redis_url, put)
         assert [client.xrange(name) for name in (N.receipts("LCA"), N.answers)] == before
@@ -116,4 +116,4 @@ def test_a_log_with_a_hole_is_not_backed_up(redis_url: str) -> None:
 )
 def test_other_bytes_are_one_named_fault(raw: bytes) -> None:
     with pytest.raises(ArchiveFaultError, match=r"redis\.json"):
-        read_beyond(raw)
+        parse_snapshot(raw)

@@ -14,7 +14,7 @@ import redis
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import fingerprints
 from services.reporting.projector import Projector
-from services.tools.backup.manifest import MANIFEST, SUM, sum_line
+from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content
 from services.tools.scenarios.sandbox import JUDGES
 from tests.system.test_independence import says
 from tests.tools.backup.conftest import CYCLE
@@ -165,7 +165,7 @@ def wrong_figures(folder: Path) -> None:
     manifest["figures"]["fingerprints"]["units"] = "0" * 64
     raw = json.dumps(manifest).encode()
     (folder / MANIFEST).write_bytes(raw)
-    (folder / SUM).write_text(sum_line(raw), encoding="ascii")
+    (folder / SUM).write_text(checksum_file_content(raw), encoding="ascii")
 
 
 def a_changed_byte(folder: Path) -> None:

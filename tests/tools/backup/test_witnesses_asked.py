@@ -15,7 +15,7 @@ from services.tools.backup.witnesses import (
     EntriesLostError,
     WitnessesSilentError,
     ask_witnesses,
-    hold_to,
+    check_no_entries_lost,
 )
 from tests.tools.backup.houses import REASON, another, restored
 from thidua.cli.witness import witness_server
@@ -104,7 +104,7 @@ async def test_witnesses_that_have_seen_no_more_vouch_for_it_with_their_signatur
     heard = await ask_witnesses(played.last, provinces.policy(), ours)
     assert heard.vouching == ("DBN", "HGI", "LCA")
     assert (heard.beyond, heard.silent) == ({}, ())
-    hold_to(heard, provinces.policy(), ours)
+    check_no_entries_lost(heard, provinces.policy(), ours)
 
 
 async def test_who_does_not_answer_counts_as_having_seen_more_once_they_could_be_a_quorum(
@@ -115,12 +115,12 @@ async def test_who_does_not_answer_counts_as_having_seen_more_once_they_could_be
     del provinces.urls["LCA"]
     heard = await ask_witnesses(played.last, policy, ours)
     assert heard.silent == ("LCA",)
-    hold_to(heard, policy, ours)
+    check_no_entries_lost(heard, policy, ours)
     del provinces.urls["HGI"]
     heard = await ask_witnesses(played.last, policy, ours)
     with pytest.raises(WitnessesSilentError, match="HGI, LCA"):
-        hold_to(heard, policy, ours)
-    hold_to(heard, provinces.policy(NONE), ours)
+        check_no_entries_lost(heard, policy, ours)
+    check_no_entries_lost(heard, provinces.policy(NONE), ours)
 
 
 async def test_an_answer_without_the_witnesss_own_signature_vouches_for_nothing(
@@ -150,7 +150,7 @@ async def test_a_witness_that_nobody_understands_is_as_good_as_silent_and_its_se
     heard = await ask_witnesses(played.last, policy, ours, httpx.MockTransport(answer))
     assert (heard.vouching, heard.silent) == (("HGI",), ("DBN", "LCA"))
     with pytest.raises(WitnessesSilentError, match="DBN, LCA"):
-        hold_to(heard, policy, ours)
+        check_no_entries_lost(heard, policy, ours)
 
 
 async def test_a_witness_of_another_history_stops_the_restore_as_a_fork(
@@ -176,10 +176,10 @@ async def test_entries_that_were_not_sealed_when_the_backup_was_made_are_not_los
     old = played.during[0]
     heard = await ask_witnesses(old, provinces.policy(), seen)
     assert (heard.vouching, heard.beyond, heard.silent) == ((), {}, ())
-    hold_to(heard, provinces.policy(), seen)
+    check_no_entries_lost(heard, provinces.policy(), seen)
     heard = await ask_witnesses(old, provinces.policy(), seen - 1)
     with pytest.raises(EntriesLostError, match=f"{seen}; .*LCA {seen}"):
-        hold_to(heard, provinces.policy(), seen - 1)
+        check_no_entries_lost(heard, provinces.policy(), seen - 1)
 
 
 def test_what_witnesses_have_seen_beyond_an_old_backup_is_named_and_given_up_only_with_a_reason_in_the_log(

@@ -28,7 +28,7 @@ from services.tools.auditing.chain import Chain
 from services.tools.auditing.duties import duties_of, format_duties
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge
-from services.tools.scenarios.demo import shipped
+from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.audit.played import played
 from tests.portal.pages.conftest import site_on
@@ -75,7 +75,7 @@ def told(log: list[tuple[int, bytes]]) -> list[Event]:
 
 
 def shipped_file(kind: str) -> Path:
-    return shipped(Path(kind))
+    return resolve_scenario_path(Path(kind))
 
 
 def differences(template: Any, said: Any, at: str = "") -> Iterator[str]:
@@ -98,8 +98,8 @@ def test_every_template_has_a_scenario() -> None:
 
 def test_a_path_is_taken_as_it_is_and_only_a_name_alone_is_a_shipped_year(tmp_path: Path) -> None:
     for path in (tmp_path / "khoi-xa", Path("mine/khoi-xa"), Path("mine.jsonl")):
-        assert shipped(path) == path
-    assert shipped(Path("khoi-xa")).is_file()
+        assert resolve_scenario_path(path) == path
+    assert resolve_scenario_path(Path("khoi-xa")).is_file()
 
 
 def test_a_scenario_says_what_its_template_says(kind: str) -> None:

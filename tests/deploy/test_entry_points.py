@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 from cryptography import x509
 
-from services.tools.operations.ways_in import PROXY, SITE, tried, ways_in
+from services.tools.operations.entry_points import PROXY, SITE, entry_point_urls, probe_entry_point
 from tests.certificates import PRIVATE, issued
 from tests.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port
@@ -40,10 +40,10 @@ class Away(BaseHTTPRequestHandler):
 
 def test_a_way_leads_when_the_door_answers_through_it() -> None:
     with listening(Door) as url:
-        assert tried("site", url).leads
+        assert probe_entry_point("site", url).leads
     with listening(Away) as url:
-        assert not tried("site", url).leads
-    assert not tried("site", f"http://{LOOPBACK}:{free_port()}").leads
+        assert not probe_entry_point("site", url).leads
+    assert not probe_entry_point("site", f"http://{LOOPBACK}:{free_port()}").leads
 
 
 def test_a_certificate_is_told_by_the_days_it_still_holds(tmp_path: Path) -> None:
@@ -57,7 +57,7 @@ def test_a_certificate_is_told_by_the_days_it_still_holds(tmp_path: Path) -> Non
     thread = Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
     thread.start()
     try:
-        way = tried("proxy", f"https://{LOOPBACK}:{server.server_port}")
+        way = probe_entry_point("proxy", f"https://{LOOPBACK}:{server.server_port}")
     finally:
         server.shutdown()
         thread.join()
@@ -67,5 +67,5 @@ def test_a_certificate_is_told_by_the_days_it_still_holds(tmp_path: Path) -> Non
 
 
 def test_the_proxy_is_a_way_in_with_tls_alone() -> None:
-    assert ways_in("monitoring") == SITE
-    assert ways_in("tls,monitoring") == SITE | PROXY
+    assert entry_point_urls("monitoring") == SITE
+    assert entry_point_urls("tls,monitoring") == SITE | PROXY

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from cryptography.x509 import load_der_x509_certificate
 
-from services.tools.operations.health import WayIn
+from services.tools.operations.health import EntryPointStatus
 from thidua.clock import WallClock
 
 if TYPE_CHECKING:
@@ -22,12 +22,12 @@ SECONDS: Final = 5.0
 DAY: Final = 86_400.0
 
 
-def ways_in(profiles: str) -> Mapping[str, str]:
+def entry_point_urls(profiles: str) -> Mapping[str, str]:
     """Return the entry points' URLs inside Compose; the proxy is included only with the ``tls`` profile."""
     return SITE | PROXY if "tls" in profiles.split(",") else SITE
 
 
-def tried(name: str, url: str) -> WayIn:
+def probe_entry_point(name: str, url: str) -> EntryPointStatus:
     """Check whether the door responds through an entry point, and when the entry point's certificate expires."""
     address, days = urlsplit(url), None
     connection = HTTPConnection(address.netloc, timeout=SECONDS)
@@ -44,8 +44,8 @@ def tried(name: str, url: str) -> WayIn:
                 connection.sock.getpeercert(binary_form=True) or b""
             )
             days = (certificate.not_valid_after_utc - WallClock().now()).total_seconds() / DAY
-        return WayIn(name, connection.getresponse().status == HTTPStatus.OK, days)
+        return EntryPointStatus(name, connection.getresponse().status == HTTPStatus.OK, days)
     except (OSError, HTTPException):
-        return WayIn(name, leads=False, days=days)
+        return EntryPointStatus(name, leads=False, days=days)
     finally:
         connection.close()
