@@ -15,9 +15,10 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from services.portal.documents import blocks as a
+from services.portal.documents.packing import xml_safe
 from services.portal.documents.papers.facts import paragraphs
 from services.portal.documents.provenance import SANDBOX_MARK, Provenance
-from services.portal.documents.word import clean, to_word
+from services.portal.documents.word import to_word
 from services.portal.documents.word_template import blank_document
 from tests.portal.documents.word_files import WordFile, read_word
 
@@ -142,17 +143,17 @@ def told(file: WordFile) -> list[str]:
 @example("{{ x }} %s \N{RIGHT-TO-LEFT OVERRIDE}\N{PARAGRAPH SEPARATOR}")
 def test_no_text_that_anybody_wrote_breaks_the_file(text: str) -> None:
     file = read_word(made(text))
-    assert f"- {clean(text)}." in file.lines
-    assert clean(text) in file.foot[0]
-    assert file.tables[1][1][1] == clean(text)
+    assert f"- {xml_safe(text)}." in file.lines
+    assert xml_safe(text) in file.foot[0]
+    assert file.tables[1][1][1] == xml_safe(text)
 
 
 @given(st.text(alphabet=st.characters()))
 def test_what_is_no_control_character_stays_as_it_was_written(text: str) -> None:
-    kept = clean(text)
+    kept = xml_safe(text)
     assert len(kept) == len(text)
     assert all(one == given or one in " \ufffd" for one, given in zip(kept, text, strict=True))
-    assert clean(kept) == kept
+    assert xml_safe(kept) == kept
 
 
 def test_a_mark_stands_under_every_sheet() -> None:
