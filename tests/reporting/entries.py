@@ -47,11 +47,22 @@ class Entries:
     _event_count: int = 0
 
     def says(
-        self, source: str, data: EventData, subject: str | None = None, at: str | None = None
+        self,
+        source: str,
+        data: EventData,
+        subject: str | None = None,
+        at: str | None = None,
+        *,
+        correction: str | None = None,
     ) -> str:
         """Add a recorded event from *source*. *subject* defaults to the 2020 cycle or the registry."""
         jws, kid = self._sign(
-            source, data.TYPE, self._serialise(data), self._subject_for(data, subject), at
+            source,
+            data.TYPE,
+            self._serialise(data),
+            self._subject_for(data, subject),
+            at,
+            correction,
         )
         self._add(write_recorded(self._now_ms, self._judge_label(data.TYPE), jws.encode()))
         return self._advance_chain(kid, data.TYPE, jws)
@@ -100,7 +111,13 @@ class Entries:
         return f"{service_of(kind)}/{self.judge}"
 
     def _sign(
-        self, source: str, kind: str, data: dict[str, Any], subject: str, at: str | None
+        self,
+        source: str,
+        kind: str,
+        data: dict[str, Any],
+        subject: str,
+        at: str | None,
+        correction: str | None = None,
     ) -> tuple[str, str]:
         self.at = at or self.at
         self._event_count += 1
@@ -121,6 +138,7 @@ class Entries:
             "aud": "sandbox/test/p0",
             "seq": seq + 1,
             "prev": prev,
+            **({} if correction is None else {"correction": correction}),
             "data": data,
         }
         header = {"alg": "EdDSA", "kid": kid, "typ": "thidua-event+jws"}

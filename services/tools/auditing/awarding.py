@@ -143,7 +143,7 @@ def _explain_dossier(facts: CycleEvents, chain: Chain, unit: str, *, needed: boo
 def _explain_council_vote(
     facts: CycleEvents, chain: Chain, council_vote: RecordedEvent[b.CouncilVoted], unit: str
 ) -> None:
-    rules = _find_regulation(facts)
+    rules = facts.regulation()
     if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return
     council, votes = rules.data.council, council_vote.data.votes[unit]
@@ -161,11 +161,10 @@ def _explain_council_vote(
 def _check_reward(
     facts: CycleEvents, chain: Chain, decision: RecordedEvent[Any], title: str
 ) -> None:
-    rules = _find_regulation(facts)
+    rules = facts.regulation()
     day = decision.data.decided_on
-    salary = facts.before(decision.position).all(
-        u.BaseSalarySet, lambda data: data.valid_from <= day
-    )
+    salaries = facts.before(decision.position).in_force(u.BaseSalarySet)
+    salary = [event for event in salaries if event.data.valid_from <= day]
     if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return
     newest = max(salary, key=lambda event: event.data.valid_from, default=None)
@@ -186,8 +185,3 @@ def _check_reward(
         ceil(exact / step) * step,
         decision.data.reward,
     )
-
-
-def _find_regulation(facts: CycleEvents) -> RecordedEvent[u.RegulationIssuedV3] | None:
-    year = int(facts.cycle.rpartition("/")[2])
-    return facts.last(u.RegulationIssuedV3, lambda data: data.year == year)

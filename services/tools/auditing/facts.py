@@ -5,6 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 
+from thidua.contracts.remedies import item_of, withdrawn
+from thidua.contracts.units import RegulationIssuedV3
+from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
@@ -53,6 +56,27 @@ class CycleEvents:
         """Return the last event of type *kind* whose data satisfies *where*, or ``None``."""
         matches = self.all(kind, where)
         return matches[-1] if matches else None
+
+    def in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
+        """Return the latest event of each item of type *kind*, leaving out the items that were withdrawn."""
+        items: dict[tuple[tuple[str, str], ...], RecordedEvent[D]] = {}
+        for recorded in self.events:
+            data = recorded.data
+            if isinstance(data, kind):
+                items[tuple(item_of(data).items())] = cast("RecordedEvent[D]", recorded)
+            elif isinstance(data, Withdrawal) and isinstance(item := withdrawn(data), kind):
+                items.pop(tuple(item_of(item).items()), None)
+        return list(items.values())
+
+    def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
+        """Return the regulation that applies to the cycle: that of its cluster's group, or else the general one."""
+        _, cluster, year = self.cycle.split("/")
+        of_year = [
+            item for item in self.in_force(RegulationIssuedV3) if item.data.year == int(year)
+        ]
+        own = (item for item in of_year if cluster in item.data.clusters)
+        general = (item for item in of_year if item.data.group is None)
+        return next(own, None) or next(general, None)
 
     def by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""

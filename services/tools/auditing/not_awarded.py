@@ -48,8 +48,7 @@ def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) ->
 
 
 def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
-    year = int(facts.cycle.rpartition("/")[2])
-    rules = facts.last(u.RegulationIssuedV3, lambda data: data.year == year)
+    rules = facts.regulation()
     return {title.code: title for title in rules.data.titles} if rules is not None else {}
 
 

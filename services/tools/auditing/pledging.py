@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from services.tools.auditing.chain import BilingualText, Chain, add_cause
+from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.events import event_name
@@ -12,14 +13,16 @@ from thidua.words.events import event_name
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
+_Answer = TypeVar("_Answer", p.PledgeSigned, p.PledgeDeclined)
+
 
 def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     """Add the entries of a cycle's pledge to *chain*: draft, opening, answers, conclusion, sending and revisions."""
     continued = facts.last(p.PledgeContinued)
-    if continued is not None:
+    opened = facts.last(p.PledgeOpened)
+    if continued is not None and opened is None:
         _explain_continued(facts, chain, continued)
         return
-    opened = facts.last(p.PledgeOpened)
     if not chain.require(opened, "mở ký giao ước", "the pledge was opened"):
         return
     add_cause(chain, opened, facts.by_hash(opened.event.cause))
@@ -27,8 +30,8 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     chain.require(
         draft, "dự thảo được mở ký, theo mã băm", "the draft that was opened, by its hash"
     )
-    signed = facts.all(p.PledgeSigned, lambda data: data.version == opened.data.version)
-    declined = facts.all(p.PledgeDeclined, lambda data: data.version == opened.data.version)
+    signed = _answers(facts, p.PledgeSigned, opened.data.version)
+    declined = _answers(facts, p.PledgeDeclined, opened.data.version)
     for signature in signed:
         chain.add(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
@@ -45,21 +48,28 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
         return
     chain.add(concluded, "giao ước được ký kết", "the pledge was concluded")
     add_cause(chain, concluded, facts.by_hash(concluded.event.cause))
-    before = [signature for signature in signed if signature.position < concluded.position]
+    earlier, version = facts.before(concluded.position), opened.data.version
     for words, computed, recorded in (
         (
             BilingualText("đã ký", "signed"),
-            {answer.data.unit for answer in before},
+            {answer.data.unit for answer in _answers(earlier, p.PledgeSigned, version)},
             set(concluded.data.signed),
         ),
         (
             BilingualText("không ký", "declined"),
-            {answer.data.unit for answer in declined},
+            {answer.data.unit for answer in _answers(earlier, p.PledgeDeclined, version)},
             set(concluded.data.declined),
         ),
     ):
         chain.check_equal(concluded, words, computed, recorded)
-    non_members = set(concluded.data.signed) - set(opened.data.members)
+    # A unit that joined the cluster after the opening may sign, although it is not on the roll.
+    joined = {
+        event.data.unit
+        for event in earlier.all(u.MembershipStarted)
+        if event.data.cluster == facts.cycle.split("/")[1]
+        and (event.position > opened.position or event.data.valid_from > local_day(opened.event.rx))
+    }
+    non_members = set(concluded.data.signed) - set(opened.data.members) - joined
     if non_members:
         listed = ", ".join(sorted(non_members))
         chain.add_finding(
@@ -69,8 +79,14 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
         chain.add(sent, "gửi cơ quan chủ trì", "sent to the authority")
     for revised in facts.all(p.TargetRevisedV2):
         chain.add(revised, "điều chỉnh chỉ tiêu", "a target was revised")
-    count = f"{len(concluded.data.signed)}/{len(opened.data.members)}"
+    units = {*opened.data.members, *(signature.data.unit for signature in signed)}
+    count = f"{len(signed)}/{len(units)}"
     chain.conclusion = BilingualText(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
+
+
+def _answers(facts: CycleEvents, kind: type[_Answer], version: int) -> list[RecordedEvent[_Answer]]:
+    """Return the signatures or declines of one version of the pledge that have not been withdrawn."""
+    return [answer for answer in facts.in_force(kind) if answer.data.version == version]
 
 
 def _explain_continued(
@@ -83,7 +99,7 @@ def _explain_continued(
         f"giao ước ký năm {pledge.first} có hiệu lực đến hết năm {pledge.until}",
         f"the pledge signed in {pledge.first} is in force until the end of {pledge.until}",
     )
-    signed = facts.all(p.PledgeSigned)
+    signed = facts.in_force(p.PledgeSigned)
     for signature in signed:
         chain.add(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
@@ -104,7 +120,9 @@ def explain_unit(facts: CycleEvents, chain: Chain, unit: str) -> None:
     for event in facts.all(u.RegistryEvent, lambda data: _mentions_unit(data, unit)):
         wire_type = event.data.TYPE
         chain.add(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
-    memberships = facts.all(u.MembershipStarted, lambda data: data.unit == unit)
+    memberships = [
+        event for event in facts.in_force(u.MembershipStarted) if event.data.unit == unit
+    ]
     clusters = ", ".join(sorted({event.data.cluster for event in memberships})) or "–"
     chain.conclusion = BilingualText(
         f"{unit}: thành viên của {clusters}", f"{unit}: cluster {clusters}"

@@ -15,6 +15,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
 from thidua.contracts.envelope import CYCLE_SUBJECT
+from thidua.contracts.remedies import withdrawn
 from thidua.errors import RejectError, ThiduaError
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
@@ -214,24 +215,18 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
     subject = cycle or _only_cycle(events)
     if not CYCLE_SUBJECT.fullmatch(subject):
         raise RulesMissingError(f"năm thi đua “{quoted(subject)}”, dạng BVHTTDL/BGPB/2020")
-    authority, _, year = subject.split("/")
     parsed_events = [
         (event.subject, data) for event in events if (data := event.parsed()) is not None
     ]
     of_cycle = [data for where, data in parsed_events if where == subject]
     rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV2)]
-    regulations = [
-        data
-        for where, data in parsed_events
-        if isinstance(data, u.RegulationIssuedV3) and where == authority and data.year == int(year)
-    ]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
     return rules_of(
         kind,
         subject,
         rulebook=rulebooks[-1] if rulebooks else None,
-        regulation=regulations[-1] if regulations else None,
+        regulation=_regulation(parsed_events, subject),
         pledge=drafts[-1] if drafts else None,
         revised=revised,
         units=_member_units(parsed_events, subject),
@@ -243,7 +238,7 @@ def rules_of(
     subject: str,
     *,
     rulebook: u.RulebookAdoptedV2 | None,
-    regulation: u.RegulationIssuedV3 | None,
+    regulation: u.RegulationIssuedV2 | None,
     pledge: p.PledgeDraftedV2 | None,
     revised: dict[str, Decimal],
     units: tuple[Named, ...],
@@ -294,6 +289,21 @@ def _only_cycle(events: tuple[Told, ...]) -> str:
     return subjects[0]
 
 
+def _regulation(events: list[tuple[str, EventData]], subject: str) -> u.RegulationIssuedV3 | None:
+    """Return the year's regulation for the cluster's group, or else the general one."""
+    authority, cluster, year = subject.split("/")
+    by_group: dict[str | None, u.RegulationIssuedV3] = {}
+    for where, data in events:
+        item = withdrawn(data) if isinstance(data, u.RegistryEventWithdrawn) else data
+        if isinstance(item, u.RegulationIssuedV3) and (where, item.year) == (authority, int(year)):
+            if item is data:
+                by_group[item.group] = item
+            else:
+                by_group.pop(item.group, None)
+    own = (regulation for regulation in by_group.values() if cluster in regulation.clusters)
+    return next(own, by_group.get(None))
+
+
 def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]:
     """Return the units that are members of the cluster in the cycle's year, with their latest names."""
     _, cluster, year = subject.split("/")
@@ -311,5 +321,11 @@ def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Na
             and data.last_day.year < int(year)
         ):
             members.pop(data.unit, None)
+        elif isinstance(data, u.RegistryEventWithdrawn):
+            item = withdrawn(data)
+            if isinstance(item, u.MembershipStarted) and item.cluster == cluster:
+                members.pop(item.unit, None)
+            elif isinstance(item, u.MembershipEnded) and item.cluster == cluster:
+                members[item.unit] = None
     named_units = ((code, *names.get(code, (code, ""))) for code in members)
     return tuple(Named(code=code, name=name, full=full) for code, name, full in named_units)

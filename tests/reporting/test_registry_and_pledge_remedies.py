@@ -1,0 +1,148 @@
+"""Read models after remedies for registry and pledge events, and under the rules of a single cycle."""
+
+from __future__ import annotations
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from services.reporting.fingerprint import fingerprints_of
+from services.reporting.projections import ALL
+from services.reporting.projections.board import board
+from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.rules import cycle_regulation
+from services.reporting.snapshot import read_snapshot
+from tests.pledges import scenarios as pledges
+from tests.pledges import test_remedies as pledge_remedies
+from tests.reporting.conftest import follow
+from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
+from tests.units import test_registry_remedies as registry_remedies
+from tests.units import year_2020 as year
+from tests.units.scenarios import joined
+from tests.units.test_cycle_regulation import extension, regulation
+from thidua.contracts import pledges as p
+
+AT = "2020-11-02 08:00"
+STATE = [
+    projection
+    for projection in ALL
+    if projection.withdrawal_handlers and projection.name not in {"timeline", "corrections"}
+]
+
+
+def log_of(story, *more):
+    """Return the entries of *story* followed by *more*: source, data and optionally the reason of a correction."""
+    log = Entries(judge=3)
+    for event in story.events:
+        log.says(event.source, event.data, event.subject)
+    for source, data, *reason in more:
+        log.says(source, data, at=AT, correction=reason[0] if reason else None)
+    return log
+
+
+def contents(engine, log):
+    """Return the fingerprints of the read models of *log*, without positions and hashes."""
+    follow(engine, log)
+    with read_snapshot(engine) as read:
+        return fingerprints_of(read, projections=STATE, bound_to_log=False)
+
+
+def test_withdrawn_registry_events_leave_no_trace(new_engine) -> None:
+    story, steps = pledges.registry(), []
+    for mistake in (
+        *registry_remedies.MISTAKES,
+        regulation(group="rieng", clusters=(year.CLUSTER,)),
+    ):
+        withdrawal = registry_remedies.withdrawal(mistake)
+        steps += [(MINISTRY, mistake), (MINISTRY, mistake, "Sai"), (MINISTRY, withdrawal)]
+    assert contents(new_engine(), log_of(story, *steps)) == contents(new_engine(), log_of(story))
+
+
+@pytest.mark.parametrize(
+    ("wrong", "right"),
+    [
+        (year.unit("TQU", "Sai", date(2001, 1, 1)), year.unit("TQU", "Tuyên Quang")),
+        (joined("TQU", date(2001, 1, 1)), joined("TQU")),
+        (registry_remedies.ended("CBG"), registry_remedies.ended("CBG", date(2020, 12, 31))),
+        (registry_remedies.merger("CBG"), registry_remedies.merger("HGI")),
+    ],
+    ids=["unit", "membership", "end", "merger"],
+)
+def test_a_corrected_registry_event_reads_as_if_it_had_been_right(new_engine, wrong, right) -> None:
+    story = pledges.registry()
+    corrected = contents(new_engine(), log_of(story, (MINISTRY, wrong), (MINISTRY, right, "Sai")))
+    assert corrected == contents(new_engine(), log_of(story, (MINISTRY, right)))
+    assert corrected != contents(new_engine(), log_of(story, (MINISTRY, wrong)))
+
+
+def test_pledge_events_are_replaced_by_corrections_and_removed_by_withdrawals(new_engine) -> None:
+    story = pledges.concluded()
+    steps = (
+        *pledge_remedies.STEPS,
+        (year.CHAIR, p.PledgeSent(version=1)),
+        ("/units/TQU", pledges.signed("TQU")),
+    )
+    corrected = [event for step in steps for event in (step, (*step, "Sai"))]
+    withdrawn = [(source, pledge_remedies.withdrawal(data)) for source, data in reversed(steps)]
+    assert contents(new_engine(), log_of(story, *corrected)) == contents(
+        new_engine(), log_of(story, *steps)
+    )
+    assert contents(new_engine(), log_of(story, *corrected, *withdrawn)) == contents(
+        new_engine(), log_of(story)
+    )
+
+
+def test_a_new_draft_clears_the_signatures_and_revisions_of_the_old_one(engine) -> None:
+    follow(
+        engine,
+        log_of(
+            pledges.concluded(), (year.CHAIR, pledges.revision()), (year.CHAIR, pledges.draft(2))
+        ),
+    )
+    with read_snapshot(engine) as read:
+        shown = pledge(read, CYCLE)
+        assert (shown.state, shown.version, shown.signed, shown.targets[0].revisions) == (
+            "drafted",
+            2,
+            [],
+            [],
+        )
+        assert {
+            cell.state
+            for row in board(read, CYCLE).rows
+            for cell in row.cells
+            if cell.step == "pledge"
+        } == {"open"}
+
+
+def test_a_revised_target_is_still_revised_in_the_next_year(engine) -> None:
+    story = pledge_remedies.multi_year()
+    pledges.answer(story, pledges.UNITS)
+    pledges.accept(story, AT, year.CHAIR, pledges.revision(value="18"))
+    pledge_remedies.open_next_year(story)
+    follow(engine, log_of(story))
+    with read_snapshot(engine) as read:
+        target = pledge(read, NEXT).targets[0]
+    assert (Decimal(target.first_value), Decimal(target.value)) == (10, 18)
+
+
+@pytest.mark.parametrize(
+    ("last_day", "late"), [(date(2020, 11, 1), {"pledge-sent": 1}), (date(2020, 11, 2), {})]
+)
+def test_lateness_follows_the_regulation_of_the_group_and_the_extension(
+    engine, last_day, late
+) -> None:
+    steps = (
+        (MINISTRY, regulation(group="rieng", clusters=(year.CLUSTER,), late="record")),
+        (MINISTRY, extension(last_day, "pledge_sent")),
+        (year.CHAIR, p.PledgeSent(version=1)),
+    )
+    follow(engine, log_of(pledges.concluded(), *steps))
+    with read_snapshot(engine) as read:
+        assert [cycle_regulation(read, cycle).late for cycle in (CYCLE, "BVHTTDL/KHAC/2020")] == [
+            "record",
+            "refuse",
+        ]
+        assert (board(read, CYCLE).days_late, pledge(read, CYCLE).days_late) == (late, len(late))
+        assert [item.last_day for item in board(read, CYCLE).extensions] == [str(last_day)]
