@@ -71,6 +71,8 @@ class Names:
         match kind:
             case "unit":
                 return self.units
+            case "cluster":
+                return self._ledger.registry(self._subject.partition("/")[0]).clusters
             case "tied":
                 return {code: self._speech.name(code) for code in sorted(self._tied_units)}
             case "title":
@@ -123,9 +125,10 @@ class Names:
     def titles(self) -> Mapping[str, str]:
         """The names of the year's titles and commendations, by code."""
         if self.cycle is None:
-            regulations = self._ledger.registry(self._subject).regulations
-            newest = regulations[max(regulations)].titles if regulations else ()
-            return {title.code: title.name_vi for title in newest}
+            registry = self._ledger.registry(self._subject)
+            regulations = (*registry.regulations.values(), *registry.group_regulations.values())
+            year = max((regulation.year for regulation in regulations), default=0)
+            return {title.code: title.name_vi for title in registry.titles(year)}
         return title_names(self._read, self.cycle, english=self._speech.english)
 
     @cached_property

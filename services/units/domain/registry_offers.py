@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     from services.units.domain.event_context import RegistryContext
     from thidua.contracts import EventData
+    from thidua.deciding.registry import Registry
 
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MAX_KID_PREFIX: Final = 58
@@ -114,7 +115,7 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
             calendar, context, "year", owed=current and year not in registry.calendars
         )
         for regulation in _regulation_drafts(context, year):
-            missing = current and year not in registry.regulations
+            missing = current and _lacks_regulation(registry, year)
             yield _form_offer(regulation, context, "year", owed=missing)
         for group in registry.group_regulations.values():
             if group.year == year:
@@ -122,11 +123,18 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
                     group.model_copy(update={"basis": TEXT}), context, "year", "group"
                 )
     # A year's awards are decided in the following year.
-    for year in sorted(registry.regulations):
+    for year in sorted({*registry.regulations, *(year for year, _ in registry.group_regulations)}):
         if year >= today.year - 1:
             yield from _dossier_requirement_offers(context, year)
     salary = u.BaseSalarySet(amount=1, valid_from=today, basis=TEXT)
     yield _form_offer(salary, context, owed=not registry.salaries)
+
+
+def _lacks_regulation(registry: Registry, year: int) -> bool:
+    """Return whether *year* still needs a general regulation, because groups do not cover every cluster."""
+    groups = [rules for rules in registry.group_regulations.values() if rules.year == year]
+    covered = {cluster for rules in groups for cluster in rules.clusters}
+    return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())
 
 
 def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV3]:

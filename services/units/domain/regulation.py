@@ -123,8 +123,7 @@ def dossier_requirements_set(data: u.DossierRequirementsSet, context: RegistryCo
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_PAPERS_OF_YEAR(data.year)})
     if twice := first_duplicate(tuple(paper.kind for paper in data.papers)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PAPER, "given": twice})
-    issued = context.registry.regulations.get(data.year)
-    known = {title.code for title in issued.titles} if issued is not None else set()
+    known = {title.code for title in context.registry.titles(data.year)}
     for paper in data.papers:
         if unknown := sorted(set(paper.titles) - known):
             return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TITLE, "given": unknown[0]})

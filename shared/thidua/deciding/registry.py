@@ -18,6 +18,7 @@ from thidua.contracts import Role, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
+from thidua.contracts.rulebook import TitleV3
 from thidua.words.terms import Terms, by_name
 
 __all__ = [
@@ -177,6 +178,11 @@ class Registry:
             since for code, since in self.organisations if code == cluster and since <= year
         ]
         return self.organisations[cluster, max(start_years)] if start_years else UNSAID
+
+    def titles(self, year: int) -> tuple[TitleV3, ...]:
+        """Return the titles of all regulations of *year*: the general one and those for groups of clusters."""
+        regulations = (*self.regulations.values(), *self.group_regulations.values())
+        return tuple(title for rules in regulations if rules.year == year for title in rules.titles)
 
     def terms(self, cluster: str, year: int) -> Terms:
         """Return the terms that *cluster* uses for itself and its officers; without an organisation, infer them from its name."""
