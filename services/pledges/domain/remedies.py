@@ -30,7 +30,9 @@ def withdrawal(
         case p.ExampleReported(example=name):
             if adopters := sorted(unit for example, unit in cycle.adopted if example == name):
                 return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
-    return check_inspection_unused(item, cycle) or Recorded()
+            return Recorded()
+        case _:
+            return check_inspection_unused(item, cycle) or Recorded()
 
 
 def check_scoring_open(cycle: Cycle) -> Refused | None:

@@ -166,7 +166,7 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 
 def templates_for(task: Task) -> Mapping[str, Word]:
     """Return the names of the cluster templates that apply to a task's form, by code."""
-    if not isinstance(task.offer.data, u.RegulationIssuedV2 | u.ClusterOrganised):
+    if not isinstance(upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised):
         return {}
     return {
         code: Word(template.name_vi, template.name_en) for code, template in law.templates().items()

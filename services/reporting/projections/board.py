@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.base import Deadline
-    from thidua.contracts.rulebook import Deadlines
+    from thidua.contracts.rulebook import DeadlineName, Deadlines
 
 State = Literal["done", "late", "open", "missed", "declined", "not-needed"]
 
@@ -36,7 +36,7 @@ STEPS: Final = (
 )
 """The steps that each unit completes during a year, in order."""
 
-_CLUSTER_STEPS: Final = (
+_CLUSTER_STEPS: Final[tuple[tuple[str, DeadlineName], ...]] = (
     ("pledge-sent", "pledge_sent"),
     ("cluster-report", "cluster_report"),
 )

@@ -24,6 +24,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
+from thidua.contracts.remedies import item_of
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -258,16 +259,12 @@ def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) 
 
 
 @CYCLES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_pledge_answer_withdrawn(
-    entry: ProjectedEntry, item: p.PledgeSigned | p.PledgeDeclined, rows: Rows
-) -> None:
-    rows.delete(steps, entry.subject, item.unit, "pledge")
+def _on_pledge_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+    rows.delete(steps, entry.subject, item_of(item)["unit"], "pledge")
 
 
 @CYCLES.on_withdrawn(p.PledgeSent, p.MovementLaunched)
-def _on_pledge_milestone_withdrawn(
-    entry: ProjectedEntry, item: p.PledgeSent | p.MovementLaunched, rows: Rows
-) -> None:
+def _on_pledge_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
     rows.delete(milestones, entry.subject, MILESTONES[type(item)])
 
 

@@ -7,11 +7,13 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.reporting.columns import code, position, read_model, text
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
+from thidua.contracts.remedies import item_of
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
 
 letterheads = read_model(
     "letterheads",
@@ -40,10 +42,8 @@ def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows)
 
 
 @LETTERHEADS.on_withdrawn(u.LetterheadSet, u.UnitRegisteredV2)
-def _on_letterhead_withdrawn(
-    _entry: ProjectedEntry, item: u.LetterheadSet | u.UnitRegisteredV2, rows: Rows
-) -> None:
-    rows.delete(letterheads, item.unit)
+def _on_letterhead_withdrawn(_entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+    rows.delete(letterheads, item_of(item)["unit"])
 
 
 class Letterhead(NamedTuple):

@@ -21,10 +21,12 @@ from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 from thidua.contracts.base import format_points, next_year
+from thidua.contracts.remedies import item_of
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
+    from thidua.contracts import EventData
 
 pledges = read_model(
     "pledges",
@@ -289,11 +291,9 @@ def _on_launch_withdrawn(entry: ProjectedEntry, _item: p.MovementLaunched, rows:
 
 
 @PLEDGES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_answer_withdrawn(
-    entry: ProjectedEntry, item: p.PledgeSigned | p.PledgeDeclined, rows: Rows
-) -> None:
+def _on_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
     for row in rows.where(pledges, cycle=entry.subject):
-        rows.delete(signatures, entry.subject, row["version"], item.unit)
+        rows.delete(signatures, entry.subject, row["version"], item_of(item)["unit"])
 
 
 @PLEDGES.on_withdrawn(p.PledgeSent)

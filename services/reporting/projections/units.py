@@ -299,7 +299,7 @@ def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows)
             key = {"unit": item.into, "change": "took-over", "on": format_log_time(item.on)}
         case u.UnitSplit():
             key = {"unit": item.unit, "change": "split", "on": format_log_time(item.on)}
-        case u.UnitDissolved():
+        case _:
             key = {"unit": item.unit, "change": "dissolved"}
     for original in rows.where(unit_changes, **key):
         for change in rows.where(unit_changes, position=original["position"]):
@@ -323,6 +323,8 @@ def _restore_lineage(rows: Rows, undone: Row) -> None:
                 rows.change(units, unit, into=change["others"])
             case "took-over" | "split-from":
                 _add_predecessors(rows, unit, change["others"])
+            case _:
+                pass
 
 
 def _delete_membership(

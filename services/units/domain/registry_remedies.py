@@ -152,6 +152,8 @@ def _dependants(
                     cycle = view.cycle(frame.subject)
                     if cycle.participations or cycle.frame.rulebook is not None:
                         yield Fact.CYCLE_NEEDS_REGULATION(frame.subject)
+        case _:
+            return
 
 
 def _unit_dependants(code: str, registry: Registry) -> Iterator[str]:

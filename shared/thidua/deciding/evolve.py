@@ -139,8 +139,8 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
         case u.UnitRegisteredV2():
             # The unit keeps its later names, its end and its lineage.
             old, name = registry.units[data.unit], _name(data)
-            changed = {"kind": data.kind, "province": data.province, "valid_from": data.valid_from}
-            return _with_units(registry, replace(old, names=(name, *old.names[1:]), **changed))
+            unit = replace(old, kind=data.kind, province=data.province, valid_from=data.valid_from)
+            return _with_units(registry, replace(unit, names=(name, *old.names[1:])))
         case u.MembershipStarted():
             latest = latest_membership(registry, data.cluster, data.unit)
             memberships = tuple(

@@ -238,7 +238,7 @@ def rules_of(
     subject: str,
     *,
     rulebook: u.RulebookAdoptedV2 | None,
-    regulation: u.RegulationIssuedV2 | None,
+    regulation: u.RegulationIssuedV3 | None,
     pledge: p.PledgeDraftedV2 | None,
     revised: dict[str, Decimal],
     units: tuple[Named, ...],

@@ -9,6 +9,7 @@ from thidua.words.codes import Word
 Known = Literal[
     "",
     "unit",
+    "cluster",
     "tied",
     "title",
     "award",
