@@ -1,10 +1,10 @@
-# One image for every process, and one for the TLS proxy. No other registry image is named but the base, so that both
-# build wherever that one is.
+# One image for all services, and one for the TLS proxy. The base is the only image pulled from a registry, so both
+# can be built wherever it is available.
 ARG BASE=python:3.13-slim
-# What both say of themselves; the version is that of pyproject.toml.
+# Values for the images' labels; the version matches pyproject.toml.
 ARG VERSION=0.3.0 SOURCE="" LICENCE=NOASSERTION
 
-# The proxy, of Debian's packages; its configuration is mounted. Built for the profile `tls` alone.
+# The proxy, built from Debian's packages; its configuration is mounted at run time.
 FROM ${BASE} AS proxy
 RUN apt-get -qq update \
  && DEBIAN_FRONTEND=noninteractive apt-get -qq install --yes --no-install-recommends nginx openssl >/dev/null \
@@ -21,13 +21,13 @@ FROM ${BASE} AS build
 RUN python -m venv /opt/thidua
 ENV PATH=/opt/thidua/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1
 COPY requirements/run.lock /src/requirements/run.lock
-# Wheels alone: neither this stage nor the next one has a compiler.
+# Install only wheels: neither this stage nor the next has a compiler.
 RUN --mount=type=cache,target=/var/cache/pip \
     PIP_CACHE_DIR=/var/cache/pip pip install --quiet --require-hashes --only-binary=:all: -r /src/requirements/run.lock
 COPY shared /src/shared
 COPY pyproject.toml /src/pyproject.toml
 COPY services /src/services
-# The root is read-only when it runs: pip compiles bytecode now.
+# The root filesystem is read-only at run time, so pip compiles the bytecode now.
 RUN pip install --quiet --no-deps --no-build-isolation /src/shared /src \
  && pip uninstall --quiet --yes pip
 

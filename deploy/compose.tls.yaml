@@ -1,4 +1,4 @@
-# Laid over compose.yaml by deploy/up when the profile `tls` is on: site, door and voting page are then reached through the proxy alone.
+# deploy/up adds this override with the `tls` profile, so that the site, door and voting page are reachable only through the proxy.
 services:
   site: {ports: !reset []}
   door: {ports: !reset []}

@@ -1,13 +1,13 @@
-# The whole stack on one machine. `deploy/up` makes the secrets and starts it; docs/settings.md says what each setting means.
-# Only the one site for people, the door and the voting page are published, and on the loopback address alone; with the profile
-# `tls` only the proxy is.
+# The whole stack on one machine. `deploy/up` creates the secrets and starts it; docs/settings.md describes each setting.
+# Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
+# only the proxy is published.
 name: thidua
 
 x-guarded: &guarded
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # Not unless-stopped: those stay down when the engine itself is killed and comes back.
+  # Not unless-stopped: such containers stay down after the Docker engine is killed and restarted.
   restart: always
   logging: {driver: json-file, options: {max-size: 10m, max-file: "5"}}
 
@@ -21,13 +21,13 @@ x-service: &service
   tmpfs: ["/tmp:size=64m,mode=1777"]
   configs: &authorities [&authorities_file {source: store_authorities, target: /store_authorities.pem}]
   depends_on: &founded
-    # Not required: it may run elsewhere, see REDIS_CONTAINERS.
+    # Not required, because Redis may be external; see REDIS_CONTAINERS.
     redis: {condition: service_healthy, required: false}
     init: {condition: service_completed_successfully}
-  # Readiness, not life: Redis answers, the followers run, nothing is halted; for the archive the log is open, too; for the
-  # pages the read models can be read.
+  # A readiness check: Redis responds, the log followers are running and nothing is halted. The archive also requires an
+  # open log, and the pages require readable read models.
   healthcheck:
-    # A plain socket, seldom: while seven processes start on two cores their probes must not take the cores away.
+    # Use a plain socket and a long interval, so that probes do not starve seven processes starting on two cores.
     test:
       - CMD
       - python
@@ -47,9 +47,9 @@ x-service: &service
 x-environment: &environment
   THIDUA_ORIGIN: ${THIDUA_ORIGIN:?name of the log, see deploy/.env.example}
   THIDUA_LOG_LEVEL: ${THIDUA_LOG_LEVEL:-info}
-  # Empty: no traces. A collector of yours joins the network `backend`, which has no way out.
+  # Empty disables tracing. Your collector must join the `backend` network, which has no outbound access.
   THIDUA_OTLP_ENDPOINT: ${THIDUA_OTLP_ENDPOINT:-}
-  # Where a process that starts reads what was trimmed from the log.
+  # A starting process reads the entries that were trimmed from Redis from this folder.
   THIDUA_ARCHIVE_DIR: /archive
 
 services:
@@ -58,7 +58,7 @@ services:
     image: ${REDIS_IMAGE:-redis:8.8}
     scale: ${REDIS_CONTAINERS:-1}
     user: "999:999"
-    # Every answer comes after the fsync; nothing is ever evicted. Users and rights are in the secret access list.
+    # Redis replies only after fsync and never evicts keys. Users and permissions are in the access list secret.
     command:
       - redis-server
       - --aclfile
@@ -75,7 +75,7 @@ services:
       - ${REDIS_MAXMEMORY:-600mb}
       - --maxmemory-policy
       - noeviction
-      # A system that publishes straight into Redis may send no larger piece than this, and hold no more than this.
+      # Limit the argument size and the query buffer of clients that publish directly to Redis.
       - --proto-max-bulk-len
       - 1mb
       - --maxmemory-clients
@@ -89,7 +89,7 @@ services:
     secrets: [redis_users, redis_operator_password]
     volumes: ["redis-data:/data"]
     networks: [backend]
-    # A rewrite of the append-only file forks: about 1.7 times maxmemory.
+    # Rewriting the append-only file forks the server, which needs about 1.7 times maxmemory.
     mem_limit: ${REDIS_MEMORY:-1g}
     pids_limit: 64
     stop_grace_period: 60s
@@ -108,7 +108,7 @@ services:
     user: "999:999"
     environment:
       POSTGRES_USER: postgres
-      # Where the volume is; from version 18 on the image would keep them elsewhere, and lose them with the container.
+      # Match the volume's path: from version 18 the image defaults to another one, where the data would be lost with the container.
       PGDATA: /var/lib/postgresql/data
       POSTGRES_PASSWORD_FILE: /run/secrets/postgres_password
       POSTGRES_INITDB_ARGS: "--data-checksums --auth-local=scram-sha-256 --auth-host=scram-sha-256"
@@ -128,7 +128,7 @@ services:
       - log_lock_waits=on
     secrets:
       - postgres_password
-      # The first start makes the roles and the database of the read models; the tables are made by the projector.
+      # The first start creates the roles and the read-model database; the projector creates the tables.
       - {source: postgres_roles, target: /docker-entrypoint-initdb.d/10-roles.sql}
     volumes: ["postgres-17-data:/var/lib/postgresql/data"]
     tmpfs: ["/tmp:size=64m,mode=1777", "/run/postgresql:size=1m,mode=3777,uid=999,gid=999"]
@@ -138,7 +138,7 @@ services:
     pids_limit: 128
     stop_grace_period: 60s
     healthcheck:
-      # Over TCP: during the first start the socket answers before the database is whole.
+      # Check over TCP: during the first start the Unix socket responds before the database is set up.
       test: [CMD-SHELL, "pg_isready -q -h 127.0.0.1 -U reporting -d thidua"]
       interval: 10s
       timeout: 3s
@@ -146,7 +146,7 @@ services:
       start_period: 120s
       start_interval: 500ms
 
-  # Founds the log on the first start and is content on every other; it never writes over a log.
+  # Initialises the log on the first start and does nothing on later ones; it never overwrites a log.
   init:
     <<: *service
     restart: "no"
@@ -238,7 +238,7 @@ services:
     volumes: ["archive:/archive:ro"]
     networks: [backend]
 
-  # Writes the read models, and nobody else does.
+  # The only writer of the read models.
   projector:
     <<: *service
     command: [run, projector, --host, 0.0.0.0, --port, "8000"]
@@ -253,7 +253,7 @@ services:
       <<: *founded
       postgres: {condition: service_healthy, required: false}
 
-  # Seals the log and keeps its gate: the one writer of the archive. It goes out to the witnesses.
+  # The only writer of the archive: seals the log and controls its write gate. It needs outbound access to the witnesses.
   archive:
     <<: *service
     command: [run, archive, --host, 0.0.0.0, --port, "8000"]
@@ -265,15 +265,15 @@ services:
       THIDUA_ROOT_SPKI_FILE: /run/secrets/root_spki
       THIDUA_REDIS_FOLDER: /redis
       THIDUA_WITNESSES: /run/secrets/witnesses
-      # Whoever starts reads older entries in the archive, which all have.
+      # Trimming is safe because every process mounts the archive and reads older entries from it at startup.
       THIDUA_REDIS_ENTRIES: ${THIDUA_REDIS_ENTRIES:-100000}
     secrets: [redis_url_archive, database_url_reader, reporting_key, root_spki, witnesses]
-    # Of Redis' disk it tells how much room is left: a full one ends Redis.
+    # Redis's volume is mounted to report its free space, since a full disk stops Redis.
     volumes: ["archive:/archive", "redis-data:/redis:ro"]
     networks: [backend, database, edge]
     depends_on: *projected
 
-  # What the world looks at: it reaches neither Redis nor a key, and writes nothing.
+  # The public pages. This process has no access to Redis or to any key, and writes nothing.
   web:
     <<: *service
     scale: ${WEB_CONTAINERS:-1}
@@ -289,7 +289,7 @@ services:
       <<: *projected
       projector: {condition: service_healthy}
 
-  # One address for people: pages, desk, voting page and what their scripts ask of the door. It reaches no store.
+  # A single address for the pages, the desk, the voting page and their requests to the door. It has no access to the stores.
   site: &site
     <<: *guarded
     image: ${PROXY_IMAGE:-thidua-proxy:dev}
@@ -314,7 +314,7 @@ services:
     mem_limit: 384m
     pids_limit: 32
     stop_grace_period: 15s
-    # It listens; whether those behind it are ready they say themselves.
+    # Check only that the proxy is listening; the processes behind it have their own health checks.
     healthcheck:
       test: [CMD, python, -IS, -c, "import socket; socket.create_connection(('127.0.0.1', 8080), 4)"]
       interval: 30s
@@ -323,7 +323,7 @@ services:
       start_period: 60s
       start_interval: 1s
 
-  # Optional: the same to the world over TLS, COMPOSE_PROFILES=tls, and the door's own address beside it.
+  # Optional (COMPOSE_PROFILES=tls): the same site published over TLS, with a separate port for the door.
   proxy:
     <<: *site
     profiles: [tls]
@@ -331,7 +331,7 @@ services:
     ports:
       - "${TLS_ADDRESS:-0.0.0.0}:${PAGES_TLS_PORT:-443}:8443"
       - "${TLS_ADDRESS:-0.0.0.0}:${DOOR_TLS_PORT:-8443}:8444"
-    # Through TLS to the door and back.
+    # Send a request through TLS to the door.
     healthcheck:
       test: [CMD-SHELL, "openssl s_client -connect 127.0.0.1:8444 -quiet </etc/thidua-proxy/probe 2>/dev/null | grep -q '^HTTP/1.1 200'"]
       interval: 30s
@@ -340,7 +340,7 @@ services:
       start_period: 60s
       start_interval: 1s
 
-  # Run by deploy/up with the profile `tls`: a self-signed certificate when there is none.
+  # Run by deploy/up with the `tls` profile: creates a self-signed certificate if there is none.
   certificate:
     <<: *guarded
     profiles: [provision]
@@ -356,7 +356,7 @@ services:
     pids_limit: 16
     healthcheck: {disable: true}
 
-  # Run by deploy/up alone, before anything else: makes the missing secrets and hands each to the user who reads it.
+  # Run first, and only by deploy/up: creates the missing secrets and makes the user that reads each its owner.
   provision:
     <<: *guarded
     profiles: [provision]
@@ -375,7 +375,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by hand: docker compose run --rm access grant LCA. Who may publish straight into Redis: docs/deployment.md.
+  # Run manually: docker compose run --rm access grant LCA. Manages direct publishing to Redis; see docs/deployment.md.
   access:
     <<: *guarded
     profiles: [access]
@@ -399,7 +399,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by hand: docker compose run --rm vault list. The vault of personal data, which no running service opens: docs/operations.md.
+  # Run manually: docker compose run --rm vault list. Opens the vault of personal data, which no service reads; see docs/operations.md.
   vault:
     <<: *guarded
     profiles: [vault]
@@ -422,13 +422,13 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by hand: docker compose run --rm operator backup /backups/2026-11-25 …, restore, upgrade: docs/backup.md.
+  # Run manually: docker compose run --rm operator backup /backups/2026-11-25 …, or restore, or upgrade; see docs/backup.md.
   operator:
     <<: *guarded
     profiles: [operator]
     image: ${THIDUA_IMAGE:-thidua:dev}
     restart: "no"
-    # It reads what belongs to several users, and gives it back to them.
+    # Root, because it reads files of several users and restores their ownership.
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
     entrypoint: [thidua]
@@ -438,7 +438,7 @@ services:
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
       THIDUA_ARCHIVE_DIR: /archive
       THIDUA_EVIDENCE_FOLDER: /evidence
-      # For the status: whether people come through the TLS proxy.
+      # Lets `status` know whether to probe the TLS proxy.
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
     secrets: [redis_url_operator, database_url]
     configs: *authorities
@@ -450,13 +450,13 @@ services:
       - ${THIDUA_BACKUP_KEYS:-./backup-keys}:/keys
       - .:/deploy:ro
     tmpfs: ["/tmp:size=64m,mode=1777"]
-    # Witnesses are asked outside.
+    # `edge` gives outbound access to the witnesses.
     networks: [backend, database, edge]
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Optional: figures and alarms, COMPOSE_PROFILES=monitoring. It looks at our processes and touches nothing.
+  # Optional (COMPOSE_PROFILES=monitoring): metrics and alerts. It only reads from the services.
   prometheus:
     <<: *guarded
     profiles: [monitoring]
@@ -482,7 +482,7 @@ services:
       start_interval: 1s
 
 networks:
-  # With a way out only where a store is elsewhere.
+  # Outbound access is needed only if a store is external.
   backend: {internal: "${STORES_INTERNAL:-true}"}
   database: {internal: "${STORES_INTERNAL:-true}"}
   edge: {}

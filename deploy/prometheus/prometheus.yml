@@ -1,4 +1,4 @@
-# What the profile `monitoring` measures: every process of ours, on the network that only containers reach.
+# The scrape targets of the `monitoring` profile: every service, over the containers' internal network.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,5 +1,5 @@
-# Alarms. `urgency: now` stops the work or endangers the log; `today` is seen to before the evening.
-# What to do about each stands in docs/operations.md under its name.
+# Alerts. `urgency: now` means that work has stopped or the log is at risk; `today` should be handled the same day.
+# docs/operations.md describes the response to each alert under its name.
 groups:
   - name: thidua
     rules:
@@ -28,7 +28,7 @@ groups:
         expr: thidua_halted == 1
         labels: {urgency: now}
         annotations:
-          summary: "{{ $labels.follower }} đã tự dừng / has stopped for good"
+          summary: "{{ $labels.follower }} đã tự dừng / has halted"
 
       - alert: RedisAway
         expr: max(thidua_redis_up) == 0
@@ -76,7 +76,7 @@ groups:
         for: 5m
         labels: {urgency: now}
         annotations:
-          summary: "{{ $value }} sự kiện chờ {{ $labels.service }} xét / events wait for {{ $labels.service }}"
+          summary: "{{ $value }} sự kiện chờ {{ $labels.service }} xét / events are waiting for {{ $labels.service }}"
 
       - alert: ArchiveBehind
         expr: thidua_log_position{process="archive"} - thidua_sealed_position > 0 and changes(thidua_sealed_position[2m]) == 0
@@ -110,14 +110,14 @@ groups:
         expr: sum(increase(thidua_turned_away_total[10m])) > 500
         labels: {urgency: today}
         annotations:
-          summary: "{{ $value | humanize }} sự kiện bị trả lại ở cổng trong 10 phút / turned away within 10 minutes"
+          summary: "{{ $value | humanize }} sự kiện bị trả lại ở cổng trong 10 phút / events rejected at the door within 10 minutes"
 
       - alert: Disk
         expr: thidua_disk_free_bytes < 0.1 * thidua_disk_size_bytes
         for: 5m
         labels: {urgency: now}
         annotations:
-          summary: "Ổ đĩa của {{ $labels.folder }} còn {{ $value | humanize1024 }}B / is left on the disk of {{ $labels.folder }}"
+          summary: "Ổ đĩa của {{ $labels.folder }} còn {{ $value | humanize1024 }}B / {{ $value | humanize1024 }}B free on the disk of {{ $labels.folder }}"
 
       - alert: Clock
         expr: abs(thidua_clock_offset_seconds) > 2 or thidua_clock_jump_seconds != 0 or thidua_last_arrival_timestamp_seconds - time() > 2
@@ -131,7 +131,7 @@ groups:
         for: 5m
         labels: {urgency: today}
         annotations:
-          summary: "Tệp kiểm chứng không cất được / files of evidence cannot be stored"
+          summary: "Tệp kiểm chứng không cất được / evidence files cannot be stored"
 
       - alert: DirectStreamStuck
         expr: thidua_direct_streams_stuck > 0
