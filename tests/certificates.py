@@ -1,4 +1,4 @@
-"""Certificates of the tests' own authority; all have one key."""
+"""Test certificates issued by a test CA; all share one key."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ AUTHORITY: Final = x509.Name.from_rfc4514_string("CN=Example CA,C=VN")
 
 
 def issued(subject: x509.Name) -> bytes:
-    """A certificate of the authority, for itself too; servers may show it at ``localhost``."""
+    """Return a PEM certificate for *subject*, valid for ``localhost``; if the subject is the CA, it is the CA's own."""
     now = datetime.now(UTC)
-    made = (
+    certificate = (
         x509.CertificateBuilder()
         .subject_name(subject)
         .issuer_name(AUTHORITY)
@@ -32,4 +32,4 @@ def issued(subject: x509.Name) -> bytes:
         .add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), critical=False)
         .sign(KEY, hashes.SHA256())
     )
-    return made.public_bytes(Encoding.PEM)
+    return certificate.public_bytes(Encoding.PEM)

@@ -29,7 +29,7 @@ settings.load_profile(os.environ.get("THIDUA_TEST_PROFILE", "dev"))
 
 
 class AtOnce:
-    """Prints a failure when it happens, and not a second time at the end."""
+    """A plugin that prints each failure when it happens instead of at the end of the run."""
 
     def __init__(self, reporter: pytest.TerminalReporter) -> None:
         self._reporter = reporter
@@ -74,7 +74,7 @@ def pytest_sessionstart() -> None:
 ROOT = Path(__file__).parent.parent
 SEED = ROOT / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 PHRASE = re.compile(r"(?!\S+ [A-Z0-9-]+$).*([a-z] | [a-z]|\{)")
-"""Words beside each other, or a gap that nothing filled; a code, a day, or a title and its unit are names."""
+"""A pattern for a multi-word phrase or an unfilled placeholder; it does not match a code, a date, or a title and a unit."""
 THREE = ROOT / "tests" / "tools" / "scenarios" / "three-2023.jsonl"
 
 
@@ -82,11 +82,11 @@ THREE = ROOT / "tests" / "tools" / "scenarios" / "three-2023.jsonl"
 def made_once(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Callable[[str, Callable[[Path], object]], Path]:
-    """Makes a folder by its name once in a run, whichever worker asks first; all read it, nobody writes into it."""
-    own = tmp_path_factory.getbasetemp()
-    common = own.parent if "PYTEST_XDIST_WORKER" in os.environ else own
+    """Provide a function that builds a named folder once per run, across workers; tests must treat the folder as read-only."""
+    worker_folder = tmp_path_factory.getbasetemp()
+    common = worker_folder.parent if "PYTEST_XDIST_WORKER" in os.environ else worker_folder
 
-    def made(name: str, make: Callable[[Path], object]) -> Path:
+    def build(name: str, make: Callable[[Path], object]) -> Path:
         folder = common / name
         with (common / f"{name}.lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -98,22 +98,22 @@ def made_once(
                 part.rename(folder)
         return folder
 
-    return made
+    return build
 
 
 @pytest.fixture(scope="session")
 def seed_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
-    """The seed year, played through the door; every process still runs."""
-    yield from _played(SEED, tmp_path_factory.mktemp("seed"))
+    """Provide a running system in which the seed year has been played."""
+    yield from _play_scenario(SEED, tmp_path_factory.mktemp("seed"))
 
 
 @pytest.fixture(scope="session")
 def three_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
-    """The year of three members, played through the door."""
-    yield from _played(THREE, tmp_path_factory.mktemp("three"))
+    """Provide a running system in which the three-member scenario has been played."""
+    yield from _play_scenario(THREE, tmp_path_factory.mktemp("three"))
 
 
-def _played(scenario: Path, folder: Path) -> Iterator[Sandbox]:
+def _play_scenario(scenario: Path, folder: Path) -> Iterator[Sandbox]:
     from services.tools.scenarios.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
 
@@ -124,7 +124,7 @@ def _played(scenario: Path, folder: Path) -> Iterator[Sandbox]:
 
 @pytest.fixture(autouse=True)
 def refusals_read_in_vietnamese(monkeypatch: pytest.MonkeyPatch) -> None:
-    """No refusal that a story meets leaves a phrase in English: judges state facts by the table alone."""
+    """Check that every refusal in a ``Story`` test can be fully translated, because its facts come from the phrase table."""
     judged = Story.when
 
     def when(self: Story[Any], *args: Any, **kwargs: Any) -> Judgement:
@@ -137,7 +137,7 @@ def refusals_read_in_vietnamese(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def untold(code: Code, facts: Facts) -> list[str]:
-    """Phrases among the facts that *code* shows in words, and that no row of the table reads."""
+    """Return the phrases in a refusal's displayed facts that the phrase table cannot translate."""
     detail = CATALOGUE[code].detail_vi
     return [
         text

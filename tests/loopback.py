@@ -1,4 +1,4 @@
-"""Small HTTP servers of the tests' own, on the loopback address alone."""
+"""Small HTTP servers for tests, bound only to the loopback address."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
 @contextmanager
 def listening(handler: type[BaseHTTPRequestHandler]) -> Iterator[str]:
-    """Where *handler* answers, until the end; it writes no line for each request, and an unread answer holds up nobody."""
-    quiet = type(handler.__name__, (handler,), {"log_message": _say_nothing})
+    """Serve *handler* in daemon threads, without request logging, and yield the server's URL."""
+    quiet = type(handler.__name__, (handler,), {"log_message": _log_nothing})
     server = ThreadingHTTPServer((LOOPBACK, 0), quiet)
     server.daemon_threads = True
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
@@ -29,5 +29,5 @@ def listening(handler: type[BaseHTTPRequestHandler]) -> Iterator[str]:
         server.server_close()
 
 
-def _say_nothing(*_: object) -> None:
+def _log_nothing(*_: object) -> None:
     return

@@ -1,4 +1,4 @@
-"""``make papers``: the papers of the seed year and of a year that voted in secret as Word files and workbooks, to be looked at."""
+"""``make papers``: writes the Word and Excel documents of the seed year and of a secret-ballot year for manual review."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.reporting.secret_ballot import counted, entries
 
 
 def write(log: list[tuple[int, bytes]], into: Path) -> int:
-    """Write every paper that *log* has the facts for; how many there are."""
+    """Write every document that *log* has the data for, and return their number."""
     into.mkdir(parents=True, exist_ok=True)
     number = 0
     with TemporaryDirectory() as folder:
@@ -29,9 +29,9 @@ def write(log: list[tuple[int, bytes]], into: Path) -> int:
         projector.apply(log)
         sealed = BallotArchiveCache(lambda: len(log), lambda after, until: iter(log[after:until]))
         with read_snapshot(engine) as read:
-            under = Provenance(read.position, None, sandbox=True)
+            provenance = Provenance(read.position, None, sandbox=True)
             for cycle in all_cycles(read):
-                for file in render_files(read, sealed, cycle.cycle, under):
+                for file in render_files(read, sealed, cycle.cycle, provenance):
                     (into / file.name).write_bytes(file.content)
                     number += 1
         engine.dispose()
@@ -39,7 +39,7 @@ def write(log: list[tuple[int, bytes]], into: Path) -> int:
 
 
 def main() -> None:
-    """Write both sets under the folder that is named, or under ``papers``."""
+    """Write both sets of documents to the folder given on the command line, or to ``papers``."""
     into = Path(*(sys.argv[1:2] or ("papers",)))
     with TemporaryDirectory() as keys:
         seed = played(SEED, Path(keys))[1]

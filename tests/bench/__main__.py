@@ -1,4 +1,4 @@
-"""``make bench``: every figure of the product's speed and memory, beside the bare limit and a peer."""
+"""``make bench``: speed and memory benchmarks, compared with raw baselines and other event stores."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
 LONG: Final = ("peers", "years", "archive")
-"""Parts that are measured only when they are asked for."""
+"""The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
 QUEUED: Final = 10_000
@@ -57,70 +57,70 @@ SHORT_ARCHIVE: Final = (3_000, 10_000)
 
 
 def main() -> int:
-    """Measure and print; the exit code is 0 whether or not a bound holds, for machines differ."""
-    asked = argparse.ArgumentParser(prog="make bench", description=__doc__)
-    asked.add_argument(
+    """Run the benchmarks and print the results; exit 0 even if a target is missed, because machines differ."""
+    parser = argparse.ArgumentParser(prog="make bench", description=__doc__)
+    parser.add_argument(
         "--short", action="store_true", help="one run of small loads, to see that it works"
     )
-    asked.add_argument(
+    parser.add_argument(
         "--door-memory", type=int, metavar="N", help="only the door's memory over N posted events"
     )
-    asked.add_argument(
+    parser.add_argument(
         "--load",
         type=float,
         metavar="SECONDS",
         help="only the highest rate from door to read model, held for so long",
     )
-    asked.add_argument(
+    parser.add_argument(
         "--only", choices=(*PARTS, *LONG), action="append", help="this part alone; repeatable"
     )
-    asked.add_argument(
+    parser.add_argument(
         "--entries", type=int, metavar="N", help="so many for the parts peers, years and archive"
     )
-    asked.add_argument("--json", type=Path, help="write the figures into this file too")
-    chosen = asked.parse_args()
+    parser.add_argument("--json", type=Path, help="write the figures into this file too")
+    options = parser.parse_args()
     report = Report()
     with tempfile.TemporaryDirectory(prefix="thidua-bench-") as name:
         folder = Path(name)
-        if chosen.door_memory:
-            door_memory(report, folder, chosen.door_memory)
-        elif chosen.load:
-            load_held(report, folder, chosen.load)
+        if options.door_memory:
+            door_memory(report, folder, options.door_memory)
+        elif options.load:
+            load_held(report, folder, options.load)
         else:
-            parts = chosen.only or PARTS
-            _everything(report, folder, parts, chosen.entries, short=chosen.short)
+            parts = options.only or PARTS
+            _run_parts(report, folder, parts, options.entries, short=options.short)
     print(report.table())
-    runs, events, many, _ = SHORT if chosen.short else FULL
-    document = report.document(runs=runs, events=events, most=many, short=chosen.short)
-    if chosen.json:
-        chosen.json.write_text(document + "\n", encoding="utf-8")
+    runs, events, many, _ = SHORT if options.short else FULL
+    document = report.document(runs=runs, events=events, most=many, short=options.short)
+    if options.json:
+        options.json.write_text(document + "\n", encoding="utf-8")
     else:
         print(document)
     return 0
 
 
-def _everything(
+def _run_parts(
     report: Report, folder: Path, parts: Sequence[str], entries: int | None, *, short: bool
 ) -> None:
     runs, events, many, seconds = SHORT if short else FULL
     if "start" in parts:
-        _said("start", started(report, folder / "started", runs))
+        _with_progress("start", started(report, folder / "started", runs))
     if "excel" in parts:
-        _said("excel", workbook_read(report, runs))
+        _with_progress("excel", workbook_read(report, runs))
     if "door" in parts:
         door_measured(report, folder / "door", runs, events, min(QUEUED, events))
-        door_memory(report, folder / "held", _said("door", events))
+        door_memory(report, folder / "held", _with_progress("door", events))
     if "log" in parts:
         with bench(folder, many) as on:
-            _writing(report, on, runs, events)
-            _latency(report, on, seconds)
-            _memory(report, on, many)
-            _reading(report, on, folder, runs)
+            _measure_writing(report, on, runs, events)
+            _measure_latency(report, on, seconds)
+            _measure_memory(report, on, many)
+            _measure_reading(report, on, folder, runs)
             audited(report, on.cluster, folder, [raw for _, raw in entries_of(on)[:many]], runs)
-            _sealing(report, on, folder, runs)
+            _measure_sealing(report, on, folder, runs)
     if "votes" in parts:
         open_votes_judged(report, folder / "open")
-        _said("secret votes answered", answered(report, folder / "answered"))
+        _with_progress("secret votes answered", answered(report, folder / "answered"))
         voted(report, folder / "ballots", *(SHORT_VOTE if short else FULL_VOTE))
     if "desk" in parts:
         desk_used(report, folder / "desk", SHORT_DESK if short else FULL_DESK)
@@ -133,36 +133,38 @@ def _everything(
         archives_written(report, folder / "archives", one_by_one, entries or many)
 
 
-def _writing(report: Report, on: Bench, runs: int, events: int) -> None:
+def _measure_writing(report: Report, on: Bench, runs: int, events: int) -> None:
     rates, cpu, bare = [], [], []
     for _ in range(runs):
         load = list(on.cluster.reports(events, only="units"))
         bare.append(events / bare_append(on.valkey.url, load))
-        seconds, of_cpu = _said("units", recorded(on, "units", load))
+        seconds, cpu_used = _with_progress("units", recorded(on, "units", load))
         rates.append(events / seconds)
-        cpu.append(of_cpu / events * 1e6)
+        cpu.append(cpu_used / events * 1e6)
     report.add("inbox to recorded", "events/s", rates, at_least=20_000)
     report.add("… CPU of the units process", "µs/event", cpu, at_most=45)
     report.add("bare XADD of the same bytes, fsync always", "events/s", bare)
 
 
-def _latency(report: Report, on: Bench, seconds: float) -> None:
-    cuts = quantiles(_said("latency", visible_after(on, _units(on, 10**6), seconds)), n=100)
+def _measure_latency(report: Report, on: Bench, seconds: float) -> None:
+    cuts = quantiles(
+        _with_progress("latency", visible_after(on, _units(on, 10**6), seconds)), n=100
+    )
     report.add("accepted to visible at 200/s, p50", "ms", [cuts[49]], at_most=10)
     report.add("accepted to visible at 200/s, p99", "ms", [cuts[98]], at_most=60)
 
 
-def _memory(report: Report, on: Bench, many: int) -> None:
-    each, resident = _said("memory", memory(on, on.cluster.reports(many)))
+def _measure_memory(report: Report, on: Bench, many: int) -> None:
+    each, resident = _with_progress("memory", memory(on, on.cluster.reports(many)))
     report.add(f"Redis per entry over {many:,} entries", "bytes", [each], at_most=2048)
     for name, size in resident.items():
         report.add(f"resident memory of {name}", "MB", [size], at_most=250)
 
 
-def _reading(report: Report, on: Bench, folder: Path, runs: int) -> None:
+def _measure_reading(report: Report, on: Bench, folder: Path, runs: int) -> None:
     for number, judge in enumerate(JUDGES):
         started = [cold_start(on, number) for _ in range(runs)]
-        rates = [entries / seconds for seconds, entries in _said("cold start", started)]
+        rates = [entries / seconds for seconds, entries in _with_progress("cold start", started)]
         report.add(f"cold start of {judge.service}", "entries/s", rates, at_least=50_000)
     entries = entries_of(on)
     files = [f"sqlite:///{folder / f'projected-{run}.sqlite3'}" for run in range(runs)]
@@ -171,16 +173,20 @@ def _reading(report: Report, on: Bench, folder: Path, runs: int) -> None:
     postgres = []
     for _ in range(runs):
         with postgres_server() as server:
-            postgres.append(len(entries) / _said("PostgreSQL", projected(server.url, entries)))
+            postgres.append(
+                len(entries) / _with_progress("PostgreSQL", projected(server.url, entries))
+            )
     report.add("all read models projected, PostgreSQL", "entries/s", postgres, at_least=20_000)
 
 
-def _sealing(report: Report, on: Bench, folder: Path, runs: int) -> None:
+def _measure_sealing(report: Report, on: Bench, folder: Path, runs: int) -> None:
     entries = entries_of(on)
     for number, (name, how) in enumerate(WAYS.items()):
         rates = []
         for run in range(runs):
-            seconds = _said("sealing", sealed(folder / f"sealed-{number}-{run}", entries, how))
+            seconds = _with_progress(
+                "sealing", sealed(folder / f"sealed-{number}-{run}", entries, how)
+            )
             rates.append(len(entries) / seconds)
         report.add(name, "entries/s", rates, at_least=None if number else 25_000)
 
@@ -189,8 +195,8 @@ def _units(on: Bench, most: int) -> Iterator[Signed]:
     return on.cluster.reports(most, only="units")
 
 
-def _said(what: str, result: T) -> T:
-    """*result*, and a sign of life on standard error."""
+def _with_progress(what: str, result: T) -> T:
+    """Print a progress line to standard error and return *result*."""
     print(f"· {what}", file=sys.stderr, flush=True)
     return result
 

@@ -1,4 +1,4 @@
-"""How long a voter waits for the judgement on its secret vote, by the clock, from real processes on this machine."""
+"""The benchmark of the wall-clock time that a voter waits for the verdict on a secret vote, with real processes."""
 
 from __future__ import annotations
 
@@ -31,19 +31,23 @@ if TYPE_CHECKING:
 CYCLE: Final = "BVHTTDL/BGPB/2020"
 MORNING: Final = datetime.fromisoformat("2020-11-21T08:50:00+07:00")
 NOMINEES: Final = ("SLA", "HGI", "DBN", "CBG")
-"""In the form with full minutes: yes, no or none for each, so twelve encrypted choices in a vote."""
+"""Four nominees, each marked yes, no or blank, which makes twelve encrypted choices per vote."""
 VOTES_EACH: Final = 3
 
 
 def answered(report: Report, folder: Path) -> None:
-    """Add the time from posting a vote to the door to its being judged, recorded and answered."""
-    whole = read_scenario(SEED)
-    until = next(at for at, line in enumerate(whole.lines) if line.type == b.BallotOpened.TYPE)
-    scenario = replace(whole, lines=whole.lines[:until], numbers=whole.numbers[:until])
+    """Measure the time from posting a secret vote to receiving the response that it was recorded."""
+    full_scenario = read_scenario(SEED)
+    until = next(
+        at for at, line in enumerate(full_scenario.lines) if line.type == b.BallotOpened.TYPE
+    )
+    scenario = replace(
+        full_scenario, lines=full_scenario.lines[:until], numbers=full_scenario.numbers[:until]
+    )
     with sandbox(scenario, folder) as box, closing(DoorClient(box.system.url("door"))) as door:
         player = box.player(door)
         player.play()
-        took = list(_voted(_Conference(player), lambda name: box.set_up(CYCLE, name)))
+        took = list(_time_votes(_Conference(player), lambda name: box.set_up(CYCLE, name)))
     name = f"a secret vote of {3 * len(NOMINEES)} choices, posted to judged"
     report.add(name, "ms", [seconds * 1e3 for seconds in took], at_most=ANSWERED_MS)
 
@@ -54,7 +58,7 @@ class _Conference:
     now: datetime = MORNING
 
     def say(self, source: str, data: EventData) -> float:
-        """Publish a second later than the last time; how many seconds the door took to answer."""
+        """Publish an event one second after the previous one and return the door's response time in seconds."""
         self.now += timedelta(seconds=1)
         signer = self.player._publishers[source.rsplit("/", 1)[-1]]
         jws = signer.sign(data.TYPE, CYCLE, data.model_dump(mode="json"), time=self.now)
@@ -68,24 +72,26 @@ class _Conference:
         return took
 
 
-def _voted(held: _Conference, set_up: Callable[[str], dict[str, Any]]) -> Iterator[float]:
+def _time_votes(
+    conference: _Conference, set_up: Callable[[str], dict[str, Any]]
+) -> Iterator[float]:
     drafted = draft("bang-khen-bo", *NOMINEES, form="each", conference="tong-ket-2020")
     trustees, voters = Custody(drafted, randbelow), Voters(drafted.ballot, drafted.uuid, randbelow)
-    held.say("LCH", drafted)
+    conference.say("LCH", drafted)
     for message in trustees.key_generation():
-        held.say(trustees.source(message.owner), message)
-    held.player.settle()
+        conference.say(trustees.source(message.owner), message)
+    conference.player.settle()
     election = read_election(set_up(drafted.ballot)["election"])
     for seat in trustees.seats:
         passed = trustees.drill(drafted.ballot, election.uuid, election.fingerprint, seat.owner)
-        held.say(seat.source, passed)
+        conference.say(seat.source, passed)
     for unit in UNITS:
-        held.say(unit, voters.register(unit))
+        conference.say(unit, voters.register(unit))
     names = ("ballot", "conference", "about", "nominees", "for_year")
     opening = {name: getattr(drafted, name) for name in names}
-    opening |= {"mode": "secret", "closes": held.now + timedelta(hours=1)}
-    held.say("LCH", b.BallotOpened.model_validate(opening))
+    opening |= {"mode": "secret", "closes": conference.now + timedelta(hours=1)}
+    conference.say("LCH", b.BallotOpened.model_validate(opening))
     choices = [(0, 1, 0)] * len(NOMINEES)
     for _ in range(VOTES_EACH):
         for unit in UNITS:
-            yield held.say(unit, voters.vote(unit, election, choices))
+            yield conference.say(unit, voters.vote(unit, election, choices))

@@ -1,7 +1,8 @@
 """
-The archive's writer alone: what an archive takes on the disk, and what grows with it.
+Benchmarks of the archive's writer: disk usage, and how costs grow with the archive.
 
-Sealed one event at a time, as a quiet log is, it takes the most room; ten million entries are sealed a thousand at a time.
+Sealing one event at a time, as on a quiet log, uses the most space. The large archive of ten million entries
+is sealed in batches of a thousand.
 """
 
 from __future__ import annotations
@@ -34,31 +35,31 @@ if TYPE_CHECKING:
     from tests.bench.figures import Report
 
 ALONE: Final = 10 * WIDTH
-"""So many of the last entries are sealed one by one, each with all of its files: each before them left the same."""
+"""The number of final entries that are really sealed one by one; the files of earlier ones are generated directly."""
 LONG: Final = 100_000
 MOST_TIMES: Final = 1.3
 ROOM: Final = 30e6
 PARTS: Final = 4
 SAID: Final = 10_000
-"""Different entries; a longer archive has them again and again."""
+"""The number of distinct entries, which a longer archive repeats."""
 
 
 def archives_written(report: Report, folder: Path, one_by_one: int, many: int) -> None:
-    """Add to *report* what two archives cost: of *one_by_one* entries, each with a checkpoint of its own, and of *many*."""
+    """Measure two archives: one of *one_by_one* entries with a checkpoint each, and one of *many* entries sealed in batches."""
     with bench(folder / "said", SAID) as on:
         entries = [
-            write_recorded(one.rx_ms, "units/1", one.jws) for one in on.cluster.reports(SAID)
+            write_recorded(event.rx_ms, "units/1", event.jws) for event in on.cluster.reports(SAID)
         ]
     each_alone(report, folder / "alone", [*islice(cycle(entries), one_by_one)])
     many_at_once(report, folder / "many", entries, many)
 
 
 def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: int) -> None:
-    """Add to *report* how fast entries are sealed that come by the thousand, and what the writer needs at each quarter."""
+    """Measure the rate of sealing in batches of a thousand, and the writer's resource use after each quarter."""
     growth, process = Growth("the archive's writer alone"), psutil.Process()
     signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     archive, seconds = Archive(folder, signer, lambda: Unchecked(ORIGIN)), 0.0
-    shrinking, said = ArchiveCompactor(archive, lambda: seconds), cycle(entries)
+    shrinking, source = ArchiveCompactor(archive, lambda: seconds), cycle(entries)
     for part in range(1, PARTS + 1):
         began = time.perf_counter()
         archive.start()
@@ -67,10 +68,10 @@ def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: 
         began = time.perf_counter()
         while archive.position < until:
             after = archive.position
-            page = islice(said, min(BATCH, until - after))
+            page = islice(source, min(BATCH, until - after))
             archive.seal([*enumerate(page, after + 1)])
         rate = (until - before) / (time.perf_counter() - began)
-        held = process.memory_info().rss / 1e6
+        resident_mb = process.memory_info().rss / 1e6
         began = time.perf_counter()
         shrinking.shrink()
         seconds += AGE_SECONDS
@@ -80,7 +81,7 @@ def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: 
         figures = [
             Taken("sealed by the thousand", "entries/s", rate),
             Taken("start of the writer", "s", started),
-            Taken("memory of the writer", "MB", held),
+            Taken("memory of the writer", "MB", resident_mb),
             Taken("shrinking", "s", shrunk),
             Taken("archive on the disk", "MB", blocks(archive.public) / 1e6),
         ]
@@ -90,50 +91,53 @@ def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: 
 
 def each_alone(report: Report, folder: Path, entries: Sequence[bytes]) -> None:
     """
-    Add to *report* how many times the size of *entries* their archive takes in blocks of the disk.
+    Measure an archive's disk usage as a multiple of the size of *entries*.
 
-    It is as after any number of quiet hours: every entry has its checkpoint, and nothing is left to give up.
+    Every entry has its own checkpoint and the archive is fully compacted, as after a long quiet period.
     """
-    size, alone = sum(map(len, entries)), min(ALONE, len(entries) // 2)
+    size, singly_sealed = sum(map(len, entries)), min(ALONE, len(entries) // 2)
     signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     archive = Archive(folder, signer, lambda: Unchecked(ORIGIN))
     began, seconds = time.perf_counter(), 0.0
-    # What is measured is room, not how long a disk takes to say that it has written.
+    # This measures space, not disk latency, so skip fsync.
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(os, "fsync", lambda _: None)
-        _sealed_before(archive, entries[:-alone])
+        _sealed_before(archive, entries[:-singly_sealed])
         archive.start()
         shrinking = ArchiveCompactor(archive, lambda: seconds)
         shrinking.shrink()
         before = blocks(archive.public)
-        for position, raw in enumerate(entries[-alone:], len(entries) - alone + 1):
+        for position, raw in enumerate(entries[-singly_sealed:], len(entries) - singly_sealed + 1):
             archive.seal([(position, raw)])
-        grown = (blocks(archive.public) - before) / sum(map(len, entries[-alone:]))
+        grown = (blocks(archive.public) - before) / sum(map(len, entries[-singly_sealed:]))
         shrinking.shrink()
         seconds += AGE_SECONDS
-        went = shrinking.shrink()
+        removed = shrinking.shrink()
     archive.stop()
-    took = blocks(archive.public)
+    disk_bytes = blocks(archive.public)
     passed = time.perf_counter() - began
     print(
-        f"· one by one: sealed, {went:,} files given up, {passed:.0f} s",
+        f"· one by one: sealed, {removed:,} files given up, {passed:.0f} s",
         file=sys.stderr,
         flush=True,
     )
-    # The open bundle is there once for each of its checkpoints: up to 36 MB, however short the log is.
+    # The last, partial bundle is stored once for each of its checkpoints: up to 36 MB, however short the log
+    # is.
     most = MOST_TIMES + ROOM / size if len(entries) >= LONG else None
     report.add("archive while it grows, one event a checkpoint", "× entries", [grown])
-    report.add(f"archive of {len(entries):,} entries", "× entries", [took / size], at_most=most)
-    report.add("… for each entry", "bytes", [took / len(entries)])
+    report.add(
+        f"archive of {len(entries):,} entries", "× entries", [disk_bytes / size], at_most=most
+    )
+    report.add("… for each entry", "bytes", [disk_bytes / len(entries)])
 
 
 def blocks(folder: Path) -> int:
-    """Bytes that the disk has given to a folder and all in it."""
+    """Return the bytes of disk space allocated to a folder and its contents."""
     return sum(path.lstat().st_blocks * 512 for path in (folder, *folder.rglob("*")))
 
 
 def _sealed_before(archive: Archive, entries: Sequence[bytes]) -> None:
-    """The archive of *entries* with a checkpoint for each, but without the partial tiles, which would go again."""
+    """Write an archive of *entries* with a checkpoint for each, omitting the partial tiles that compaction would delete."""
     signer, writer = archive.signer, TileWriter(archive.public)
     (archive.public / kept_path(1)).parent.mkdir(parents=True)
     note = ""

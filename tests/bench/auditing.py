@@ -1,4 +1,4 @@
-"""The auditor's figures: sealing, the whole verification, and programs of others on the same folder."""
+"""Benchmarks of sealing and full verification, compared with third-party verifiers on the same archive."""
 
 from __future__ import annotations
 
@@ -34,22 +34,22 @@ FSCK: Final = Path(sys.prefix) / "foreign" / "fsck"
 
 
 def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes], runs: int) -> None:
-    """Add every figure of the auditor's to *report*."""
+    """Run the auditing benchmarks and add the results to *report*."""
     count = len(entries)
     archive, seconds = sealed(of, folder, entries)
     subprocess.run([sys.executable, "-c", _COMPILED], env=_environment(), check=True)
     report.add("sealing, 1,000 a checkpoint", "entries/s", [count / seconds], at_least=25_000)
     for signatures, least in ((True, 12_000), (False, 20_000)):
         took = [verified(archive, signatures=signatures) for _ in range(runs)]
-        of_all = f"verify {count:,}, {'with' if signatures else 'without'} signatures"
-        report.add(of_all, "entries/s", [count / one.seconds for one in took], at_least=least)
+        label = f"verify {count:,}, {'with' if signatures else 'without'} signatures"
+        report.add(label, "entries/s", [count / run.seconds for run in took], at_least=least)
         report.add(
             "… CPU of its processes, their start included",
             "µs/entry",
-            [one.cpu / count * 1e6 for one in took],
+            [run.cpu / count * 1e6 for run in took],
         )
         report.add(
-            "… memory of the largest of them", "MB", [one.resident for one in took], at_most=300
+            "… memory of the largest of them", "MB", [run.resident for run in took], at_most=300
         )
     others = {
         "second verifier (Node.js), nothing judged": verified_by_node(archive),
@@ -63,7 +63,7 @@ def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes],
 
 
 class Sealed(NamedTuple):
-    """An archive in a folder, its policy and the log's key in files beside it, and how many entries it has."""
+    """An archive's folder, its policy file, the file of the log's key, and its number of entries."""
 
     folder: Path
     policy: Path
@@ -72,7 +72,7 @@ class Sealed(NamedTuple):
 
 
 class Took(NamedTuple):
-    """How long a program ran, its CPU seconds in all processes, and the memory of the largest of them in MB."""
+    """A program's elapsed seconds, total CPU seconds, and the peak memory of its largest process in MB."""
 
     seconds: float
     cpu: float
@@ -81,9 +81,9 @@ class Took(NamedTuple):
 
 def sealed(of: Cluster, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed, float]:
     """
-    An archive of *entries*, and the seconds that writing, reading back and signing a thousand at a time took.
+    Seal *entries* in batches of a thousand; return the archive and the seconds spent writing, verifying and signing.
 
-    The figures they give are published in it, so that a verification has them to rebuild.
+    The read models' fingerprints are published in the archive, so that a verification has to rebuild them.
     """
     signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     positioned = list(enumerate(entries, 1))
@@ -108,30 +108,30 @@ def sealed(of: Cluster, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed,
 
 
 def verified(of: Sealed, *, signatures: bool) -> Took:
-    """``thidua verify`` of the folder on two processes, judging again and rebuilding, from its start to its last word."""
+    """Time ``thidua verify`` on the archive with two processes, including replay and rebuilding the read models."""
     program = Path(sys.executable).parent / "thidua"
-    asked = [str(program), "verify", str(of.folder), "--policy", str(of.policy)]
-    asked += ["--jobs", str(PROCESSES), "--signatures" if signatures else "--no-signatures"]
-    # Signatures that were left out are "not checked".
-    return timed(asked, 0 if signatures else 9)
+    command = [str(program), "verify", str(of.folder), "--policy", str(of.policy)]
+    command += ["--jobs", str(PROCESSES), "--signatures" if signatures else "--no-signatures"]
+    # Skipped signatures give the exit code for "not checked".
+    return timed(command, 0 if signatures else 9)
 
 
 def verified_by_node(of: Sealed) -> Took | None:
-    """The second verifier, which judges nothing again, if Node.js is here."""
+    """Time the Node.js verifier, which does not replay the judges; return ``None`` if Node.js is not installed."""
     node = shutil.which("node")
     return timed([node, str(SECOND), str(of.folder), str(of.policy)], 0) if node else None
 
 
 def verified_by_fsck(of: Sealed) -> Took | None:
-    """Tessera's ``fsck``: tiles and root, no events; if ``make test-long`` has built it."""
+    """Time Tessera's ``fsck``, which checks only tiles and root; return ``None`` unless ``make test-long`` has built it."""
     if not FSCK.exists():
         return None
-    asked = [str(FSCK), "-N", "2", "--ui=false", f"--public_key={of.vkey}"]
-    return timed([*asked, f"--storage_url=file://{of.folder}/"], 0)
+    command = [str(FSCK), "-N", "2", "--ui=false", f"--public_key={of.vkey}"]
+    return timed([*command, f"--storage_url=file://{of.folder}/"], 0)
 
 
 def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
-    """Seconds in which pymerkle has the root of the same entries: hashing alone, no files."""
+    """Return the seconds that pymerkle takes to compute the same entries' root in memory."""
     began = time.perf_counter()
     tree = pymerkle.InmemoryTree(algorithm="sha256")
     for entry in entries:
@@ -143,7 +143,7 @@ def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
 _COMPILED: Final = (
     "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.temporary_rebuilds"
 )
-"""Leaves the verifier's modules compiled, as they are from the second time on that an auditor runs it."""
+"""A script that compiles the verifier's modules, as they would be after an auditor's first run."""
 _MEASURED: Final = """
 import resource, subprocess, sys, time
 began = time.perf_counter()
@@ -155,16 +155,17 @@ print(code, passed, of.ru_utime + of.ru_stime, of.ru_maxrss / 1000)
 
 
 def _environment() -> dict[str, str]:
-    """Ours, but that modules may be kept compiled: to compile them each time would be half of a short run."""
+    """Return the environment with bytecode caching allowed; compiling would take half of a short run."""
     return {name: of for name, of in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
 
 
 def timed(command: list[str], code: int) -> Took:
-    """Run a program that must end with *code*."""
-    # Started from a small process: a program's greatest memory counts that of whoever started it, and we hold the log.
+    """Run and measure a command that must exit with *code*."""
+    # Start it from a small process: a child's peak memory includes its parent's, and this process has the log
+    # in memory.
     measured = [sys.executable, "-c", _MEASURED, *command]
     done = subprocess.run(measured, capture_output=True, text=True, check=True, env=_environment())
-    told = done.stdout.split()
-    if int(told[0]) != code:
-        raise AssertionError((command, told[0]))
-    return Took(*map(float, told[1:]))
+    fields = done.stdout.split()
+    if int(fields[0]) != code:
+        raise AssertionError((command, fields[0]))
+    return Took(*map(float, fields[1:]))

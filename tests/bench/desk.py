@@ -1,4 +1,4 @@
-"""The desk under load: people who each open it, fill in a form, have it checked, hand it over and sign it, by the product's own processes."""
+"""A load test of the desk: users open it, then fill in, check, hand over and sign a form, against real processes."""
 
 from __future__ import annotations
 
@@ -43,15 +43,15 @@ if TYPE_CHECKING:
     from tests.bench.measures import Bench
 
 EACH: Final = 2
-"""People of a unit, with a key each."""
+"""The number of users per unit, each with a key."""
 FORM: Final = "target-result-reported"
-"""What a unit may say as often as it likes."""
+"""An event that a unit may submit any number of times."""
 MOST_MS: Final = 500
 MOST_SECONDS: Final = 60.0
 
 
 class Crowd(NamedTuple):
-    """Two people of each unit; each does all of it once ``every`` so many seconds, for ``seconds``."""
+    """A load profile: two users per unit, each completing a form once per ``every`` seconds, for ``seconds`` in all."""
 
     units: int
     seconds: float
@@ -59,30 +59,30 @@ class Crowd(NamedTuple):
 
 
 def desk_used(report: Report, folder: Path, crowd: Crowd) -> None:
-    """Take the figures of a crowd at the desk, on a log of its own."""
+    """Run the desk's load test on a new log and add the results to *report*."""
     with bench(folder, 1, year_of(crowd.units)) as on, on.running(*APART) as system:
         people = [Person(on, publisher) for publisher in _keys(on)]
         processes = {name: psutil.Process(system.running[name].pid) for name in APART}
         before = {name: cpu_seconds(one) for name, one in processes.items()}
-        told = asyncio.run(_working(people, crowd, system.url("web"), system.url("door")))
+        timings = asyncio.run(_run_users(people, crowd, system.url("web"), system.url("door")))
         spent = {name: cpu_seconds(one) - before[name] for name, one in processes.items()}
-    for reason, count in told.wrong.items():
+    for reason, count in timings.wrong.items():
         print(f"· {count} × {reason}", file=sys.stderr, flush=True)
-    pages, recorded = (quantiles(one, n=100) for one in (told.pages, told.recorded))
+    pages, recorded = (quantiles(one, n=100) for one in (timings.pages, timings.recorded))
     report.add(f"desk, {len(people)} people: first byte of a page, p50", "ms", [pages[49]])
     report.add("… first byte of a page, p95", "ms", [pages[94]], at_most=MOST_MS)
     report.add("… signed event sent to recorded, p50", "ms", [recorded[49]], at_most=MOST_MS)
     report.add("… signed event sent to recorded, p95", "ms", [recorded[94]])
-    report.add("… events recorded", "", [len(told.recorded)])
-    report.add("… answers that were errors", "", [told.wrong.total()], at_most=0)
+    report.add("… events recorded", "", [len(timings.recorded)])
+    report.add("… answers that were errors", "", [timings.wrong.total()], at_most=0)
     for name in ("web", "door"):
         report.add(f"… CPU of {name}", "% of a core", [100 * spent[name] / crowd.seconds])
-    # Below as many as there are processors nobody had to wait for others' work.
+    # A load average below the number of processors means that no process waited for the CPU.
     report.add("… load average of the machine", "", [os.getloadavg()[1]])
 
 
 def _keys(on: Bench) -> Iterator[Publisher]:
-    """Every unit's keys; all but the first are registered now."""
+    """Yield a publisher for every user's key, registering all but each unit's first."""
     authority = on.cluster.founding.authority
     arrival = datetime.fromisoformat(f"2020{OCTOBER}")
     with closing(DoorClient(on.system.url("door"))) as door:
@@ -95,8 +95,10 @@ def _keys(on: Bench) -> Iterator[Publisher]:
                 public = key.verifying_key
                 data = {"kid": kid, "owner": first.source, "alg": public.alg.value}
                 data |= {"spki": public.spki, "proof": possession_proof(key, ORIGIN, kid)}
-                told = on.cluster.say(authority, KEY_REGISTERED, authority, data, to_ms(arrival))
-                reply = door.send(told.jws.decode(), arrival=arrival)
+                registration = on.cluster.say(
+                    authority, KEY_REGISTERED, authority, data, to_ms(arrival)
+                )
+                reply = door.send(registration.jws.decode(), arrival=arrival)
                 if reply.outcome != "recorded":
                     raise AssertionError(reply.document)
                 yield Publisher(ORIGIN, first.source, kid, key)
@@ -104,7 +106,7 @@ def _keys(on: Bench) -> Iterator[Publisher]:
 
 @dataclass
 class Told:
-    """Milliseconds to the first byte of each page and until each signed event was recorded; what was answered wrongly."""
+    """Milliseconds to each page's first byte and to each event's recording, and counts of unexpected responses."""
 
     pages: list[float] = field(default_factory=list)
     recorded: list[float] = field(default_factory=list)
@@ -112,32 +114,34 @@ class Told:
 
 
 class UnexpectedError(Exception):
-    """An answer that nobody should get."""
+    """The server returned an unexpected response."""
 
 
 @dataclass
 class Person:
-    """Somebody at the desk of a unit, as the desk's own scripts would act for them."""
+    """A simulated user of a unit's desk, who makes the same requests as the desk's scripts."""
 
     on: Bench
     publisher: Publisher
     turns: int = 0
 
-    async def does_all(self, web: httpx.AsyncClient, door: httpx.AsyncClient, told: Told) -> None:
-        """Look at what is to be done, fill in a form, have it checked, hand it over, sign it."""
+    async def does_all(
+        self, web: httpx.AsyncClient, door: httpx.AsyncClient, timings: Told
+    ) -> None:
+        """Open the task list, then fill in, check, hand over and sign a form."""
         home = f"{ROOT}/{self.publisher.source.rpartition('/')[2]}"
-        forms = re.findall(rf'"({home}/{FORM}\.\w+)"', await _page(web, told, home))
+        forms = re.findall(rf'"({home}/{FORM}\.\w+)"', await _page(web, timings, home))
         form = forms[self.turns % len(forms)]
         self.turns += 1
-        asked = await _page(web, told, form)
-        typed = dict(re.findall(r'name="(value|as_of)"[^>]* value="([^"]*)"', asked))
-        review = await _page(web, told, form, typed)
+        form_page = await _page(web, timings, form)
+        typed = dict(re.findall(r'name="(value|as_of)"[^>]* value="([^"]*)"', form_page))
+        review = await _page(web, timings, form, typed)
         event = json.loads(html.unescape(re.findall(r'data-event="([^"]*)"', review)[0]))
         name = str(uuid4())
-        await self._hands_over(door, name, form.rpartition("/")[2], typed)
-        await self._signs(door, told, name, event)
+        await self._hand_over(door, name, form.rpartition("/")[2], typed)
+        await self._sign(door, timings, name, event)
 
-    async def _hands_over(
+    async def _hand_over(
         self, door: httpx.AsyncClient, name: str, task: str, typed: dict[str, str]
     ) -> None:
         draft = {"task": task, "title": task, "fields": [*typed.items()], "after": 0}
@@ -152,8 +156,8 @@ class Person:
         headers = {"authorization": signed, "content-type": "application/json"}
         _expect(await door.put(path, content=body, headers=headers))
 
-    async def _signs(
-        self, door: httpx.AsyncClient, told: Told, name: str, event: dict[str, Any]
+    async def _sign(
+        self, door: httpx.AsyncClient, timings: Told, name: str, event: dict[str, Any]
     ) -> None:
         service = service_of(event["type"]) or ""
         answer = await door.get(f"/v1/keys/{self.publisher.kid}/head", params={"service": service})
@@ -170,16 +174,16 @@ class Person:
         document = _expect(await door.post("/v1/events", content=jws, headers=headers)).json()
         if document.get("outcome") != "recorded":
             raise UnexpectedError(str(document.get("code", document)))
-        told.recorded.append(1000 * (time.perf_counter() - began))
+        timings.recorded.append(1000 * (time.perf_counter() - began))
 
 
 async def _page(
-    web: httpx.AsyncClient, told: Told, path: str, typed: dict[str, str] | None = None
+    web: httpx.AsyncClient, timings: Told, path: str, typed: dict[str, str] | None = None
 ) -> str:
-    """A page's text; the time until its first byte is noted."""
+    """Fetch a page, record the time to its first byte, and return its text."""
     began = time.perf_counter()
     async with web.stream("POST" if typed else "GET", path, data=typed) as answer:
-        told.pages.append(1000 * (time.perf_counter() - began))
+        timings.pages.append(1000 * (time.perf_counter() - began))
         await answer.aread()
         return _expect(answer).text
 
@@ -191,18 +195,18 @@ def _expect(answer: httpx.Response) -> httpx.Response:
     return answer
 
 
-async def _working(people: list[Person], crowd: Crowd, web: str, door: str) -> Told:
-    """All at work, one after the other within each turn."""
-    told, began = Told(), time.monotonic()
+async def _run_users(people: list[Person], crowd: Crowd, web: str, door: str) -> Told:
+    """Run all users concurrently, with their starts staggered evenly over each interval."""
+    timings, began = Told(), time.monotonic()
 
     async def works(number: int, person: Person) -> None:
         due = began + crowd.every * number / len(people)
         while due < began + crowd.seconds:
             await asyncio.sleep(due - time.monotonic())
             try:
-                await person.does_all(pages, events, told)
+                await person.does_all(pages, events, timings)
             except (UnexpectedError, httpx.HTTPError) as error:
-                told.wrong[f"{type(error).__name__} {error}"] += 1
+                timings.wrong[f"{type(error).__name__} {error}"] += 1
             due += crowd.every
 
     limits = httpx.Limits(max_connections=None)
@@ -211,4 +215,4 @@ async def _working(people: list[Person], crowd: Crowd, web: str, door: str) -> T
         httpx.AsyncClient(base_url=door, timeout=MOST_SECONDS, limits=limits) as events,
     ):
         await asyncio.gather(*(works(number, one) for number, one in enumerate(people)))
-    return told
+    return timings

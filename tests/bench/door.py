@@ -1,4 +1,4 @@
-"""The door's speed and memory: its check beside bare verification, its way in over HTTP, a publisher's outbox."""
+"""Benchmarks of the door: event checks against raw signature verification, HTTP ingestion, outbox flushing and memory."""
 
 from __future__ import annotations
 
@@ -46,19 +46,19 @@ if TYPE_CHECKING:
 
 NAMES: Final = {Algorithm.ES256: "ES256", Algorithm.EDDSA: "Ed25519"}
 BATCH: Final = 100
-"""Events in one request, as the door's own settings allow."""
+"""The number of events per request, the door's default maximum."""
 TURN: Final = BATCH
-"""Events checked before bare verification has its turn: what disturbs the machine disturbs both."""
+"""The number of events checked before switching to raw verification, so that machine noise affects both."""
 PATIENCE: Final = 600.0
 MOST_YEARS: Final = 400_000
-"""Events over whose years a longer load is spread; the years end with the century."""
+"""The load size that determines the maximum number of years; years must stay within the century."""
 POLL_SECONDS: Final = 0.2
 _ECDSA: Final = ECDSA(SHA256())
 ACCEPTED, BUSY = 202, 503
 
 
 def door_measured(report: Report, folder: Path, runs: int, events: int, queued: int) -> None:
-    """Take the figures of the door's speed, on a log of its own."""
+    """Measure the door's speed on a new log."""
     with bench(folder, 2 * runs * events) as on:
         on.system.environment |= {"THIDUA_RATE_EVENTS": "0", "THIDUA_RATE_BYTES": "0"}
         on.system.environment["THIDUA_MAX_WAITING"] = "0"
@@ -77,7 +77,7 @@ def door_measured(report: Report, folder: Path, runs: int, events: int, queued: 
 
 
 def door_memory(report: Report, folder: Path, events: int) -> None:
-    """Take the door's memory over so many posted events that the units service judges meanwhile."""
+    """Measure the door's memory while *events* events are posted and judged by the units service."""
     with bench(folder, min(events, MOST_YEARS)) as on:
         on.system.environment |= {"THIDUA_RATE_EVENTS": "0", "THIDUA_RATE_BYTES": "0"}
         half, whole, seconds = held(on, events)
@@ -90,10 +90,10 @@ def door_memory(report: Report, folder: Path, events: int) -> None:
 
 def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[float, float]:
     """
-    The door's share of bare verification by *alg*, and how many events a second it checks.
+    Return the door's checking rate as a fraction of raw *alg* verification, and in events per second.
 
-    The median over small turns of both, by CPU time. Bare is ``cryptography`` alone: keys loaded,
-    signatures decoded and hashes to be made.
+    Both are medians of CPU time over short alternating turns. The baseline uses only ``cryptography``, with
+    keys already loaded and signatures decoded; it still computes the hashes.
     """
     keys = {one.kid: one.key.verifying_key for one in on.cluster.publishers.values()}
     tokens = [one.jws for one in load if keys[parse_jws(one.jws).kid].alg is alg]
@@ -114,7 +114,7 @@ def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[floa
     async def compared() -> list[tuple[float, float]]:
         door = Door(RedisLog(new_client(on.valkey.url), on.names), origin=ORIGIN, sandbox=True)
         await door.reading.catch_up()
-        found = []
+        samples = []
         for turn, calls in zip(turns, bare, strict=True):
             began = time.process_time()
             await door.check(turn)
@@ -122,9 +122,9 @@ def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[floa
             for call in calls:
                 call()
             ours = between - began
-            found.append(((time.process_time() - between) / ours, len(turn) / ours))
+            samples.append(((time.process_time() - between) / ours, len(turn) / ours))
         await door.log.client.aclose()
-        return found
+        return samples
 
     gc.collect()
     gc.freeze()
@@ -136,7 +136,7 @@ def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[floa
 
 
 def over_http(on: Bench, doors: Sequence[str], load: Sequence[Signed]) -> tuple[float, float]:
-    """Events a second that so many doors take over HTTP, and their CPU microseconds for each; then all are judged."""
+    """Return the events per second that *doors* accept over HTTP and the CPU microseconds per event, once all are judged."""
     posts = [list(requests(mine)) for mine in by_publisher(load)]
     with on.running(*doors) as system:
         processes = [psutil.Process(system.running[name].pid) for name in doors]
@@ -147,12 +147,12 @@ def over_http(on: Bench, doors: Sequence[str], load: Sequence[Signed]) -> tuple[
             took = time.perf_counter() - began
         cpu = sum(map(cpu_seconds, processes)) - before
     with on.running("units"):
-        _judged(on)
+        _wait_until_judged(on)
     return len(load) / took, cpu / len(load) * 1e6
 
 
 def flushed(on: Bench, count: int) -> float:
-    """Events a second that leave a unit's outbox, fifty a request, each judged before the next fifty."""
+    """Return the events per second flushed from a unit's outbox, in requests of fifty that each wait for their verdicts."""
     code = _units(on)[0]
     publisher = on.cluster.publishers[code]
     begins = datetime.fromisoformat(f"2020{OCTOBER}")
@@ -171,7 +171,7 @@ def flushed(on: Bench, count: int) -> float:
 
 
 def held(on: Bench, events: int) -> tuple[int, int, float]:
-    """The door's resident bytes after half and after all *events*, and in how many seconds those were judged."""
+    """Return the door's resident bytes after half and after all of *events*, and the seconds taken to judge them."""
     fork = multiprocessing.get_context("fork")
     codes = _units(on)
     with on.running("door", "units") as system:
@@ -201,15 +201,15 @@ def held(on: Bench, events: int) -> tuple[int, int, float]:
 
 
 def by_publisher(load: Iterable[Signed]) -> list[list[Signed]]:
-    """The events of each key in their order."""
-    found: dict[str, list[Signed]] = {}
-    for one in load:
-        found.setdefault(parse_jws(one.jws).kid, []).append(one)
-    return list(found.values())
+    """Group events by signing key, keeping their order."""
+    by_key: dict[str, list[Signed]] = {}
+    for event in load:
+        by_key.setdefault(parse_jws(event.jws).kid, []).append(event)
+    return list(by_key.values())
 
 
 def requests(load: Iterable[Signed], most: int = BATCH) -> Iterator[tuple[str, bytes, int]]:
-    """Arrival, body and number of events of each request: *most* events of one year."""
+    """Yield the arrival time, body and event count of each request; a request has up to *most* events of one year."""
     for subject, events in groupby(load, attrgetter("subject")):
         arrival = f"{subject[-4:]}{OCTOBER}"
         while batch := [one.jws.decode() for one in islice(events, most)]:
@@ -217,21 +217,22 @@ def requests(load: Iterable[Signed], most: int = BATCH) -> Iterator[tuple[str, b
 
 
 def post(url: str, posts: Iterable[tuple[str, bytes, int]]) -> None:
-    """Send requests one after another, again while the door is busy; every event must be accepted."""
+    """Send requests in sequence, retrying while the door is busy; fail unless every event is accepted."""
     to = urlsplit(url)
     for arrival, body, count in posts:
         headers = {"content-type": "application/json", "thidua-arrival": arrival}
         status = BUSY
         while status == BUSY:
-            # The door closes a line on which nothing comes while the next hundred are signed.
+            # Use a new connection, because the door closes one that stays idle while the next batch is
+            # signed.
             with closing(HTTPConnection(str(to.hostname), to.port, timeout=PATIENCE)) as door:
                 door.request("POST", "/v1/events", body, headers)
                 answer = door.getresponse()
-                status, told = answer.status, answer.read()
+                status, content = answer.status, answer.read()
             if status == BUSY:
                 time.sleep(POLL_SECONDS)
-        if status != ACCEPTED or told.count(b'"http_status":202') != count:
-            raise AssertionError(told[:500])
+        if status != ACCEPTED or content.count(b'"http_status":202') != count:
+            raise AssertionError(content[:500])
 
 
 def _publish(on: Bench, url: str, codes: Sequence[str], count: int) -> None:
@@ -239,13 +240,13 @@ def _publish(on: Bench, url: str, codes: Sequence[str], count: int) -> None:
 
 
 def _units(on: Bench) -> list[str]:
-    """The codes of the units that publish."""
+    """Return the codes of the publishing units."""
     publishers = on.cluster.publishers.items()
     return [code for code, one in publishers if one.source.startswith("/units/")]
 
 
-def _judged(on: Bench) -> None:
-    """Return when the units service has nothing in its inbox."""
+def _wait_until_judged(on: Bench) -> None:
+    """Wait until the units service's inbox is empty."""
     deadline = time.monotonic() + PATIENCE
     with redis.Redis.from_url(on.valkey.url) as client:
         while time.monotonic() < deadline:

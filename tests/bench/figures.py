@@ -1,4 +1,4 @@
-"""Figures of a run: medians of several samples beside what is asked of them, as a table and as JSON."""
+"""Benchmark results: the medians of several samples with their targets, as a table and as JSON."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ WIDTHS: Final = (46, 14, 14, 14, 14, 6)
 @dataclass(frozen=True, slots=True)
 class Figure:
     """
-    One measured figure over several runs.
+    One measurement over several runs.
 
-    ``asked`` is the bound it is held against, ``most`` whether it may be at most that or must be at least.
+    ``asked`` is its target: an upper bound if ``most`` is true, and a lower bound otherwise.
     """
 
     name: str
@@ -29,18 +29,18 @@ class Figure:
 
     @property
     def median(self) -> float:
-        """The middle sample."""
+        """The median of the samples."""
         return median(self.samples)
 
     @property
     def holds(self) -> bool | None:
-        """Whether the median keeps the bound; ``None`` when there is none."""
+        """Whether the median meets the target, or ``None`` if there is no target."""
         if self.asked is None:
             return None
         return self.median <= self.asked if self.most else self.median >= self.asked
 
     def as_json(self) -> dict[str, Any]:
-        """The figure as a JSON object."""
+        """Return the measurement as a JSON object."""
         return {
             "name": self.name,
             "unit": self.unit,
@@ -53,7 +53,7 @@ class Figure:
 
 @dataclass(slots=True)
 class Report:
-    """The figures of one run of the benchmarks, in the order they were taken."""
+    """The measurements of one benchmark run, in the order they were taken."""
 
     figures: list[Figure] = field(default_factory=list)
 
@@ -66,16 +66,16 @@ class Report:
         at_least: float | None = None,
         at_most: float | None = None,
     ) -> None:
-        """Take a figure with its samples and its bound."""
+        """Add a measurement with its samples and optional target."""
         asked = at_least if at_most is None else at_most
         self.figures.append(Figure(name, unit, tuple(samples), asked, at_most is not None))
 
     def median_of(self, name: str) -> float:
-        """The median of a figure taken before."""
+        """Return the median of an earlier measurement."""
         return next(figure.median for figure in self.figures if figure.name == name)
 
     def table(self) -> str:
-        """The figures as a plain table."""
+        """Format the measurements as a plain-text table."""
         heads = _row(("figure", "median", "least", "greatest", "asked", "holds"))
         lines = [heads, "-" * len(heads)]
         for figure in self.figures:
@@ -87,12 +87,12 @@ class Report:
                 _short(min(figure.samples)),
                 _short(max(figure.samples)),
             )
-            said = {None: "", True: "yes", False: "NO"}[figure.holds]
-            lines.append(_row((f"{figure.name} ({figure.unit})", *shown, bound, said)))
+            verdict = {None: "", True: "yes", False: "NO"}[figure.holds]
+            lines.append(_row((f"{figure.name} ({figure.unit})", *shown, bound, verdict)))
         return "\n".join(lines)
 
     def document(self, **about: object) -> str:
-        """The figures with their machine as one JSON text."""
+        """Return the measurements and a description of the machine as JSON text."""
         machine = {
             "python": platform.python_version(),
             "system": platform.system(),

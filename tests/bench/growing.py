@@ -1,4 +1,4 @@
-"""Figures taken at several sizes of one log: what each is now, and by how much it grows with the log."""
+"""Measurements taken at several sizes of one log, and their growth rates."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ MILLION: Final = 1_000_000
 
 
 class Taken(NamedTuple):
-    """One figure at one size of a log, and what it may be at most."""
+    """One measurement at one log size, with its optional upper bound."""
 
     name: str
     unit: str
@@ -25,32 +25,37 @@ class Taken(NamedTuple):
 
 @dataclass(slots=True)
 class Growth:
-    """The figures of a log by its size, smallest first; *of* says whose they are."""
+    """The measurements of a log by size, smallest first; *of* labels the series."""
 
     of: str
     taken: dict[int, dict[str, Taken]] = field(default_factory=dict)
 
     def take(self, size: int, figures: Iterable[Taken]) -> None:
-        """Note the figures of the log at another size, and say them at once: a long run may be ended before the last."""
-        self.taken[size] = {one.name: one for one in figures}
+        """Record the measurements for a new log size and print them now, in case a long run is interrupted."""
+        self.taken[size] = {figure.name: figure for figure in figures}
         print(f"· {self.of}, {size:,} entries", file=sys.stderr)
-        for one in self.taken[size].values():
-            more = self._slope(one.name)
-            told = "" if more is None else f"{more:+14,.2f} a million entries"
-            print(f"  {one.name:<44}{one.value:14,.2f} {one.unit:<9}{told}", file=sys.stderr)
+        for figure in self.taken[size].values():
+            slope = self._slope(figure.name)
+            growth = "" if slope is None else f"{slope:+14,.2f} a million entries"
+            print(
+                f"  {figure.name:<44}{figure.value:14,.2f} {figure.unit:<9}{growth}",
+                file=sys.stderr,
+            )
         sys.stderr.flush()
 
     def add_to(self, report: Report) -> None:
-        """Add to *report* the figures of the whole log, each with what a million entries more add to it."""
+        """Add the measurements at the largest size to *report*, each with its growth per million entries."""
         size, last = max(self.taken.items())
         report.add(f"{self.of}: entries", "", [size])
-        for one in last.values():
-            report.add(one.name, one.unit, [one.value], at_most=one.most)
-            if (more := self._slope(one.name)) is not None:
-                report.add("… more for each million entries", one.unit, [more])
+        for figure in last.values():
+            report.add(figure.name, figure.unit, [figure.value], at_most=figure.most)
+            if (slope := self._slope(figure.name)) is not None:
+                report.add("… more for each million entries", figure.unit, [slope])
 
     def _slope(self, name: str) -> float | None:
-        """From the first size to the last by now; ``None`` when there is one alone."""
+        """
+        Return a measurement's growth per million entries between the first and last sizes, or ``None`` if there is one size.
+        """
         (first, then), (last, now) = min(self.taken.items()), max(self.taken.items())
         if first == last or name not in then:
             return None

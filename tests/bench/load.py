@@ -1,8 +1,8 @@
 """
-The load of the benchmarks: the border cluster's years up to their reports, then as many reports as asked.
+The benchmark load: the border cluster's years up to the reporting stage, followed by any number of reports.
 
-Nothing is simplified for speed: every event is signed by its unit's key, admitted, judged and recorded
-by the product's own code, and its data is that of the seed year.
+Nothing is simplified for speed. Every event has the seed year's data, is signed with its unit's key, and is
+admitted, judged and recorded by the production code.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ ORIGIN: Final = "sandbox/bench"
 SEED: Final = Path(__file__).parents[2] / "services" / "tools" / "scenarios" / "border-2020.jsonl"
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
 UNTIL: Final = "2020-10-26"
-"""The seed year's day from which its units report; the load takes its place."""
+"""The day on which the seed year's units start reporting; the load replaces everything from then on."""
 ONCE: Final = ("cluster-formed", "unit-registered", "membership-started")
 EVENTS_A_YEAR: Final = 5_000
 OCTOBER: Final = "-10-26T08:00:00+07:00"
@@ -46,7 +46,7 @@ OCTOBER: Final = "-10-26T08:00:00+07:00"
 
 @dataclass(frozen=True, slots=True)
 class Signed:
-    """One signed event and where it goes."""
+    """A signed event with its service, subject and arrival time."""
 
     service: str
     subject: str
@@ -54,18 +54,18 @@ class Signed:
     rx_ms: int
 
     def admission(self) -> Admission:
-        """As the door admits it."""
+        """Return the event in the form in which the door admits it."""
         return Admission(self.service, self.subject, "jws", self.jws, self.rx_ms)
 
 
 def shifted(text: str, years: int) -> str:
-    """*text* with the seed year's years moved."""
+    """Return *text* with the seed year's dates moved by *years*."""
     return re.sub(r"20(19|2[01])(?=\D)", lambda found: str(int(found.group()) + years), text)
 
 
 @dataclass(slots=True)
 class Cluster:
-    """A founded log with its publishers, and a judge of each service to bring it to the load's beginning."""
+    """A benchmark log with its publishers, which can be prepared up to the start of the load."""
 
     founding: Founding
     redis_url: str
@@ -75,7 +75,7 @@ class Cluster:
     moment: int = 0
 
     async def prepare(self, years: int) -> None:
-        """Record *years* years up to their reports."""
+        """Initialise the log and record *years* years up to the reporting stage."""
         self.years = years
         await found(self.founding, self.redis_url)
         client = new_client(self.redis_url)
@@ -88,21 +88,20 @@ class Cluster:
         self, count: int, *, only: str | None = None, units: Sequence[str] | None = None
     ) -> Iterator[Signed]:
         """
-        The next *count* events of the load, of one service when *only* names it, spread over the years.
+        Yield the next *count* events of the load, spread over the years.
 
-        They are of *units*, or of all.
-
-        Of seven events of a unit four are reports, one is a score sheet, two are results of a pledge's target.
+        *only* restricts them to one service and *units* to some units. Of every seven events of a unit, four
+        are reports, one is a score sheet and two are results for a pledge target.
         """
         scenario = self.scenario
         per_year = -(-count // self.years)
         for year in range(2020, 2020 + self.years):
-            said = self._year(scenario, year, only, units or list(scenario.setup.publishers))
-            yield from islice(said, min(per_year, count))
+            events = self._year(scenario, year, only, units or list(scenario.setup.publishers))
+            yield from islice(events, min(per_year, count))
             count -= min(per_year, count)
 
     def closings(self) -> Iterator[Signed]:
-        """The authority closes every year but the last."""
+        """Yield the authority's events that close every year but the last."""
         for year in range(2020, 2019 + self.years):
             self.moment += 1
             rx_ms = to_ms(datetime.fromisoformat(f"{year}{OCTOBER}")) + self.moment
@@ -121,7 +120,7 @@ class Cluster:
                 yield self.say(unit, kind, subject, {**data, "unit": unit}, begins + self.moment)
 
     def say(self, code: str, kind: str, subject: str, data: dict[str, Any], rx_ms: int) -> Signed:
-        """One publisher's next event; it is taken to enter the log."""
+        """Sign a publisher's next event and advance its chain as if the event had been recorded."""
         publisher = self.publishers[code]
         jws = publisher.sign(kind, subject, data)
         publisher.entered(kind, jws)
@@ -129,12 +128,12 @@ class Cluster:
 
 
 def years_for(count: int) -> int:
-    """Over how many years a load of *count* events is spread."""
+    """Return the number of years over which a load of *count* events is spread."""
     return max(1, count // EVENTS_A_YEAR)
 
 
 def cluster(folder: Path, redis_url: str, scenario: Scenario | None = None) -> Cluster:
-    """The cluster of *scenario*, else of the seed year; its log is not founded yet."""
+    """Return the cluster of *scenario* (default: the seed year), without initialising its log."""
     scenario = scenario or read_scenario(SEED)
     setup = scenario.setup
     founding = plan(
@@ -149,7 +148,7 @@ def cluster(folder: Path, redis_url: str, scenario: Scenario | None = None) -> C
 
 
 async def admit(event_log: RedisLog, events: Iterator[Signed]) -> None:
-    """Put *events* into their inboxes, as the door does in batches."""
+    """Add *events* to their inboxes in batches, as the door does."""
     while batch := [event.admission() for event in islice(events, BATCH)]:
         answer = await event_log.admit(batch, sandbox=True)
         if not isinstance(answer, Admitted) or not all(isinstance(p, str) for p in answer.places):
@@ -157,13 +156,13 @@ async def admit(event_log: RedisLog, events: Iterator[Signed]) -> None:
 
 
 async def inbox(event_log: RedisLog, service: str) -> list[InboxItem]:
-    """What stands in a service's inbox."""
+    """Return the items in a service's inbox."""
     raw = await event_log.client.xrange(event_log.names.inbox(service))
     return [inbox_item(name.decode(), fields) for name, fields in raw]
 
 
 class _Prelude:
-    """Plays the beginning of each year with the three judges in this process, event by event."""
+    """A player of each year's opening events, which runs the three judges in this process."""
 
     def __init__(self, of: Cluster, event_log: RedisLog) -> None:
         self.of = of
@@ -233,16 +232,16 @@ class _Prelude:
 
 
 def _kinds(scenario: Scenario, year: int) -> list[tuple[str, dict[str, Any]]]:
-    """What a unit says in the load: type and data, but for its own code."""
-    found = {
+    """Return the sequence of event types and data that each unit submits in the load."""
+    data_by_type = {
         line.type: json.loads(shifted(json.dumps(line.data, ensure_ascii=False), year - 2020))
         for line in scenario.lines
         if line.publisher == "LCA" and line.arrival.isoformat().startswith("2020-10-26")
     }
-    report, sheet = sorted(found)
+    report, sheet = sorted(data_by_type)
     result = "thidua.pledges.target-result-reported.v1"
     drafted = next(line for line in scenario.lines if line.type.endswith("pledge-drafted.v1"))
     target = drafted.data["targets"][0]
-    told = {"target": target["target"], "value": "1", "as_of": f"{year}-10-25"}
+    target_result = {"target": target["target"], "value": "1", "as_of": f"{year}-10-25"}
     order = (report, report, result, sheet, report, result, report)
-    return [(kind, told if kind == result else found[kind]) for kind in order]
+    return [(kind, target_result if kind == result else data_by_type[kind]) for kind in order]

@@ -1,4 +1,4 @@
-"""The measurements: each takes a prepared log, does one thing on it, and says how long that took."""
+"""Measurement functions, each of which times one operation on a prepared log."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ LATENCY_RATE: Final = 200
 
 @dataclass(slots=True)
 class Bench:
-    """A founded log on a server of its own, its cluster prepared, and what may run over it."""
+    """A prepared log on its own Redis server, with the processes that can be run against it."""
 
     folder: Path
     valkey: RedisServer
@@ -49,7 +49,7 @@ class Bench:
 
     @contextmanager
     def running(self, *names: str) -> Iterator[System]:
-        """The named processes, ready; they are stopped in the end."""
+        """Start the named processes, wait until they are ready, and stop them on exit."""
         self.system.start(*names)
         try:
             yield self.system
@@ -57,7 +57,7 @@ class Bench:
             self.system.stop_services()
 
     def judging(self, number: int) -> Judging[object]:
-        """One of the three deciding services, in this process."""
+        """Return an in-process instance of one of the three deciding services."""
         judge = JUDGES[number]
         signer = Signer(judge.service, ORIGIN, self.cluster.founding.services[judge.service])
         log = RedisLog(new_client(self.valkey.url), self.names)
@@ -66,7 +66,7 @@ class Bench:
 
 @contextmanager
 def bench(folder: Path, events: int, scenario: Scenario | None = None) -> Iterator[Bench]:
-    """A log brought to where *events* reports may follow, in the year that *scenario* tells, else the seed year."""
+    """Provide a log that is ready for *events* reports, using the year in *scenario* (default: the seed year)."""
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     try:
@@ -84,9 +84,9 @@ def bench(folder: Path, events: int, scenario: Scenario | None = None) -> Iterat
 
 def recorded(on: Bench, service: str, events: Sequence[Signed]) -> tuple[float, float]:
     """
-    Seconds a deciding service's own process takes from its full inbox to the last entry, and its CPU seconds.
+    Return the elapsed and CPU seconds that a deciding service's process takes to empty an inbox of *events*.
 
-    The clock starts when a tenth is done, so that the start of the process is left out.
+    Timing starts after the first tenth, to exclude the process's start-up.
     """
     asyncio.run(_admit(on, iter(events)))
     began = passed = cpu = 0.0
@@ -110,7 +110,7 @@ def recorded(on: Bench, service: str, events: Sequence[Signed]) -> tuple[float, 
 
 
 def cold_start(on: Bench, number: int) -> tuple[float, int]:
-    """Seconds a deciding service takes to take in the whole log, and how many entries that are."""
+    """Return the seconds that a deciding service takes to read the whole log, and the number of entries."""
     judging = on.judging(number)
     began = time.process_time()
     asyncio.run(_start(judging))
@@ -118,7 +118,7 @@ def cold_start(on: Bench, number: int) -> tuple[float, int]:
 
 
 def projected(url: str, entries: Sequence[tuple[int, bytes]]) -> float:
-    """Seconds to project *entries* into all read models of an empty database, as the projector does when it is behind."""
+    """Return the seconds taken to project *entries* into an empty database in batches, as a lagging projector does."""
     engine = open_engine(url)
     try:
         projector = Projector(engine)
@@ -132,7 +132,7 @@ def projected(url: str, entries: Sequence[tuple[int, bytes]]) -> float:
 
 
 def bare_append(redis_url: str, events: Sequence[Signed]) -> float:
-    """Seconds to add the same bytes to a plain stream, a judge's batch in one round trip, fsync always."""
+    """Return the seconds taken to append the same bytes to a plain stream, one batch per round trip, with fsync always."""
     with redis.Redis.from_url(redis_url) as client:
         began = time.perf_counter()
         for first in range(0, len(events), BATCH):
@@ -146,13 +146,13 @@ def bare_append(redis_url: str, events: Sequence[Signed]) -> float:
 
 
 def visible_after(on: Bench, events: Iterator[Signed], seconds: float) -> list[float]:
-    """Milliseconds from each event's acceptance to its row, at two hundred events a second."""
+    """Return the milliseconds from each event's acceptance to its appearance in the read models, at 200 events per second."""
     with on.running("units", "reporting"):
         return asyncio.run(_latency(on, islice(events, int(seconds * LATENCY_RATE))))
 
 
 def memory(on: Bench, events: Iterator[Signed]) -> tuple[float, dict[str, float]]:
-    """Bytes of Redis per entry, and each process's RSS in MB, once everybody has followed *events*."""
+    """Return Redis's bytes per entry and each process's RSS in MB, after all processes have read *events*."""
     with _raw(on) as client:
         before = int(client.info("memory")["used_memory"])
         entries = int(client.xlen(on.names.log))
@@ -169,7 +169,7 @@ def memory(on: Bench, events: Iterator[Signed]) -> tuple[float, dict[str, float]
 
 
 def entries_of(on: Bench) -> list[tuple[int, bytes]]:
-    """Every entry's position and bytes."""
+    """Return the position and bytes of every log entry."""
     with _raw(on) as client:
         raw = client.xrange(on.names.log)
     return [(int(name.split(b"-")[0]), fields[b"e"]) for name, fields in raw]
@@ -223,8 +223,8 @@ async def _latency(on: Bench, events: Iterator[Signed]) -> list[float]:
 
 
 def settled(on: Bench, system: System, seconds: float = DEADLINE) -> None:
-    """Return when every process has followed the log to its end."""
-    import httpx  # noqa: PLC0415 - used here alone
+    """Wait until every process has read the whole log."""
+    import httpx  # noqa: PLC0415 - used only here
 
     deadline = time.monotonic() + seconds
     with httpx.Client(base_url=system.url("door"), timeout=30) as door:
@@ -242,6 +242,6 @@ def _raw(on: Bench) -> Iterator[object]:
 
 
 def cpu_seconds(process: psutil.Process) -> float:
-    """The CPU seconds that a process has had."""
+    """Return the CPU seconds that a process has used."""
     times = process.cpu_times()
     return float(times.user + times.system)

@@ -1,4 +1,4 @@
-"""What it costs to judge an open vote, in the smallest and in the largest cluster."""
+"""The benchmark of judging an open vote, in the smallest and the largest cluster."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ UNITS: Final = (7, 64)
 
 
 def open_votes_judged(report: Report, folder: Path) -> None:
-    """Play a year, and judge each of its votes once more on what stood before it."""
+    """Play a year, then time judging each of its votes again on the state that preceded it."""
     for units in UNITS:
         year = year_of(units)
         founding = founded(year, folder / str(units))

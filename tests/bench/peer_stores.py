@@ -1,8 +1,8 @@
 """
-Event stores of others, each with what its user must write to promise what we promise.
+Adapters for third-party event stores, with the code a user would need to get the same guarantees as thidua.
 
-Only what its key has signed is recorded, in a known form, in its key's order, and once; beside it one read model that is
-never behind. Many events go into one transaction, and nothing is read back.
+An event is recorded only if it is correctly signed and valid, in its key's order, and only once. One read
+model is updated in the same transaction. Each transaction contains many events, and nothing is read back.
 """
 
 from __future__ import annotations
@@ -32,15 +32,15 @@ if TYPE_CHECKING:
     from thidua.signing import VerifyingKey
 
 MESSAGE_DB: Final = Path(sys.prefix) / "message-db" / "package" / "database"
-"""Put there by ``make message-db``."""
+"""The files installed by ``make message-db``."""
 PAGE: Final = 1000
 FIRST: Final = 2
-"""What the version before an event is less than its number: message-db counts from 0, and ours from 1."""
+"""The difference between an event's number, counted from 1, and message-db's expected previous version, counted from 0."""
 _TABLE: Final = """
 CREATE TABLE IF NOT EXISTS sent (
   cycle text, unit text, type text, version bigint, said_at text, PRIMARY KEY (cycle, unit, type, version)
 )"""
-"""The read model: what each unit has sent in each year."""
+"""The read model of what each unit has submitted in each year."""
 _ROWS: Final = "INSERT INTO sent SELECT * FROM unnest(%s::text[], %s::text[], %s::text[], %s::bigint[], %s::text[])"
 _MESSAGES: Final = """
 SELECT message_store.write_message(id, stream, type, data::jsonb, NULL, version)
@@ -48,7 +48,7 @@ FROM unnest(%s::text[], %s::text[], %s::text[], %s::text[], %s::bigint[]) AS of 
 
 
 class Said(NamedTuple):
-    """An event that its key has signed: its number among those of its key, and its row of the read model."""
+    """A verified event with its sequence number for its key and its read-model row."""
 
     kid: str
     version: int
@@ -60,9 +60,10 @@ class Said(NamedTuple):
 
 class Intake:
     """
-    What stands before the store: the product's own signatures and contracts, and the next number of each key.
+    The validation in front of a store: thidua's signature and contract checks, and each key's sequence.
 
-    *begins* are the numbers that the keys had used before; *versions* says how many of each the store has.
+    *begins* gives the sequence numbers that the keys had already used, and *versions* the number of stored
+    events per key.
     """
 
     def __init__(
@@ -74,43 +75,49 @@ class Intake:
         self._keys, self._begins, self._versions = keys, begins, dict(versions)
 
     def new(self, tokens: Sequence[bytes]) -> list[Said]:
-        """Those events that are not recorded yet; fails when one is not the next of its key."""
+        """Return the events that are not recorded yet; fail if one is out of sequence for its key."""
         read = [(token, parse_jws(token)) for token in tokens]
-        # One after another, as our door does it: what the processor keeps at hand serves one of the two at a time.
+        # Verify all signatures before parsing, as the door does, to make good use of the CPU cache.
         for _, jws in read:
             jws.verify(self._keys[jws.kid])
-        found = []
+        events = []
         for token, jws in read:
-            said, kid = read_envelope(jws.payload), jws.kid
-            version, before = said.seq - self._begins[kid], self._versions.get(kid, 0)
+            envelope, kid = read_envelope(jws.payload), jws.kid
+            version, before = envelope.seq - self._begins[kid], self._versions.get(kid, 0)
             if version <= before:
                 continue
             if version > before + 1:
                 raise AssertionError((kid, version, before))
             self._versions[kid] = version
-            row = (said.subject, said.source, said.type, version, said.time.isoformat())
-            found.append(Said(kid, version, said.type, jws.digest, token, row))
-        return found
+            row = (
+                envelope.subject,
+                envelope.source,
+                envelope.type,
+                version,
+                envelope.time.isoformat(),
+            )
+            events.append(Said(kid, version, envelope.type, jws.digest, token, row))
+        return events
 
 
 class Store(Protocol):
-    """A store of events with its read model."""
+    """An event store with its read model."""
 
     def put(self, events: Sequence[Said]) -> None:
-        """Record events and their rows, all or nothing; fails when a key's number is there already."""
+        """Record events and their rows atomically; fail if a key's sequence number already exists."""
 
     def versions(self) -> dict[str, int]:
-        """How many events of each key are recorded."""
+        """Return the number of recorded events for each key."""
 
     def close(self) -> None:
-        """Let go of the database."""
+        """Close the database connection."""
 
 
 class SentInSQLite(SQLiteApplicationRecorder):
-    """Keeps the read model in the transaction of the events."""
+    """An SQLite recorder that updates the read model in the events' transaction."""
 
     def construct_create_table_statements(self) -> list[str]:
-        """The tables of the events, and ours."""
+        """Return the statements that create the event tables and the read model."""
         return [*super().construct_create_table_statements(), _TABLE]
 
     def _insert_events(
@@ -121,7 +128,7 @@ class SentInSQLite(SQLiteApplicationRecorder):
 
 
 class SentInPostgres(PostgresApplicationRecorder):
-    """Keeps the read model in the transaction of the events."""
+    """A PostgreSQL recorder that updates the read model in the events' transaction."""
 
     def __init__(self, *given: Any, **named: Any) -> None:
         super().__init__(*given, **named)
@@ -135,7 +142,7 @@ class SentInPostgres(PostgresApplicationRecorder):
 
 
 class Eventsourcing:
-    """PyPI's ``eventsourcing``, by its recorder: the layers above it cost time and add nothing to what is promised."""
+    """An adapter for the ``eventsourcing`` package's recorder; its higher layers would add cost but no guarantees."""
 
     def __init__(self, recorder: type[ApplicationRecorder], **settings: str) -> None:
         self._factory: InfrastructureFactory = InfrastructureFactory.construct(
@@ -149,16 +156,16 @@ class Eventsourcing:
         self._recorder = self._factory.application_recorder()
 
     def put(self, events: Sequence[Said]) -> None:
-        """Record events; the number of each is the version of its stream, which can be there once."""
-        stored = [StoredEvent(one.kid, one.version, one.type, one.jws) for one in events]
-        self._recorder.insert_events(stored, rows=[one.row for one in events])
+        """Record events, using each one's sequence number as the unique version in its stream."""
+        stored = [StoredEvent(event.kid, event.version, event.type, event.jws) for event in events]
+        self._recorder.insert_events(stored, rows=[event.row for event in events])
 
     def versions(self) -> dict[str, int]:
-        """By the log of notifications, from its beginning."""
+        """Return the number of events for each key by reading the whole notification log."""
         found: dict[str, int] = {}
         after = 0
         while page := self._recorder.select_notifications(after + 1, PAGE):
-            found |= {str(one.originator_id): one.originator_version for one in page}
+            found |= {str(event.originator_id): event.originator_version for event in page}
             after = page[-1].id
         return found
 
@@ -168,7 +175,7 @@ class Eventsourcing:
 
 
 class MessageDb:
-    """``message-db``, whose functions lie in the database: one call of its batch for many of ``write_message``."""
+    """An adapter for ``message-db`` that calls its ``write_message`` database function for a whole batch in one query."""
 
     def __init__(self, url: str) -> None:
         self._database = psycopg.connect(
@@ -180,45 +187,45 @@ class MessageDb:
 
     @staticmethod
     def install(url: str) -> None:
-        """Make its database on the server at *url*, by its makers' own script, and the read model in it."""
+        """Install message-db on the server at *url* with its own script, and create the read model."""
         where = conninfo_to_dict(url)
         names = {"PGHOST": "host", "PGPORT": "port", "PGUSER": "user"}
         environment = os.environ | {name: str(where[of]) for name, of in names.items()}
-        told = subprocess.run(
+        result = subprocess.run(
             [str(MESSAGE_DB / "install.sh")],
             env=environment,
             capture_output=True,
             text=True,
             check=False,
         )
-        if told.returncode:
-            raise ServerMissingError("message-db", f"make message-db; {told.stderr}")
+        if result.returncode:
+            raise ServerMissingError("message-db", f"make message-db; {result.stderr}")
         with psycopg.connect(url, dbname="message_store") as database:
             database.execute(_TABLE)
 
     def put(self, events: Sequence[Said]) -> None:
-        """Record events; the id of each is its hash, and the version before it is what the stream must have."""
+        """Record events, using each one's hash as its id and its predecessor as the expected stream version."""
         if not events:
             return
         messages = [
             (
-                str(UUID(bytes=one.digest[:16])),
-                f"event-{one.kid}",
-                one.type,
-                f'{{"jws":"{one.jws.decode()}"}}',
-                one.version - FIRST,
+                str(UUID(bytes=event.digest[:16])),
+                f"event-{event.kid}",
+                event.type,
+                f'{{"jws":"{event.jws.decode()}"}}',
+                event.version - FIRST,
             )
-            for one in events
+            for event in events
         ]
         with self._database.pipeline(), self._database.transaction():
             self._database.execute(_MESSAGES, _columns(messages), prepare=True)
-            self._database.execute(_ROWS, _columns([one.row for one in events]), prepare=True)
+            self._database.execute(_ROWS, _columns([event.row for event in events]), prepare=True)
 
     def versions(self) -> dict[str, int]:
-        """By the index of streams."""
-        asked = "SELECT stream_name, max(position) + 1 FROM messages GROUP BY stream_name"
-        found = self._database.execute(asked).fetchall()
-        return {str(stream).partition("-")[2]: int(version) for stream, version in found}
+        """Return the number of events for each key from the stream index."""
+        query = "SELECT stream_name, max(position) + 1 FROM messages GROUP BY stream_name"
+        rows = self._database.execute(query).fetchall()
+        return {str(stream).partition("-")[2]: int(version) for stream, version in rows}
 
     def close(self) -> None:
         """Close the connection."""

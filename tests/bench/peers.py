@@ -1,7 +1,7 @@
 """
-Our way from the door to the read models beside event stores of others, on the same signed events and in the same run.
+A comparison of thidua's path from door to read models with third-party event stores, on the same signed events.
 
-All of them have on the disk what they acknowledged. Publishers are left out of every figure.
+All stores sync to disk before acknowledging. The publishers' cost is excluded from every result.
 """
 
 from __future__ import annotations
@@ -39,19 +39,19 @@ if TYPE_CHECKING:
     from tests.bench.peer_stores import Store
 
 OURS: Final = ("door", "units", "projector")
-"""Who does what the peers do; the archive, the pages and two more judges do what no peer does."""
+"""The processes that do the same work as the peers; the archive, pages and other judges have no equivalent there."""
 UNITS: Final = 8
 WORKERS: Final = 2
-"""Processes of a peer; each has as many of the units."""
+"""The number of worker processes for a peer, among which the units are divided equally."""
 BATCH: Final = 500
-"""Events in one transaction of a peer."""
+"""The number of events in one transaction of a peer."""
 PATIENCE: Final = 120.0
 TIMES: Final = 2.0
 TUNED: Final = {"fsync": "on", "shared_buffers": "512MB", "max_wal_size": "4GB"}
 
 
 class Took(NamedTuple):
-    """Events a second, and CPU microseconds for each: of all processes, the database's too, and of each of ours."""
+    """Events per second, and CPU microseconds per event: in total, including the database, and for each thidua process."""
 
     rate: float
     cpu: float
@@ -59,8 +59,8 @@ class Took(NamedTuple):
 
 
 def peers_compared(report: Report, folder: Path, runs: int, events: int) -> None:
-    """Add to *report* how fast each takes the same *events*, and what we reach of the best of them."""
-    found: dict[str, list[Took]] = {}
+    """Measure each store on the same *events* and compare thidua with the best peer."""
+    results: dict[str, list[Took]] = {}
     checks: list[float] = []
     with bench(folder / "peers", runs * events, year_of(UNITS)) as on:
         on.system.environment |= dict.fromkeys(
@@ -90,17 +90,17 @@ def peers_compared(report: Report, folder: Path, runs: int, events: int) -> None
                 }
                 for name, store in stores.items():
                     database = None if "SQLite" in name else _postmaster(plain)
-                    found.setdefault(name, []).append(by_peer(on, load, store, database))
-            found.setdefault("thidua", []).append(by_us(on, load))
-            for name, took in found.items():
+                    results.setdefault(name, []).append(by_peer(on, load, store, database))
+            results.setdefault("thidua", []).append(by_us(on, load))
+            for name, took in results.items():
                 print(f"· {name}: {took[-1].rate:,.0f}/s", file=sys.stderr, flush=True)
     best = Took(0, float("inf"), {})
-    for name, took in found.items():
-        rate, cpu = median(one.rate for one in took), median(one.cpu for one in took)
-        report.add(name, "events/s", [one.rate for one in took])
-        report.add("… CPU of all processes", "µs/event", [one.cpu for one in took])
+    for name, took in results.items():
+        rate, cpu = median(sample.rate for sample in took), median(sample.cpu for sample in took)
+        report.add(name, "events/s", [sample.rate for sample in took])
+        report.add("… CPU of all processes", "µs/event", [sample.cpu for sample in took])
         for part in took[0].each:
-            report.add(f"  {part}", "µs/event", [one.each[part] for one in took])
+            report.add(f"  {part}", "µs/event", [sample.each[part] for sample in took])
         if name != "thidua":
             best = Took(max(best.rate, rate), min(best.cpu, cpu), {})
     report.add(
@@ -112,7 +112,7 @@ def peers_compared(report: Report, folder: Path, runs: int, events: int) -> None
 
 
 def signatures_alone(on: Bench, load: Sequence[Signed]) -> float:
-    """CPU microseconds for the signature of one event, nothing read or stored: no store can cost less."""
+    """Return the CPU microseconds to verify one event's signature, a lower bound for any store."""
     keys = {one.kid: one.key.verifying_key for one in on.cluster.publishers.values()}
     read = [parse_jws(signed.jws) for signed in load]
     began = time.process_time()
@@ -122,7 +122,7 @@ def signatures_alone(on: Bench, load: Sequence[Signed]) -> float:
 
 
 def by_us(on: Bench, load: Sequence[Signed]) -> Took:
-    """From the first request at the door until the last event stands in the read models."""
+    """Measure thidua from the first request to the door until the last event is in the read models."""
     posts = [list(requests(mine)) for mine in by_publisher(load)]
     rows = f"file:{on.folder / 'reporting.sqlite3'}?mode=ro"
     with on.running(*OURS) as system, closing(sqlite3.connect(rows, uri=True)) as read:
@@ -150,9 +150,12 @@ def by_us(on: Bench, load: Sequence[Signed]) -> Took:
 
 
 def by_peer(
-    on: Bench, load: Sequence[Signed], opened: Callable[[], Store], database: psutil.Process | None
+    on: Bench,
+    load: Sequence[Signed],
+    open_store: Callable[[], Store],
+    database: psutil.Process | None,
 ) -> Took:
-    """From the first event until the last transaction of all workers, each with publishers of its own."""
+    """Measure a peer from the first event until the last transaction of all workers, each with its own publishers."""
     keys = {one.kid: one.key.verifying_key for one in on.cluster.publishers.values()}
     begins: dict[str, int] = {}
     shares: list[list[bytes]] = [[] for _ in range(WORKERS)]
@@ -163,39 +166,39 @@ def by_peer(
         shares[[*begins].index(jws.kid) % WORKERS].append(signed.jws)
     fork = multiprocessing.get_context("fork")
     opening = fork.Lock()
-    together, spent = fork.Barrier(WORKERS + 1, timeout=PATIENCE), fork.SimpleQueue()
+    barrier, spent = fork.Barrier(WORKERS + 1, timeout=PATIENCE), fork.SimpleQueue()
 
-    def work(mine: Sequence[bytes]) -> None:
+    def work(tokens: Sequence[bytes]) -> None:
         try:
-            # Opening replaces the store's functions, which PostgreSQL refuses to two at one time.
+            # Opening replaces the store's SQL functions, which PostgreSQL does not allow concurrently.
             with opening:
-                store = opened()
+                store = open_store()
             with closing(store):
                 intake = Intake(keys, begins, store.versions())
                 collect_seldom()
-                together.wait()
+                barrier.wait()
                 began = time.process_time()
-                for first in range(0, len(mine), BATCH):
-                    store.put(intake.new(mine[first : first + BATCH]))
+                for first in range(0, len(tokens), BATCH):
+                    store.put(intake.new(tokens[first : first + BATCH]))
                 spent.put(time.process_time() - began)
-                together.wait()
+                barrier.wait()
         except BaseException:
-            together.abort()
+            barrier.abort()
             raise
 
-    workers = [fork.Process(target=work, args=(mine,)) for mine in shares]
+    workers = [fork.Process(target=work, args=(tokens,)) for tokens in shares]
     for worker in workers:
         worker.start()
-    together.wait()
-    before, began = _of_all(database), time.perf_counter()
-    together.wait()
+    barrier.wait()
+    before, began = _process_tree_cpu(database), time.perf_counter()
+    barrier.wait()
     seconds = time.perf_counter() - began
-    cpu = _of_all(database) - before + sum(spent.get() for _ in workers)
+    cpu = _process_tree_cpu(database) - before + sum(spent.get() for _ in workers)
     for worker in workers:
         worker.join()
-    with closing(opened()) as store:
+    with closing(open_store()) as store:
         versions = store.versions()
-        # Whoever starts again finds by the store alone what is recorded, and takes nothing twice.
+        # After a restart, the store alone must show what is recorded, so that no event is accepted twice.
         again = Intake(keys, begins, versions).new([signed.jws for signed in load[-BATCH:]])
     if again or sum(versions.values()) != len(load):
         raise AssertionError((len(again), versions))
@@ -203,15 +206,15 @@ def by_peer(
 
 
 def _postmaster(url: str) -> psutil.Process:
-    """The process of PostgreSQL that all its others come from."""
-    with psycopg.connect(url) as asking:
-        own = psutil.Process(asking.info.backend_pid).parent()
-    assert own is not None
-    return own
+    """Return PostgreSQL's parent process."""
+    with psycopg.connect(url) as connection:
+        parent = psutil.Process(connection.info.backend_pid).parent()
+    assert parent is not None
+    return parent
 
 
-def _of_all(process: psutil.Process | None) -> float:
-    """CPU seconds of a process and of all that came from it, those that have ended too."""
+def _process_tree_cpu(process: psutil.Process | None) -> float:
+    """Return the CPU seconds of a process and all its descendants, including those that have exited."""
     if process is None:
         return 0
     try:
@@ -219,6 +222,6 @@ def _of_all(process: psutil.Process | None) -> float:
     except psutil.NoSuchProcess as ended:
         if ended.pid == process.pid:
             raise
-        # Its parent has its time now.
-        return _of_all(process)
+        # A child exited and its parent now accounts for its time, so measure again.
+        return _process_tree_cpu(process)
     return sum(one.user + one.system + one.children_user + one.children_system for one in times)

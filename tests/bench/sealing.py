@@ -1,4 +1,4 @@
-"""Sealing: how fast entries become tiles, read back, under signed checkpoints; with how much of each entry checked."""
+"""Benchmarks of sealing entries into verified tiles under signed checkpoints, at three levels of entry checking."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ BATCH: Final = 1000
 
 
 class Unchecked(Authenticity):
-    """Takes every entry as it is: what tree and disk alone cost."""
+    """A checker that accepts every entry, to measure only the Merkle tree and the disk."""
 
     def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
-        """Open no event."""
+        """Parse the entries without opening their events."""
         return (read_entry(position, raw) for position, raw in entries)
 
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
-        """Take the entry."""
+        """Accept the entry without checks."""
         self.position = entry.position
         return None
 
 
 class Unsigned(Authenticity):
-    """Holds every entry to everything but its signature."""
+    """A checker that verifies everything except signatures."""
 
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
-        """Take the entry."""
+        """Check the entry, skipping its signature."""
         return super().take(entry, signatures=False)
 
 
@@ -53,7 +53,7 @@ WAYS: Final[dict[str, Callable[[str], Authenticity]]] = {
 def sealed(
     folder: Path, entries: Sequence[tuple[int, bytes]], how: Callable[[str], Authenticity]
 ) -> float:
-    """Seconds to seal *entries*, a log from its first on, into an empty folder."""
+    """Return the seconds taken to seal *entries*, which start at position 1, into an empty folder."""
     signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     archive = Archive(folder, signer, lambda: how(ORIGIN))
     archive.start()

@@ -1,4 +1,4 @@
-"""Starting: the CPU and memory of a command's help, the CPU of each process until it is ready, and the seed year."""
+"""Start-up benchmarks: the cost of ``--help``, each process's CPU time until ready, and the duration of the demo."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ status, used = os.wait4(os.posix_spawn(sys.argv[1], sys.argv[1:], os.environ), 0
 print(used.ru_utime + used.ru_stime, used.ru_maxrss / 1024, file=sys.stderr)
 sys.exit(os.waitstatus_to_exitcode(status))
 """
-"""Runs a command out of a small process: a child's peak memory counts that of who started it."""
+"""A small launcher script, needed because a child's peak memory includes that of its parent."""
 
 
 def started(report: Report, folder: Path, runs: int) -> None:
-    """Add what people wait for before anything happens."""
+    """Run the start-up benchmarks and add the results to *report*."""
     _help(report, runs)
     _processes(report, folder, runs)
     _year(report, runs)
@@ -58,7 +58,7 @@ def _help(report: Report, runs: int) -> None:
 
 
 def _thidua(*words: str) -> tuple[float, float]:
-    """The CPU seconds of a command, and its peak memory in MB."""
+    """Run a ``thidua`` command and return its CPU seconds and peak memory in MB."""
     done = subprocess.run(
         [sys.executable, "-c", MEASURED, *THIDUA, *words],
         stdout=subprocess.DEVNULL,
@@ -73,13 +73,13 @@ def _processes(report: Report, folder: Path, runs: int) -> None:
     with sandbox(read_scenario(SEED), folder) as box:
         system = box.system
         system.stop_services()
-        for name, asked in READY_SECONDS.items():
+        for name, target in READY_SECONDS.items():
             samples = []
             for _ in range(runs):
                 system.start(name)
                 samples.append(cpu_seconds(psutil.Process(system.running[name].pid)))
                 system.stop_services()
-            report.add(f"{name} ready, its CPU", "s", samples, at_most=asked)
+            report.add(f"{name} ready, its CPU", "s", samples, at_most=target)
 
 
 def _year(report: Report, runs: int) -> None:

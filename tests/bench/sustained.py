@@ -1,4 +1,4 @@
-"""The highest rate that a machine holds from the door to the read models: it is looked for, then held for as long as asked."""
+"""The benchmark that finds the highest sustainable rate from door to read models, then runs at it for a given time."""
 
 from __future__ import annotations
 
@@ -32,56 +32,58 @@ if TYPE_CHECKING:
 
 SENDERS: Final = 2
 EACH: Final = 20
-"""Events in one request."""
+"""The number of events per request."""
 MOST_RATE: Final = 6_000
-"""Events a second for which the load has years enough."""
+"""The highest rate, in events per second, for which the load has enough years."""
 WINDOW: Final = 2_000
-"""While the rate is looked for: events that may be on their way."""
+"""The maximum number of events in flight while the peak rate is being measured."""
 SHARES: Final = (0.95, 0.85, 0.75, 0.65, 0.5)
-"""Of what went through without a pause; the first of them that is held is the rate."""
+"""The fractions of the peak rate to try; the first that can be sustained is used."""
 LOOKING: Final = (5.0, 30.0)
 LATE_SECONDS: Final = 1.0
-"""A rate is held when in the end nothing is later than this."""
+"""The maximum backlog, in seconds, at the end of a run that counts as sustained."""
 REACHED: Final = 0.98
-"""… and the senders got through so much of it."""
+"""The fraction of the target rate that the senders must reach for a run to count as sustained."""
 WATCH_SECONDS: Final = 0.005
 PATIENCE: Final = 300.0
 
 
 def load_held(report: Report, folder: Path, seconds: float) -> None:
-    """Take the figures of a load of *seconds* on a log of its own, every process at work on this machine."""
-    looking = min(max(seconds / 10, LOOKING[0]), LOOKING[1])
-    most = int(MOST_RATE * (seconds + (1 + len(SHARES)) * looking))
+    """Measure a sustained load of *seconds* on a new log, with every process running locally."""
+    search_seconds = min(max(seconds / 10, LOOKING[0]), LOOKING[1])
+    most = int(MOST_RATE * (seconds + (1 + len(SHARES)) * search_seconds))
     with bench(folder, min(most, MOST_YEARS)) as on:
         on.system.environment |= {"THIDUA_RATE_EVENTS": "0", "THIDUA_RATE_BYTES": "0"}
         with on.running() as system, _flow(on, most) as flow:
-            through = flow.run(looking, math.inf)
+            peak_rate = flow.run(search_seconds, math.inf)
             flow.settle()
-            report.add("door to read model, without a pause", "events/s", [through])
+            report.add("door to read model, without a pause", "events/s", [peak_rate])
             for share in SHARES:
-                rate = share * through
-                visible, waiting = flow.run(looking, rate), flow.waiting()
-                sent = visible + waiting / looking
-                held = waiting <= rate * LATE_SECONDS and sent >= rate * REACHED
+                rate = share * peak_rate
+                visible, waiting = flow.run(search_seconds, rate), flow.waiting()
+                sent = visible + waiting / search_seconds
+                is_sustained = waiting <= rate * LATE_SECONDS and sent >= rate * REACHED
                 flow.settle()
-                print(f"· {rate:,.0f} events/s held: {held}", file=sys.stderr, flush=True)
-                if held:
+                print(f"· {rate:,.0f} events/s held: {is_sustained}", file=sys.stderr, flush=True)
+                if is_sustained:
                     break
             processes = {name: psutil.Process(system.running[name].pid) for name in ALL}
             processes |= {"Valkey": psutil.Process(on.valkey.pid)}
             processes["the publishers"] = psutil.Process()
             flow.forget()
-            spent = {name: cpu_seconds(one) for name, one in processes.items()}
+            spent = {name: cpu_seconds(process) for name, process in processes.items()}
             first = flow.run(seconds / 2, rate)
-            half = {name: one.memory_info().rss for name, one in processes.items()}
+            half = {name: process.memory_info().rss for name, process in processes.items()}
             second = flow.run(seconds / 2, rate)
             waiting = flow.waiting()
-            whole = {name: one.memory_info().rss for name, one in processes.items()}
+            whole = {name: process.memory_info().rss for name, process in processes.items()}
             flow.settle()
-            spent = {name: cpu_seconds(one) - spent[name] for name, one in processes.items()}
+            spent = {
+                name: cpu_seconds(process) - spent[name] for name, process in processes.items()
+            }
             cuts = quantiles(flow.latencies(), n=100)
-    told = f"door to read model, held for {seconds:,.0f} s"
-    report.add(told, "events/s", [first, second], at_least=rate * REACHED)
+    label = f"door to read model, held for {seconds:,.0f} s"
+    report.add(label, "events/s", [first, second], at_least=rate * REACHED)
     report.add("… accepted to visible, p50", "ms", [cuts[49]])
     report.add("… accepted to visible, p99", "ms", [cuts[98]])
     report.add("… not visible when the load ends", "events", [waiting], at_most=rate * LATE_SECONDS)
@@ -100,7 +102,7 @@ def load_held(report: Report, folder: Path, seconds: float) -> None:
 
 @dataclass(slots=True)
 class _Flow:
-    """Senders at a pace, and a watcher of what has become visible."""
+    """Rate-limited senders, and a watcher of the read models' position."""
 
     on: Bench
     url: str
@@ -112,11 +114,11 @@ class _Flow:
     posts: list[Iterator[tuple[str, bytes, int]]] = field(default_factory=list)
 
     def waiting(self) -> int:
-        """How many events were accepted and are not visible."""
+        """Return the number of accepted events that are not visible yet."""
         return max(0, sum(self.sent) - (self.visible - self.base))
 
     def run(self, seconds: float, rate: float) -> float:
-        """Send *rate* events a second for so long, or as many as go through; how many a second became visible."""
+        """Send up to *rate* events per second for *seconds*, and return the rate at which they became visible."""
         began, before = time.perf_counter(), self.visible
         senders = [
             threading.Thread(target=self._send, args=(number, began, seconds, rate / SENDERS))
@@ -146,7 +148,7 @@ class _Flow:
         raise AssertionError("the load was too short")
 
     def settle(self) -> None:
-        """Return when everything is visible."""
+        """Wait until every accepted event is visible."""
         deadline = time.monotonic() + PATIENCE
         while self.waiting():
             if time.monotonic() > deadline:
@@ -154,12 +156,12 @@ class _Flow:
             time.sleep(WATCH_SECONDS)
 
     def forget(self) -> None:
-        """Count from here on."""
+        """Discard the samples collected so far."""
         self.accepted.clear()
         self.seen = self.seen[-1:]
 
     def watch(self, over: threading.Event) -> None:
-        """Note when the read models stand where."""
+        """Record the time of each change in the read models' position until *over* is set."""
         with closing(sqlite3.connect(self.on.folder / "reporting.sqlite3")) as rows:
             while not over.wait(WATCH_SECONDS):
                 at = rows.execute("select max(position) from generation").fetchone()[0]
@@ -168,16 +170,18 @@ class _Flow:
                     self.seen.append((time.perf_counter(), self.visible))
 
     def latencies(self) -> list[float]:
-        """Per request since last forgotten the milliseconds from its acceptance to its last event's row."""
+        """Return, for each request since :meth:`forget`, the milliseconds until its last event became visible."""
         wanted = {event_hash: moment for moment, event_hash in self.accepted}
         positions = [position for _, position in self.seen]
-        found = []
+        latencies_ms = []
         for position, event_hash in _hashes(self.on, after=positions[0]):
             if (moment := wanted.get(event_hash)) is not None:
-                found.append(1000 * (self.seen[bisect_left(positions, position)][0] - moment))
-        if len(found) != len(wanted):
-            raise AssertionError(f"{len(wanted)} were accepted, {len(found)} are in the log")
-        return found
+                latencies_ms.append(
+                    1000 * (self.seen[bisect_left(positions, position)][0] - moment)
+                )
+        if len(latencies_ms) != len(wanted):
+            raise AssertionError(f"{len(wanted)} were accepted, {len(latencies_ms)} are in the log")
+        return latencies_ms
 
 
 @contextmanager

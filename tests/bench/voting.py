@@ -1,4 +1,4 @@
-"""Secret ballots' figures in CPU time: proving, checking, adding up, whole archives; beside belenios-tool in the same run."""
+"""CPU benchmarks of secret ballots (proving, checking, tallying, whole archives), compared with belenios-tool."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 GROUP: Final = BELENIOS_2048.with_tables(BELENIOS_2048.g)
 TOOL: Final = "belenios-tool"
 PROVED: Final = 5
-"""How much longer than ours belenios-tool must take to prove a ballot."""
+"""The factor by which proving a ballot must be faster than with belenios-tool."""
 ANSWERED_MS: Final = 250
 ANSWERED_OPTIONS: Final = 10
 SAMPLED: Final = 100
@@ -47,7 +47,7 @@ HALF: Final = Share(num=1, den=2)
 
 
 def voted(report: Report, folder: Path, ballots: Sequence[int], options: Sequence[int]) -> None:
-    """Add the figures of elections with so many *ballots* and *options* to *report*."""
+    """Measure an election for each combination of a number of *ballots* and of *options*."""
     for number in options:
         for count in ballots:
             print(f"· {count} ballots of {number} options", file=sys.stderr, flush=True)
@@ -56,53 +56,58 @@ def voted(report: Report, folder: Path, ballots: Sequence[int], options: Sequenc
 
 def _election(report: Report, folder: Path, count: int, options: int) -> None:
     """
-    One election by us and then by belenios-tool, in seconds of CPU; the whole archive also by the clock.
+    Measure one election with thidua and then with belenios-tool, in CPU time; the whole archive also in elapsed time.
 
-    What one check takes is found from at most ``SAMPLED`` ballots by both. The tool makes and checks no ballot
-    but by a command over an archive: of its checks, what the same command takes without ballots is taken off.
-    A ballot is held against its whole command (start, proof, its own check), which is what its voters wait for;
-    the proof alone is told beside it.
+    Both measure checking on at most ``SAMPLED`` ballots. The tool makes and checks ballots only through
+    commands on an archive, so the cost of the same command without ballots is subtracted from its checks.
+    Proving is compared with its whole command (start, proof and self-check), which is what its voters wait
+    for; the proof alone is also reported.
     """
-    made = _made(count, options)
+    prepared = _prepare_election(count, options)
     what = f"{count:,} × {options}"
-    sample = made.ballots[:SAMPLED]
-    checked = _took(lambda: _check(made.election, sample)).cpu / len(sample) * 1e3
+    sample = prepared.ballots[:SAMPLED]
+    checked = _measure(lambda: _check(prepared.election, sample)).cpu / len(sample) * 1e3
     jobs = jobs_for(count)
-    whole = _took(lambda: verify_archive(made.bel, jobs=jobs))
-    theirs = _Theirs.of(made, folder, options) if shutil.which(TOOL) else _Theirs()
+    whole = _measure(lambda: verify_archive(prepared.bel, jobs=jobs))
+    theirs = _ToolCosts.of(prepared, folder, options) if shutil.which(TOOL) else _ToolCosts()
     answer = ANSWERED_MS if options <= ANSWERED_OPTIONS else theirs.checking
     rows = [
-        ("secret ballot, prove", "ms/ballot", made.proving / count * 1e3, theirs.command / PROVED),
+        (
+            "secret ballot, prove",
+            "ms/ballot",
+            prepared.proving / count * 1e3,
+            theirs.command / PROVED,
+        ),
         ("… check, as the judge does", "ms/ballot", checked, min(answer, theirs.checking)),
-        ("… add up", "ms", made.adding * 1e3, theirs.adding),
+        ("… add up", "ms", prepared.adding * 1e3, theirs.adding),
         ("… whole archive", "s CPU", whole.cpu, theirs.whole.cpu),
         (f"… whole archive, {jobs} at once", "s", whole.clock, theirs.whole.clock),
     ]
     for name, unit, ours, most in rows:
         report.add(f"{name}, {what}", unit, [ours], at_most=most if most < inf else None)
-    told = [
+    tool_rows = [
         ("one ballot, its whole command", "ms", theirs.command),
         ("prove alone", "ms/ballot", theirs.proving),
         ("check", "ms/ballot", theirs.checking),
         ("add up", "ms", theirs.adding),
         ("whole archive", "s CPU", theirs.whole.cpu),
     ]
-    for name, unit, figure in told:
+    for name, unit, figure in tool_rows:
         if figure < inf:
             report.add(f"… {TOOL}: {name}, {what}", unit, [figure])
 
 
 @dataclass(frozen=True)
 class _Cost:
-    """Seconds of CPU, those of processes that were started for it included, and by the clock."""
+    """CPU seconds, including those of child processes, and elapsed seconds."""
 
     cpu: float = inf
     clock: float = inf
 
 
 @dataclass(frozen=True)
-class _Theirs:
-    """What belenios-tool takes for an election: milliseconds for one ballot and for the sum, and the whole archive."""
+class _ToolCosts:
+    """The costs of belenios-tool for an election: milliseconds per ballot and for the tally, and the whole archive's cost."""
 
     command: float = inf
     proving: float = inf
@@ -111,17 +116,17 @@ class _Theirs:
     whole: _Cost = _Cost()
 
     @classmethod
-    def of(cls, made: _Made, folder: Path, options: int) -> _Theirs:
-        """Run it: over the archive without ballots, with a sample of them, and whole."""
-        sampled = min(SAMPLED, len(made.ballots))
+    def of(cls, prepared: _PreparedElection, folder: Path, options: int) -> _ToolCosts:
+        """Run the tool on the archive with no ballots, with a sample of them, and with all."""
+        sampled = min(SAMPLED, len(prepared.ballots))
         for name, raw in {
-            "opened": made.opened(0),
-            "sampled": made.opened(sampled),
-            "whole": made.bel,
+            "opened": prepared.opened(0),
+            "sampled": prepared.opened(sampled),
+            "whole": prepared.bel,
         }.items():
             (folder / name).mkdir(parents=True)
-            (folder / name / f"{made.election.uuid}.bel").write_bytes(raw)
-        (folder / "card").write_text(made.card, encoding="utf-8")
+            (folder / name / f"{prepared.election.uuid}.bel").write_bytes(raw)
+        (folder / "card").write_text(prepared.card, encoding="utf-8")
         (folder / "marks").write_text(f"[[{','.join('1' * options)}]]", encoding="utf-8")
         verify = ("verify", "--dir", ".")
         prove = ("generate-ballot", "--dir", ".", "--privcred", "../card", "--ballot", "../marks")
@@ -129,9 +134,9 @@ class _Theirs:
         checking = (_tool(folder / "sampled", *verify).cpu - start) / sampled
         command = min(_tool(folder / "opened", *prove).cpu for _ in range(STARTS))
         proving = command - start - checking
-        # It checks every ballot before it adds them up, so more of them tell nothing more.
+        # The tool checks every ballot before tallying, so a larger election would reveal nothing new.
         adding = inf
-        if sampled == len(made.ballots):
+        if sampled == len(prepared.ballots):
             adding = _tool(folder / "whole", "compute-encrypted-tally", "--dir", ".").cpu
         whole = _tool(folder / "whole", *verify)
         return cls(command * 1e3, proving * 1e3, checking * 1e3, adding * 1e3, whole)
@@ -143,7 +148,7 @@ def _check(election: Election, ballots: Sequence[Ballot]) -> None:
 
 
 @dataclass(frozen=True)
-class _Made:
+class _PreparedElection:
     election: Election
     ballots: list[Ballot]
     setup: tuple[str, str, str]
@@ -153,7 +158,7 @@ class _Made:
     adding: float
 
     def opened(self, ballots: int) -> bytes:
-        """The archive with its first *ballots* only, still open."""
+        """Return the still-open archive with only its first *ballots* ballots."""
         writer = ArchiveWriter(TIMESTAMP)
         writer.setup(*self.setup)
         for ballot in self.ballots[:ballots]:
@@ -161,7 +166,7 @@ class _Made:
         return bytes(writer)
 
 
-def _made(count: int, options: int) -> _Made:
+def _prepare_election(count: int, options: int) -> _PreparedElection:
     draw: Chance = Random(7).randrange
     secrets, trustees = _trustees(draw)
     names = [f"Đơn vị {at}" for at in range(options)]
@@ -188,15 +193,15 @@ def _made(count: int, options: int) -> _Made:
     adding = time.process_time() - started
     writer.end_ballots()
     writer.encrypted_tally(tally)
-    given = {at: decrypt_partially(election, tally, secrets[at], draw) for at in (1, 3)}
-    for owner, part in given.items():
+    partials = {at: decrypt_partially(election, tally, secrets[at], draw) for at in (1, 3)}
+    for owner, part in partials.items():
         writer.partial_decryption(owner, part)
-    writer.result(open_tally(election, trustees, tally, given))
-    return _Made(election, ballots, setup, cards[0], bytes(writer), proving, adding)
+    writer.result(open_tally(election, trustees, tally, partials))
+    return _PreparedElection(election, ballots, setup, cards[0], bytes(writer), proving, adding)
 
 
 def _trustees(draw: Chance) -> tuple[dict[int, int], Trustees]:
-    """Two of three."""
+    """Generate keys for a two-of-three group of trustees."""
     parties = [draw_party(GROUP, 3, 2, at, draw) for at in (1, 2, 3)]
     certificates = [party.certificate(draw) for party in parties]
     exponents = [party.exponents() for party in parties]
@@ -214,15 +219,15 @@ def _trustees(draw: Chance) -> tuple[dict[int, int], Trustees]:
     return keys, Trustees((item,))
 
 
-def _took(work: Callable[[], object]) -> _Cost:
-    """What *work* costs."""
+def _measure(work: Callable[[], object]) -> _Cost:
+    """Run *work* and return its cost."""
     cpu, clock = _cpu(), time.perf_counter()
     work()
     return _Cost(_cpu() - cpu, time.perf_counter() - clock)
 
 
 def _cpu() -> float:
-    """Seconds of CPU of this process and of those it has waited for, finer than the clock's ticks."""
+    """Return the CPU seconds of this process and its finished children, at a finer resolution than clock ticks."""
     used = [getrusage(who) for who in (RUSAGE_SELF, RUSAGE_CHILDREN)]
     return sum(one.ru_utime + one.ru_stime for one in used)
 
@@ -230,7 +235,7 @@ def _cpu() -> float:
 def _tool(folder: Path, *words: str) -> _Cost:
     environment = {"BELENIOS_USE_URANDOM": "1", "PATH": os.environ["PATH"]}
     command = [TOOL, "election", *words]
-    return _took(
+    return _measure(
         lambda: subprocess.run(
             command, cwd=folder, env=environment, capture_output=True, check=True
         )

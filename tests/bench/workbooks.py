@@ -1,4 +1,4 @@
-"""Reading the largest Excel form that is taken."""
+"""The benchmark of reading the largest Excel form that is accepted."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def workbook_read(report: Report, runs: int) -> None:
-    """Add what the largest form takes of a processor and of memory."""
+    """Measure the CPU time and memory needed to read the largest form."""
     samples = [read_largest() for _ in range(runs)]
     report.add("largest Excel form read, CPU", "s", [one[1] for one in samples], at_most=5)
     report.add("… its peak memory", "MB", [one[2] for one in samples], at_most=300)

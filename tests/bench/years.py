@@ -1,7 +1,7 @@
 """
-Years in one log, by the product's own path, and what of them grows with it: disk, memory, a start, a backup, a page.
+The benchmark of how disk use, memory, start-up, backups and page times grow over many years in one log.
 
-Figures are taken at each quarter of the log; every year but the last is closed by then.
+Measurements are taken after each quarter of the log, when every year but the latest has been closed.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
 PARTS: Final = 4
 RECENT: Final = 100_000
-"""Entries that stay in Redis, as ``deploy/`` has it; of a shorter log a tenth."""
+"""The number of entries kept in Redis, as in ``deploy/``; a shorter log keeps a tenth of its entries."""
 START_SECONDS: Final = 10.0
 FIRST_BYTE_MS: Final = 500.0
 PATIENCE: Final = 3600.0
@@ -66,7 +66,7 @@ THIDUA: Final = str(Path(sys.executable).parent / "thidua")
 
 
 def years_held(report: Report, folder: Path, count: int) -> None:
-    """Add to *report* what a log of *count* events more than its years' beginnings costs."""
+    """Measure the costs of a log with *count* events in addition to each year's opening events."""
     growth = Growth("years in one log")
     with bench(folder / "years", min(count, MOST_YEARS)) as on:
         on.system.environment |= {
@@ -78,11 +78,11 @@ def years_held(report: Report, folder: Path, count: int) -> None:
         for part in range(1, PARTS + 1):
             with on.running() as system:
                 began = time.perf_counter()
-                said = count * part // PARTS - count * (part - 1) // PARTS
-                for request in requests(islice(load, said)):
+                event_count = count * part // PARTS - count * (part - 1) // PARTS
+                for request in requests(islice(load, event_count)):
                     post(system.url("door"), [request])
                 settled(on, system, PATIENCE)
-                rate = said / (time.perf_counter() - began)
+                rate = event_count / (time.perf_counter() - began)
                 over = max(closed, on.cluster.years * part // PARTS - 1)
                 for request in requests(islice(closings, over - closed)):
                     post(system.url("door"), [request])
@@ -98,14 +98,14 @@ def years_held(report: Report, folder: Path, count: int) -> None:
 
 
 def memory_of(system: System) -> Iterator[Taken]:
-    """What each process holds that has followed the log for a while."""
+    """Yield the resident memory of each running process."""
     for name in ALL:
-        held = psutil.Process(system.running[name].pid).memory_info().rss
-        yield Taken(f"memory of {name}", "MB", held / 1e6)
+        resident = psutil.Process(system.running[name].pid).memory_info().rss
+        yield Taken(f"memory of {name}", "MB", resident / 1e6)
 
 
 def first_bytes(system: System) -> Iterator[Taken]:
-    """How long a reader waits until each page begins to come: the middle of several times, and the longest."""
+    """Yield the median and the maximum time to the first byte of each page."""
     for page in (*PAGES, DESK):
         took = [1000 * first_byte(system, page) for _ in range(TIMES)]
         yield Taken(f"first byte of {page}", "ms", median(took), FIRST_BYTE_MS)
@@ -113,7 +113,7 @@ def first_bytes(system: System) -> Iterator[Taken]:
 
 
 def first_byte(system: System, page: str) -> float:
-    """Seconds until *page* begins to come; one that says "not yet" is asked for again."""
+    """Return the seconds to the first byte of *page*, retrying while the response is 503."""
     to, began = urlsplit(system.url("reporting")), time.perf_counter()
     while True:
         with closing(HTTPConnection(str(to.hostname), to.port, timeout=PATIENCE)) as web:
@@ -126,14 +126,14 @@ def first_byte(system: System, page: str) -> float:
 
 
 def backed_up(on: Bench, folder: Path) -> Iterator[Taken]:
-    """A backup by the operator's own command, while everything runs."""
+    """Measure ``thidua backup`` while the system is running."""
     policy, target = folder / "policy", folder / "backup"
     root = on.cluster.founding.root.verifying_key.spki
     policy.write_text(write_policy(Policy(_signer(on).public, root_spki=root)), encoding="utf-8")
     database = on.system.environment["THIDUA_DATABASE_URL"]
-    asked = [THIDUA, "backup", str(target)]
-    asked += ["--policy", str(policy), "--archive", str(on.folder / "archive")]
-    took = timed([*asked, "--database-url", database, "--redis-url", on.valkey.url], 0)
+    command = [THIDUA, "backup", str(target)]
+    command += ["--policy", str(policy), "--archive", str(on.folder / "archive")]
+    took = timed([*command, "--database-url", database, "--redis-url", on.valkey.url], 0)
     yield Taken("a backup", "s", took.seconds)
     yield Taken("memory of the backup", "MB", took.resident)
     yield Taken("backup on the disk", "MB", blocks(target) / 1e6)
@@ -141,13 +141,13 @@ def backed_up(on: Bench, folder: Path) -> Iterator[Taken]:
 
 
 def trimmed(on: Bench) -> int:
-    """Return when the log in Redis holds no more than what is recent; how many entries it has had."""
+    """Wait until Redis has been trimmed to the recent entries, and return the log's last position."""
     recent, deadline = (
         int(on.system.environment["THIDUA_REDIS_ENTRIES"]),
         time.monotonic() + PATIENCE,
     )
     with redis.Redis.from_url(on.valkey.url) as client:
-        # It is cut when a tenth more is there.
+        # Trimming starts when the log exceeds the limit by a tenth.
         while client.xlen(on.names.log) > recent * 1.1 + 1:
             if time.monotonic() > deadline:
                 raise TimeoutError(on.folder)
@@ -157,7 +157,7 @@ def trimmed(on: Bench) -> int:
 
 
 def in_redis(on: Bench) -> Iterator[Taken]:
-    """What Redis holds, and the log's own part of it."""
+    """Yield Redis's memory use with and without the log entries."""
     with redis.Redis.from_url(on.valkey.url) as client:
         used = int(client.info("memory")["used_memory"])
         log = int(client.memory_usage(on.names.log, samples=0))
@@ -166,7 +166,7 @@ def in_redis(on: Bench) -> Iterator[Taken]:
 
 
 def on_disk(on: Bench) -> Iterator[Taken]:
-    """What lies on the disk when an hour has passed in which nothing came."""
+    """Yield the disk usage after simulating an idle hour, during which the archive is compacted."""
     archive = Archive(on.folder / "archive", _signer(on), lambda: Authenticity(ORIGIN))
     archive.start()
     seconds = 0.0
@@ -182,7 +182,7 @@ def on_disk(on: Bench) -> Iterator[Taken]:
 
 
 def restarted(on: Bench) -> Iterator[Taken]:
-    """A restart of everything, the store too: how long nothing can be written, and what each process needs until then."""
+    """Restart everything, including Redis, and measure the time until writes are accepted and each process's cost."""
     on.valkey.stop()
     began = time.perf_counter()
     on.valkey.start()
@@ -190,23 +190,23 @@ def restarted(on: Bench) -> Iterator[Taken]:
         seconds = time.perf_counter() - began
         processes = {name: psutil.Process(system.running[name].pid) for name in ALL}
         processes["Redis"] = psutil.Process(on.valkey.pid)
-        spent = {name: cpu_seconds(one) for name, one in processes.items()}
-        held = {name: one.memory_info().rss / 1e6 for name, one in processes.items()}
+        spent = {name: cpu_seconds(process) for name, process in processes.items()}
+        resident = {name: process.memory_info().rss / 1e6 for name, process in processes.items()}
         desk = first_byte(system, DESK)
     yield Taken("restart until writing is open", "s", seconds, START_SECONDS)
     yield Taken("… and from then until the first desk", "s", desk)
     for name in processes:
         yield Taken(f"CPU of {name} until then", "s", spent[name])
-        yield Taken(f"memory of {name} by then", "MB", held[name])
+        yield Taken(f"memory of {name} by then", "MB", resident[name])
 
 
 def verified(report: Report, on: Bench, folder: Path, size: int) -> None:
-    """Add to *report* what an auditor needs for the whole log; it must hold."""
+    """Measure an auditor's verification of the whole log, which must pass."""
     archive = SealedLog(on.folder / "archive")
     with on.running("reporting"):
         wait_until(lambda: is_published(archive, size), "the published figures")
-    asked = [THIDUA, "verify", str(archive.public), "--policy", str(folder / "policy")]
-    took = timed([*asked, "--jobs", str(PROCESSES)], 0)
+    command = [THIDUA, "verify", str(archive.public), "--policy", str(folder / "policy")]
+    took = timed([*command, "--jobs", str(PROCESSES)], 0)
     report.add("the whole log verified", "entries/s", [size / took.seconds])
     report.add("… memory of the largest process", "MB", [took.resident])
 

@@ -1,4 +1,4 @@
-"""``make test-deploy``: the compose stack comes up by one command, plays the seed year, and survives crashes."""
+"""``make test-deploy``: checks that the Compose stack starts with one command, plays the seed year, and survives crashes."""
 
 from __future__ import annotations
 
@@ -58,18 +58,18 @@ SCREEN: Final = ("exec", "--no-TTY", "archive", "thidua", "status", "--inside")
 
 
 def main() -> int:
-    """Prove it; 0 only when everything held."""
-    asked = argparse.ArgumentParser(prog="make test-deploy", description=__doc__)
-    asked.add_argument(
+    """Run the deployment checks and return 0 only if all pass."""
+    parser = argparse.ArgumentParser(prog="make test-deploy", description=__doc__)
+    parser.add_argument(
         "--short", action="store_true", help="three crashes, no second start, no lost volume"
     )
-    asked.add_argument("--only", choices=PARTS, help="one part of it")
-    given = asked.parse_args()
-    parts = (given.only,) if given.only else PARTS[:1] if given.short else PARTS
+    parser.add_argument("--only", choices=PARTS, help="one part of it")
+    options = parser.parse_args()
+    parts = (options.only,) if options.only else PARTS[:1] if options.short else PARTS
     if not engine_answers():
         print(NO_ENGINE, file=sys.stderr)
         return 1
-    # Ended from outside it must still take its containers away.
+    # Turn SIGTERM into a normal exit, so that the containers are still removed.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     steps = Steps()
     scenario = with_access(read_scenario(SEED))
@@ -81,18 +81,18 @@ def main() -> int:
             stack = Stack(Path(name), scenario.setup, first, tls=is_year)
             try:
                 if part == "year":
-                    _prove(stack, scenario, steps, short=given.short)
+                    _prove(stack, scenario, steps, short=options.short)
                 else:
                     PROOFS[part](stack, steps)
             except (StackError, ThiduaError) as error:
                 print(f"\n{error}", file=sys.stderr)
-                _tell_logs(stack)
+                _print_logs(stack)
                 print(f"\n{steps.table()}")
                 return 1
             finally:
                 with steps.step("everything taken away, volumes too"):
                     stack.remove()
-                # A stack names its certificate there, and the file goes with its folder.
+                # A stack sets SSL_CERT_FILE to a file in its temporary folder, which is about to be deleted.
                 os.environ.clear()
                 os.environ.update(environment)
     print(f"\n{steps.table()}")
@@ -100,70 +100,70 @@ def main() -> int:
 
 
 def _prove(stack: Stack, scenario: Scenario, steps: Steps, *, short: bool) -> None:
-    with steps.step("deploy/up from nothing: image, secrets, containers") as words:
-        words.append(stack.up().strip().splitlines()[-1].split()[-1])
-    with steps.step("the pages answer") as words:
-        words.append(check_pages(stack))
-    with steps.step("containers are guarded") as words:
-        words.append(check_guards(stack))
-    with steps.step("outside there is the TLS proxy alone") as words:
-        words.append(check_tls(stack))
+    with steps.step("deploy/up from nothing: image, secrets, containers") as notes:
+        notes.append(stack.up().strip().splitlines()[-1].split()[-1])
+    with steps.step("the pages answer") as notes:
+        notes.append(check_pages(stack))
+    with steps.step("containers are guarded") as notes:
+        notes.append(check_guards(stack))
+    with steps.step("outside there is the TLS proxy alone") as notes:
+        notes.append(check_tls(stack))
     root = stack.root_key()
-    with steps.step("the seed year over TLS, containers killed meanwhile") as words:
-        words.append(play(stack, scenario, root, steps, KILLED_SHORT if short else KILLED))
-    with steps.step("its outcome from PostgreSQL") as words:
+    with steps.step("the seed year over TLS, containers killed meanwhile") as notes:
+        notes.append(play(stack, scenario, root, steps, KILLED_SHORT if short else KILLED))
+    with steps.step("its outcome from PostgreSQL") as notes:
         outcome = check_outcome(stack, scenario)
-        words.append(f"chair {outcome['chair']}, deputy {outcome['deputy']}")
-        words.append(f"{outcome['signatures']} signatures, {outcome['reward_total']} đồng")
-    with steps.step("the log: nothing lost, nothing doubled") as words:
-        words.append(check_log(stack, scenario, root))
-    with steps.step("the operator's screen, from inside: nobody is needed") as words:
-        words.append(stack.compose(*SCREEN).splitlines()[0])
+        notes.append(f"chair {outcome['chair']}, deputy {outcome['deputy']}")
+        notes.append(f"{outcome['signatures']} signatures, {outcome['reward_total']} đồng")
+    with steps.step("the log: nothing lost, nothing doubled") as notes:
+        notes.append(check_log(stack, scenario, root))
+    with steps.step("the operator's screen, from inside: nobody is needed") as notes:
+        notes.append(stack.compose(*SCREEN).splitlines()[0])
     if not short:
         _prove_the_manual(stack, scenario, steps, root)
 
 
 def _prove_the_manual(stack: Stack, scenario: Scenario, steps: Steps, root: SigningKey) -> None:
     folder = stack.folder
-    with steps.step("the manual: TLS") as words:
-        words.append(f"{run_manual(stack, folder, only=TLS)} commands")
+    with steps.step("the manual: TLS") as notes:
+        notes.append(f"{run_manual(stack, folder, only=TLS)} commands")
     stack.tls = False
-    with steps.step("TLS turned off: the ports on loopback are back") as words:
+    with steps.step("TLS turned off: the ports on loopback are back") as notes:
         stack.compose("stop", "proxy")
         stack.up()
-        words.append(check_guards(stack))
-    with steps.step("the manual: backup, and every day") as words:
-        # The daily check looks at the last backup.
+        notes.append(check_guards(stack))
+    with steps.step("the manual: backup, and every day") as notes:
+        # Back up first, because the daily check looks for the latest backup.
         count = run_manual(stack, folder, only=BACKUP)
         count += run_manual(stack, folder, but=(TLS, LOST, BACKUP, TRIMMING))
-        words.append(f"{count} commands")
+        notes.append(f"{count} commands")
     before = stack.entries()
-    with steps.step("stopped, and up again: the same log, founded once") as words:
+    with steps.step("stopped, and up again: the same log, founded once") as notes:
         stack.compose("down")
         require("Đã tạo" not in stack.up(), "the second start made secrets anew")
         check_outcome(stack, scenario)
-        words.append(check_log(stack, scenario, root))
+        notes.append(check_log(stack, scenario, root))
         require(stack.entries() == before, "the log has changed")
-    with steps.step("backed up, every volume lost, restored onto empty ones") as words:
-        words.append(check_restored(stack))
+    with steps.step("backed up, every volume lost, restored onto empty ones") as notes:
+        notes.append(check_restored(stack))
         check_outcome(stack, scenario)
-        words.append(check_log(stack, scenario, root, restored=1))
+        notes.append(check_log(stack, scenario, root, restored=1))
         before = stack.entries()
-    with steps.step("Redis loses its volume: nothing is founded over it") as words:
+    with steps.step("Redis loses its volume: nothing is founded over it") as notes:
         stack.compose("down")
-        words.append(_refused_without_volume(stack))
-    with steps.step("the manual: when data is lost; restored, rebuilt, trimmed") as words:
+        notes.append(_check_refused_without_volume(stack))
+    with steps.step("the manual: when data is lost; restored, rebuilt, trimmed") as notes:
         count = sum(run_manual(stack, folder, only=part) for part in (LOST, TRIMMING))
-        words.append(f"{count} commands")
-    with steps.step("after all that") as words:
+        notes.append(f"{count} commands")
+    with steps.step("after all that") as notes:
         stack.compose("restart", *OURS)
         stack.up()
         check_outcome(stack, scenario)
-        words.append(_trimmed(stack, before))
+        notes.append(_check_trimmed(stack, before))
 
 
-def _refused_without_volume(stack: Stack) -> str:
-    """A start with an empty Redis where a log once was: refused in words, and nothing is written."""
+def _check_refused_without_volume(stack: Stack) -> str:
+    """Check that starting with an emptied Redis fails with a message and does not initialise a new log."""
     run("docker", "volume", "rm", f"{stack.project}_redis-data")
     try:
         stack.up()
@@ -174,8 +174,8 @@ def _refused_without_volume(stack: Stack) -> str:
     return "refused, to be restored"
 
 
-def _trimmed(stack: Stack, before: list[Entry]) -> str:
-    """The log begins later now, goes on where it was, and the pages still know its beginning."""
+def _check_trimmed(stack: Stack, before: list[Entry]) -> str:
+    """Check that the log was trimmed, that its remaining entries are unchanged, and that the first is still served."""
     left = stack.entries()
     require(left[0].position > 1, "nothing was trimmed")
     require(left[-1].position == len(before) + 1, "the restored log does not end with log-restored")
@@ -186,7 +186,7 @@ def _trimmed(stack: Stack, before: list[Entry]) -> str:
     return f"{left[0].position - 1} of {len(before) + 1} entries trimmed"
 
 
-def _tell_logs(stack: Stack) -> None:
+def _print_logs(stack: Stack) -> None:
     try:
         print(stack.compose("ps", "--all"), file=sys.stderr)
         print(stack.compose("logs", "--no-color", "--tail", "40"), file=sys.stderr)

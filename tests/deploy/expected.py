@@ -1,4 +1,4 @@
-"""What the seed year must come to, wherever it is played: the worked example's figures."""
+"""The expected results of the seed year, taken from the worked example."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ SUMMARY: Final = {"chair": "LCA", "deputy": "HGI", "signatures": 7, "reward_tota
 
 
 def differences(outcome: dict[str, Any]) -> list[str]:
-    """Where an outcome differs from the worked example; empty when it is the same."""
+    """Return the differences between an outcome and the worked example."""
     ranking = [(row["unit"], row["total"], row["rank"]) for row in outcome["ranking"]]
-    votes = {one["subject"]: one["votes"] for one in outcome["ballots"]}
+    votes = {ballot["subject"]: ballot["votes"] for ballot in outcome["ballots"]}
     seen = {**{key: outcome[key] for key in SUMMARY}, "ranking": ranking, "votes": votes}
     wanted = {**SUMMARY, "ranking": RANKING, "votes": VOTES}
     return [

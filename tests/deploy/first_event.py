@@ -1,4 +1,4 @@
-"""From nothing to the first event of a unit on a real log, as the manual says it: founded wrongly once, given up, founded again."""
+"""The manual's steps from nothing to a unit's first event in a production log, including discarding a misnamed log."""
 
 from __future__ import annotations
 
@@ -21,33 +21,33 @@ UNIT: Final = "LCA"
 
 
 def prove_first_event(stack: Stack, steps: Steps) -> None:
-    """*stack* gives name, ports and settings and has no container yet; its log is a real one."""
-    with steps.step("an example's name founds no real log") as words:
-        words.append(_refused(stack, "so.example.vn/thi-dua/p0"))
+    """Run the steps on *stack*, which has no containers yet."""
+    with steps.step("an example's name founds no real log") as notes:
+        notes.append(_check_start_refused(stack, "so.example.vn/thi-dua/p0"))
     with steps.step("founded under a wrong name"):
-        _named(stack, WRONG)
+        _set_origin(stack, WRONG)
         stack.up()
-    with steps.step("the right name alone is refused, and all goes on") as words:
-        words.append(_refused(stack, REAL, named=WRONG))
+    with steps.step("the right name alone is refused, and all goes on") as notes:
+        notes.append(_check_start_refused(stack, REAL, named=WRONG))
         require(len(_running(stack)) == len(_all(stack)), _running(stack))
     with steps.step("given up and founded under the right one"):
-        _named(stack, WRONG)
+        _set_origin(stack, WRONG)
         stack.compose("stop", *OURS)
-        told = stack.operator("discard", "--yes", "--json")
-        require(json.loads(told)["origin"] == WRONG, told)
-        _named(stack, REAL)
+        output = stack.operator("discard", "--yes", "--json")
+        require(json.loads(output)["origin"] == WRONG, output)
+        _set_origin(stack, REAL)
         stack.up()
-    with steps.step("keys of the authority's people, a unit, its key, its first event") as words:
-        words.append(_first_event(stack))
+    with steps.step("keys of the authority's people, a unit, its key, its first event") as notes:
+        notes.append(_first_event(stack))
 
 
-def _named(stack: Stack, origin: str) -> None:
+def _set_origin(stack: Stack, origin: str) -> None:
     stack.setup = stack.setup.model_copy(update={"origin": origin})
 
 
-def _refused(stack: Stack, origin: str, named: str = "") -> str:
-    """``make up`` under this name ends with a message that has it, and *named*."""
-    _named(stack, origin)
+def _check_start_refused(stack: Stack, origin: str, named: str = "") -> str:
+    """Check that ``make up`` fails for the log name *origin*, with a message that mentions it and *named*."""
+    _set_origin(stack, origin)
     try:
         stack.up()
     except StackError as error:
@@ -61,7 +61,7 @@ def _all(stack: Stack) -> list[str]:
 
 
 def _running(stack: Stack) -> list[str]:
-    # The founding has ended, as it should.
+    # The init container has exited, as expected.
     return [*stack.compose("ps", "--services", "--status", "running").split(), "init"]
 
 
@@ -71,9 +71,9 @@ def _first_event(stack: Stack) -> str:
     lines = [_key(stack, f"{authority}/{who}", office) for who in ("a", "b")]
     door = ("--url", "http://door:8000", "--compared")
     stack.operator("log", "authority-keys", *lines, *door)
-    told = {"unit": UNIT, "name_vi": "Sở", "short_vi": UNIT, "kind": "other", "province": UNIT}
+    unit_data = {"unit": UNIT, "name_vi": "Sở", "short_vi": UNIT, "kind": "other", "province": UNIT}
     dated = {"valid_from": "2015-01-01", "basis": "QĐ 1"}
-    _say(stack, f"{authority}/a", office, "unit-registered", {**told, **dated})
+    _publish(stack, f"{authority}/a", office, "unit-registered", {**unit_data, **dated})
     line = _key(stack, f"{UNIT}/1", unit)
     _run(
         stack, f"{authority}/a", office, "key", "register", line, "--authority", authority, door[-1]
@@ -87,15 +87,15 @@ def _first_event(stack: Stack) -> str:
 
 def _key(stack: Stack, kid: str, owner: str) -> str:
     path = _file(stack, kid)
-    made = run(THIDUA, "keygen", str(path), "--kid", kid, "--origin", REAL, "--owner", owner)
-    return str(json.loads(made)["line"])
+    output = run(THIDUA, "keygen", str(path), "--kid", kid, "--origin", REAL, "--owner", owner)
+    return str(json.loads(output)["line"])
 
 
 def _file(stack: Stack, kid: str) -> Path:
     return stack.folder / f"{kid.replace('/', '-')}.pem"
 
 
-def _say(stack: Stack, kid: str, source: str, name: str, data: dict[str, Any]) -> None:
+def _publish(stack: Stack, kid: str, source: str, name: str, data: dict[str, Any]) -> None:
     event = {
         "type": f"thidua.units.{name}.v1",
         "subject": stack.setup.authority.code,
@@ -106,9 +106,9 @@ def _say(stack: Stack, kid: str, source: str, name: str, data: dict[str, Any]) -
     _run(stack, kid, source, "event", "send", str(path))
 
 
-def _run(stack: Stack, kid: str, source: str, *words: str) -> dict[str, Any]:
-    """What a command of the library answers, run with somebody's key; raises when the log did not take it."""
-    who = {
+def _run(stack: Stack, kid: str, source: str, *arguments: str) -> dict[str, Any]:
+    """Run a ``thidua`` command with the key *kid* and return its JSON output; raise if the event is not accepted."""
+    identity = {
         "THIDUA_KID": kid,
         "THIDUA_SOURCE": source,
         "THIDUA_KEY_FILE": str(_file(stack, kid)),
@@ -116,5 +116,5 @@ def _run(stack: Stack, kid: str, source: str, *words: str) -> dict[str, Any]:
         "THIDUA_URL": stack.door_url,
         "THIDUA_OUTBOX": str(stack.folder / "outbox" / kid),
     }
-    done = run(THIDUA, *words, "--json", environment=stack.environment() | who)
-    return dict(json.loads(done))
+    output = run(THIDUA, *arguments, "--json", environment=stack.environment() | identity)
+    return dict(json.loads(output))

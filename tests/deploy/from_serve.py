@@ -1,4 +1,4 @@
-"""A log that began under ``thidua serve`` moves into the compose stack, by the steps of docs/single-machine.md."""
+"""The steps of docs/single-machine.md that move a log from ``thidua serve`` into the Compose stack."""
 
 from __future__ import annotations
 

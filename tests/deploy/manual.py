@@ -1,8 +1,9 @@
 """
-The operator's manual as a test: its commands, in its order, on a stack in which the seed year was played.
+A runner of the operator manual's commands, in order, on a stack in which the seed year has been played.
 
-A block marked ``<!-- not run in the test: REASON -->`` is left out, and so are the spans in ``NOT_RUN``; everything
-else that looks like a command is run as it stands, but for the ports, names and folders of the stack under test.
+Blocks marked ``<!-- not run in the test: REASON -->`` and the spans in ``NOT_RUN`` are skipped. Everything
+else that looks like a command is run as written, with the ports, names and folders of the test stack
+substituted.
 """
 
 from __future__ import annotations
@@ -48,12 +49,12 @@ NOT_RUN: Final = {
     "sudo cp -a KEYS/. deploy/secrets/": "on another machine; tests/tools/backup restores into another system",
     "SSL_CERT_FILE=certificate.pem thidua event send": "the year is sent through TLS with that variable",
 }
-"""Spans of the manual that look like commands and are left out, and why."""
+"""The code spans of the manual that look like commands but are skipped, with the reasons."""
 
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """Something to type, in the section it stands in; ``why_not`` says why the test leaves it out."""
+    """A command in the manual and its section; ``why_not`` gives the reason if the test skips it."""
 
     section: str
     text: str
@@ -61,7 +62,7 @@ class Command:
 
 
 def commands() -> Iterator[Command]:
-    """Every block and every span of the operators' pages that looks like a command, in order."""
+    """Yield every code block, and every span that looks like a command, from the operator pages in order."""
     manual = "\n".join(page.read_text(encoding="utf-8") for page in MANUAL)
     for section in re.split(r"^## ", manual, flags=re.MULTILINE):
         title = section.partition("\n")[0].strip()
@@ -83,12 +84,12 @@ def _spans(title: str, text: str) -> Iterator[Command]:
 def run_manual(
     stack: Stack, scratch: Path, *, only: str | None = None, but: tuple[str, ...] = ()
 ) -> int:
-    """Run what is to be run of one section, or of all *but* some; how many commands that were."""
+    """Run the commands of the section *only*, or of all sections except *but*, and return how many were run."""
     count = 0
     done: set[str] = set()
     for command in commands():
         wanted = command.section == only if only is not None else command.section not in but
-        # Said twice in a section it is one command; where data is lost each has its place.
+        # Run a repeated command only once, except in the data-loss section, where every occurrence is a step.
         again = command.text in done and command.section != LOST
         if command.why_not is None and wanted and not again:
             type_in(stack, scratch, command.text)
@@ -98,7 +99,7 @@ def run_manual(
 
 
 def type_in(stack: Stack, scratch: Path, text: str) -> str:
-    """What a command of the manual prints on this stack; raises ``StackError`` with what it said when it fails."""
+    """Run a command of the manual on *stack* and return its output; raise ``StackError`` with the output if it fails."""
     shims = scratch / "bin"
     shims.mkdir(exist_ok=True)
     sudo = shims / "sudo"
@@ -108,11 +109,11 @@ def type_in(stack: Stack, scratch: Path, text: str) -> str:
     environment = stack.environment()
     environment["PATH"] = f"{shims}:{ROOT / '.venv' / 'bin'}:{os.environ['PATH']}"
     environment["COMPOSE_ENV_FILES"] = str(stack.settings)
-    script = f"set -euo pipefail\ncd {ROOT}\n{_of_this_stack(stack, scratch, text)}"
+    script = f"set -euo pipefail\ncd {ROOT}\n{_adapt_to_stack(stack, scratch, text)}"
     return run("bash", "-c", script, environment=environment, seconds=600)
 
 
-def _of_this_stack(stack: Stack, scratch: Path, text: str) -> str:
+def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
     seen = f"--at door={stack.door_url} --at web={stack.pages_url}"
     for pattern, here in (
         (r"\bthidua_(?=[a-z])", f"{stack.project}_"),

@@ -1,4 +1,4 @@
-"""The operator's screen names each fault within half a minute, and when the fault is over the stack mends itself."""
+"""Checks that ``thidua status`` reports each injected fault within 30 seconds and that the stack then recovers by itself."""
 
 from __future__ import annotations
 
@@ -31,21 +31,21 @@ if TYPE_CHECKING:
 
 NAMED_SECONDS: Final = 30.0
 STILL_SECONDS: Final = 65.0
-"""Longer than PostgreSQL keeps a transaction in which nothing is said."""
+"""A pause longer than PostgreSQL's timeout for an idle transaction."""
 DISKS: Final = {"redis": ("redis-data", 96, 999), "archive": ("archive", 64, 10001)}
-"""The volumes on small disks: name, MiB, and the user who writes there."""
+"""The size-limited volumes: name, size in MiB, and the user id that writes to each."""
 ONCE: Final = ("run", "--rm", "--no-deps", "--no-TTY", "--entrypoint")
 PSQL: Final = (
     "PGPASSWORD=$(cat /run/secrets/postgres_password) PGOPTIONS='-c default_transaction_read_only=off' "
     "psql -q -h 127.0.0.1 -U postgres -d thidua -v ON_ERROR_STOP=1"
 )
 READ_ONLY: Final = "ALTER SYSTEM SET default_transaction_read_only = "
-"""What a server does that gave its place to another."""
+"""The setting that makes PostgreSQL behave like a server that was demoted by a failover."""
 
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """What breaks, what the screen must say of it, and how it begins and ends."""
+    """A fault, the text that the status report must contain for it, and the functions that start and end it."""
 
     name: str
     said: str
@@ -54,20 +54,22 @@ class Fault:
 
 
 def prove_named_faults(stack: Stack, steps: Steps) -> None:
-    """*stack* gives name, ports and settings and has no container yet."""
+    """Inject each fault into *stack*, which has no containers yet."""
     stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
     stack.write_settings()
     with steps.step("the images"):
         stack.compose("build", "--quiet", "init", "site", seconds=900)
     with _small_disks(stack) as keeper:
-        with steps.step("make up, interrupted three times, and then whole") as words:
-            words.append(_interrupted(stack))
-        with steps.step("a witness that signs with two keys") as words:
-            words.append(_cosigned(stack))
+        with steps.step("make up, interrupted three times, and then whole") as notes:
+            notes.append(_interrupted(stack))
+        with steps.step("a witness that signs with two keys") as notes:
+            notes.append(_check_cosigning(stack))
         root = stack.root_key()
         for number, fault in enumerate(_faults(stack, keeper)):
-            with steps.step(fault.name) as words:
-                _named_and_mended(stack, fault, registration(stack, root, f"DV{number}"), words)
+            with steps.step(fault.name) as notes:
+                _check_reported_and_recovered(
+                    stack, fault, registration(stack, root, f"DV{number}"), notes
+                )
 
 
 def _faults(stack: Stack, keeper: str) -> Iterator[Fault]:
@@ -89,8 +91,8 @@ def _faults(stack: Stack, keeper: str) -> Iterator[Fault]:
     yield Fault(
         "PostgreSQL takes no writes",
         "read-only transaction",
-        partial(_settle, stack, f"{READ_ONLY}on"),
-        partial(_settle, stack, f"{READ_ONLY}off"),
+        partial(_apply_setting, stack, f"{READ_ONLY}on"),
+        partial(_apply_setting, stack, f"{READ_ONLY}off"),
     )
     yield Fault(
         "the one site is away",
@@ -102,32 +104,38 @@ def _faults(stack: Stack, keeper: str) -> Iterator[Fault]:
         f"the machine stands still for {STILL_SECONDS:.0f} s",
         "does not answer",
         partial(stack.compose, "pause"),
-        partial(_go_on, stack),
+        partial(_resume_after_pause, stack),
     )
 
 
-def _named_and_mended(stack: Stack, fault: Fault, event: str, words: list[str]) -> None:
+def _check_reported_and_recovered(stack: Stack, fault: Fault, event: str, notes: list[str]) -> None:
     fault.begin()
     begun = time.monotonic()
-    # A store that nobody writes to has nothing to complain of.
+    # Send an event, because some faults show only when a store is written to.
     _is_recorded(stack, event)
-    told, named = list[str](), False
+    problems, named = list[str](), False
     while not named:
-        # The screen that is asked for within that time must name it, however busy the machine is that makes it.
+        # A status request started within the time limit must report the fault, however long it takes on a
+        # busy machine.
         in_time = time.monotonic() - begun < NAMED_SECONDS
-        require(in_time, f"not named within {NAMED_SECONDS:.0f} s: {told}")
-        told = _needs(stack)
-        named = any(fault.said in need for need in told)
-    words.append(f"named after {time.monotonic() - begun:.0f} s")
+        require(in_time, f"not named within {NAMED_SECONDS:.0f} s: {problems}")
+        problems = _reported_problems(stack)
+        named = any(fault.said in need for need in problems)
+    notes.append(f"named after {time.monotonic() - begun:.0f} s")
     fault.end()
     begun = time.monotonic()
-    wait_until(lambda: _is_recorded(stack, event), lambda: f"the event: {_needs(stack)}")
-    wait_until(lambda: not _needs(stack), lambda: f"a screen without a need: {_needs(stack)}")
-    words.append(f"all well {time.monotonic() - begun:.0f} s after its end")
+    wait_until(
+        lambda: _is_recorded(stack, event), lambda: f"the event: {_reported_problems(stack)}"
+    )
+    wait_until(
+        lambda: not _reported_problems(stack),
+        lambda: f"a screen without a need: {_reported_problems(stack)}",
+    )
+    notes.append(f"all well {time.monotonic() - begun:.0f} s after its end")
 
 
 def _is_recorded(stack: Stack, event: str) -> bool:
-    """Send an event once more, as outboxes do; whether it stands in the log."""
+    """Send an event again, as an outbox does, and return whether it is recorded."""
     door = DoorClient(stack.door_url, timeout=5)
     try:
         return door.send(event, wait=3).outcome == "recorded"
@@ -137,26 +145,26 @@ def _is_recorded(stack: Stack, event: str) -> bool:
         door.close()
 
 
-def _needs(stack: Stack) -> list[str]:
-    """What ``make status`` says that a person must see to."""
-    asked = "thidua status --inside --json || true"
-    return list(json.loads(stack.compose(*ONCE, "sh", "operator", "-c", asked))["needs"])
+def _reported_problems(stack: Stack) -> list[str]:
+    """Return the problems that ``make status`` reports."""
+    command = "thidua status --inside --json || true"
+    return list(json.loads(stack.compose(*ONCE, "sh", "operator", "-c", command))["needs"])
 
 
-def _settle(stack: Stack, setting: str) -> None:
-    """Have PostgreSQL take a setting at once."""
-    told = f"{PSQL} -c '{setting}' -c 'SELECT pg_reload_conf()'"
-    stack.compose("exec", "--no-TTY", "postgres", "sh", "-c", told)
+def _apply_setting(stack: Stack, setting: str) -> None:
+    """Apply a PostgreSQL setting immediately."""
+    command = f"{PSQL} -c '{setting}' -c 'SELECT pg_reload_conf()'"
+    stack.compose("exec", "--no-TTY", "postgres", "sh", "-c", command)
 
 
-def _go_on(stack: Stack) -> None:
+def _resume_after_pause(stack: Stack) -> None:
     PAUSE.wait(STILL_SECONDS)
     stack.compose("unpause")
 
 
 @contextmanager
 def _small_disks(stack: Stack) -> Iterator[str]:
-    """Volumes of their own small size; the container that holds them while nobody else does."""
+    """Create size-limited tmpfs volumes and yield the name of a container that keeps them mounted."""
     keeper, mounts = f"{stack.project}-keeper", list[str]()
     for folder, (name, size, user) in DISKS.items():
         volume = f"{stack.project}_{name}"
@@ -177,18 +185,21 @@ def _small_disks(stack: Stack) -> Iterator[str]:
 
 
 def _interrupted(stack: Stack) -> str:
-    """Kill ``deploy/up`` while it makes secrets, starts the stores and starts the processes; then let it end."""
+    """Kill ``deploy/up`` while it creates secrets, starts the stores and starts the processes; then let it finish."""
     _interrupt(stack, (stack.folder / "secrets" / "founding").exists)
     for service in ("postgres", "door"):
-        _interrupt(stack, partial(_is_there, stack, service))
-    told = _needs(stack)
-    require(any("does not answer" in need or "not ready" in need for need in told), told)
-    # As an earlier release left it, whose first start was cut short.
+        _interrupt(stack, partial(_has_container, stack, service))
+    problems = _reported_problems(stack)
+    require(any("does not answer" in need or "not ready" in need for need in problems), problems)
+    # Simulate an interrupted first start of an earlier release.
     drop = f"{PSQL} -c 'DROP OWNED BY reader' -c 'DROP ROLE reader'"
     stack.compose("exec", "--no-TTY", "postgres", "sh", "-c", drop)
     stack.up()
-    wait_until(lambda: not _needs(stack), lambda: f"a screen without a need: {_needs(stack)}")
-    return f"named: {told[0]}"
+    wait_until(
+        lambda: not _reported_problems(stack),
+        lambda: f"a screen without a need: {_reported_problems(stack)}",
+    )
+    return f"named: {problems[0]}"
 
 
 def _interrupt(stack: Stack, moment: Callable[[], bool]) -> None:
@@ -208,12 +219,12 @@ def _interrupt(stack: Stack, moment: Callable[[], bool]) -> None:
         up.wait()
 
 
-def _is_there(stack: Stack, service: str) -> bool:
+def _has_container(stack: Stack, service: str) -> bool:
     return bool(stack.compose("ps", "--all", "--quiet", service).strip())
 
 
-def _cosigned(stack: Stack) -> str:
-    """Give the archive a witness that answers with two lines; its checkpoint becomes final by the policy."""
+def _check_cosigning(stack: Stack) -> str:
+    """Add a witness that responds with two signature lines, and wait until the checkpoint is final under the policy."""
     founded = json.loads(stack.compose(*ONCE, "cat", "init", "/founding/founded.json"))
     name = f"{stack.project}-witness"
     script = Path(__file__).with_name("witness_of_two_keys.py")
@@ -236,15 +247,15 @@ def _cosigned(stack: Stack) -> str:
         written = f"cat > /secrets/witnesses <<'END'\n{write_policy(policy)}END\n"
         stack.compose(*ONCE, "sh", "operator", "-c", written)
         stack.compose("restart", "archive")
-        return wait_until(lambda: _final(stack), "a final checkpoint")
+        return wait_until(lambda: _verify_with_witness(stack), "a final checkpoint")
     finally:
         run("docker", "rm", "--force", name)
 
 
-def _final(stack: Stack) -> str:
-    """What an auditor with the policy says once the witness's signature stands under the checkpoint; before that ""."""
-    asked = ("thidua", "operator", "verify", "/archive/archive", "--policy", "/secrets/witnesses")
+def _verify_with_witness(stack: Stack) -> str:
+    """Return the last line of ``thidua verify``, or an empty string while the checkpoint lacks the witness's signature."""
+    command = ("thidua", "operator", "verify", "/archive/archive", "--policy", "/secrets/witnesses")
     try:
-        return stack.compose(*ONCE, *asked).strip().splitlines()[-1]
+        return stack.compose(*ONCE, *command).strip().splitlines()[-1]
     except StackError:
         return ""

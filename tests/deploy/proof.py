@@ -1,4 +1,4 @@
-"""What the running stack must show: guarded containers, the seed year's outcome, and nothing lost by crashes."""
+"""Checks of a running stack: hardened containers, the seed year's results, and no data lost in crashes."""
 
 from __future__ import annotations
 
@@ -34,29 +34,32 @@ COMPILERS: Final = "cc gcc g++ clang make ld rustc go"
 
 
 def require(holds: bool, otherwise: object) -> None:
-    """Raise with what was seen when something does not hold."""
+    """Raise :class:`StackError` with the message *otherwise* unless the condition is true."""
     if not holds:
         raise StackError(str(otherwise))
 
 
 def check_pages(stack: Stack) -> str:
-    """The pages answer in both languages and say that this is a sandbox."""
-    for path, words in (("/", "SỔ THỬ"), ("/en/", "SANDBOX"), ("/bo-phieu", "Bỏ phiếu kín")):
+    """Check that the pages respond in both languages and are marked as a sandbox."""
+    for path, marker in (("/", "SỔ THỬ"), ("/en/", "SANDBOX"), ("/bo-phieu", "Bỏ phiếu kín")):
         page = httpx.get(f"{stack.pages_url}{path}", timeout=10)
-        require(page.status_code == 200 and words in page.text, f"{path}: {page.status_code}")
+        require(page.status_code == 200 and marker in page.text, f"{path}: {page.status_code}")
     for path in ("/v1/status", "/v1/refusals", "/v1/evidence", "/v1/door/openapi.json"):
-        told, own = (httpx.get(url + path) for url in (stack.pages_url, stack.door_url))
-        require(told.status_code == own.status_code == 200, f"{path}: {told.status_code}")
+        from_site, from_door = (httpx.get(url + path) for url in (stack.pages_url, stack.door_url))
+        require(
+            from_site.status_code == from_door.status_code == 200,
+            f"{path}: {from_site.status_code}",
+        )
     return stack.pages_url
 
 
 def check_guards(stack: Stack) -> str:
-    """Containers run without root, capabilities, a writable root or a compiler; two ports, on loopback."""
+    """Check that containers have no root user, capabilities, writable root or compiler, and publish ports only on loopback."""
     ports = []
     services = (*STORES, *OURS, "site", *(("proxy",) if stack.tls else ()))
     for service in services:
-        seen = stack.inspected(service)
-        host, user = seen["HostConfig"], seen["Config"]["User"]
+        details = stack.inspected(service)
+        host, user = details["HostConfig"], details["Config"]["User"]
         name = host["RestartPolicy"]["Name"]
         require(user.partition(":")[0] not in ("", "0", "root"), f"{service} runs as {user!r}")
         require(host["ReadonlyRootfs"], f"{service}: its root is writable")
@@ -67,18 +70,18 @@ def check_guards(stack: Stack) -> str:
         require(name == "always", f"{service} restarts {name!r}")
         require(host["Memory"] > 0 and host["PidsLimit"] > 0, f"{service} has no limits")
         require(host["LogConfig"]["Config"].get("max-size") is not None, f"{service}: endless logs")
-        for bound in seen["NetworkSettings"]["Ports"].values():
+        for bound in details["NetworkSettings"]["Ports"].values():
             ports += [(service, one["HostIp"]) for one in bound or ()]
     published = ("proxy", "proxy") if stack.tls else ("ballots", "door", "site")
     require(sorted(ports) == [(name, LOOPBACK) for name in published], ports)
-    look = f"for name in {COMPILERS}; do command -v $name; done; true"
-    found = run("docker", "run", "--rm", "--entrypoint", "sh", stack.image, "-c", look).strip()
+    script = f"for name in {COMPILERS}; do command -v $name; done; true"
+    found = run("docker", "run", "--rm", "--entrypoint", "sh", stack.image, "-c", script).strip()
     require(not found, f"compilers in the image: {found}")
     return f"{len(services)} containers"
 
 
 def check_tls(stack: Stack) -> str:
-    """Outside there is TLS alone, bounded as the door is, without what is said inside; the stores are out of its reach."""
+    """Check that only TLS is exposed, with the door's size limit, no internal routes, and no access to the stores."""
     for url, own in ((stack.pages_url, "/"), (stack.door_url, "/v1/status")):
         page = httpx.get(url + own)
         require(page.is_success, f"{url}: {page.status_code}")
@@ -93,17 +96,17 @@ def check_tls(stack: Stack) -> str:
         with socket.socket() as plain:
             require(plain.connect_ex((LOOPBACK, stack.ports[name])) != 0, f"{name} is open")
     for store in STORES:
-        look = f"getent hosts {store} || echo nowhere"
-        found = stack.compose("exec", "--no-TTY", "proxy", "sh", "-c", look)
+        script = f"getent hosts {store} || echo nowhere"
+        found = stack.compose("exec", "--no-TTY", "proxy", "sh", "-c", script)
         require(found.strip() == "nowhere", f"the proxy reaches {store}")
-    said = stack.compose("logs", "--no-color", "proxy")
-    require("172." not in said and "GET" not in said, f"the proxy writes down who asks: {said}")
+    logs = stack.compose("logs", "--no-color", "proxy")
+    require("172." not in logs and "GET" not in logs, f"the proxy writes down who asks: {logs}")
     return "TLS alone"
 
 
 @dataclass(slots=True)
 class Crashes:
-    """Kills services one after another while a scenario is played; each must be back before the next."""
+    """A killer of services, one at a time, while a scenario plays; each must recover before the next is killed."""
 
     stack: Stack
     steps: Steps
@@ -112,7 +115,7 @@ class Crashes:
     _failed: list[Exception] = field(default_factory=list)
 
     def on_progress(self, done: int, total: int, _what: str) -> None:
-        """Start the next kill when its share of the scenario is played; the player does not wait for it."""
+        """Start the next kill in the background when its share of the scenario has been played."""
         share = total // (len(self.services) + 1)
         number, rest = divmod(done, share)
         if rest == 0 and 0 < number <= len(self.services):
@@ -122,7 +125,7 @@ class Crashes:
             self._running.start()
 
     def join(self) -> None:
-        """Return when the last one killed is back; raises when one did not come back."""
+        """Wait until the last killed service has recovered; raise if any did not."""
         if self._running is not None:
             self._running.join()
         if self._failed:
@@ -133,16 +136,16 @@ class Crashes:
         try:
             before = self.stack.kill(service)
             took = self.stack.wait_back(service, before)
-            told = f"healthy {took:.1f} s after SIGKILL at line {done}"
-            self.steps.add(f"  {service} killed and back", time.monotonic() - begun, told)
-        except Exception as error:  # noqa: BLE001 - told by the thread that plays
+            note = f"healthy {took:.1f} s after SIGKILL at line {done}"
+            self.steps.add(f"  {service} killed and back", time.monotonic() - begun, note)
+        except Exception as error:  # noqa: BLE001 - raised again in the playing thread
             self._failed.append(error)
 
 
 def play(
     stack: Stack, scenario: Scenario, root: SigningKey, steps: Steps, killed: Sequence[str]
 ) -> str:
-    """Play the scenario through the door while containers crash; what was answered."""
+    """Play the scenario through the door while killing containers, and return a summary of the responses."""
     crashes = Crashes(stack, steps, killed)
     door = DoorClient(stack.door_url)
     kid = f"{scenario.setup.authority.code}/root"
@@ -156,7 +159,7 @@ def play(
 
 
 def check_outcome(stack: Stack, scenario: Scenario) -> dict[str, Any]:
-    """The worked example's outcome, read from PostgreSQL by the reporting API."""
+    """Check that the reporting API, reading from PostgreSQL, returns the worked example's results."""
     outcome = _outcome(stack, scenario)
     found = differences(outcome)
     require(not found, "; ".join(found))
@@ -165,15 +168,15 @@ def check_outcome(stack: Stack, scenario: Scenario) -> dict[str, Any]:
 
 def check_log(stack: Stack, scenario: Scenario, root: SigningKey, *, restored: int = 0) -> str:
     """
-    Nothing is lost or doubled, every entry follows from those before it, and what is served is what they say.
+    Check that no entry is lost or duplicated, that the log replays, and that the read models match it.
 
-    *restored* is how often the log was restored since: each time one entry says so.
+    *restored* is the number of restores so far, each of which adds one entry.
     """
     entries = stack.entries()
-    require([one.position for one in entries] == list(range(1, len(entries) + 1)), "a gap")
-    hashes = [parse_jws(one.jws).hash for one in entries if one.jws is not None]
+    require([entry.position for entry in entries] == list(range(1, len(entries) + 1)), "a gap")
+    hashes = [parse_jws(entry.jws).hash for entry in entries if entry.jws is not None]
     require(len(hashes) == len(set(hashes)), "an event stands twice in the log")
-    _check_all_said(entries, scenario, restored)
+    _check_event_count(entries, scenario, restored)
     rejudging = Rejudging(
         JUDGES, origin=scenario.setup.origin, root_spki=root.verifying_key.spki
     ).run(entries)
@@ -184,20 +187,20 @@ def check_log(stack: Stack, scenario: Scenario, root: SigningKey, *, restored: i
 
 
 def check_restored(stack: Stack) -> str:
-    """A backup made while everything runs is brought back onto empty volumes: the same log, byte for byte, and goes on."""
+    """Check that a backup of the running system restores onto empty volumes with the same log, byte for byte."""
     keys = ("--secrets", "/secrets", "--keys", "/keys/one")
     stack.operator("backup", "/backups/one", *keys)
     stack.operator("backup", "/backups/one", "--check")
     before, served = stack.entries(), _fingerprints(stack)
     stack.compose("down", "--volumes")
     stack.compose("up", "--detach", "--wait", "redis", "postgres")
-    told = stack.operator("restore", "/backups/one", "--verify", "--reason", "Diễn tập khôi phục")
-    require("khớp / equal" in told, told)
+    output = stack.operator("restore", "/backups/one", "--verify", "--reason", "Diễn tập khôi phục")
+    require("khớp / equal" in output, output)
     stack.up()
     after = stack.entries()
     require(after[:-1] == before, f"{len(before)} entries before, {len(after)} after")
     found = _fingerprints(stack)
-    # The one entry that says so changes what is counted of the log and of its keys.
+    # The log-restored entry changes the read models of the timeline and the keys.
     other = {name for name in served if served[name] != found[name]}
     require(other <= {"timeline", "keys"}, f"other figures: {other}")
     return f"{len(before)} entries, {len(found) - len(other)} figures the very same"
@@ -208,19 +211,19 @@ def _fingerprints(stack: Stack) -> dict[str, str]:
     return dict(answer.raise_for_status().json()["fingerprints"])
 
 
-def _check_all_said(entries: Sequence[Entry], scenario: Scenario, restored: int) -> None:
-    """As many publishers' events as the scenario has lines, and the keys it registers for its units."""
+def _check_event_count(entries: Sequence[Entry], scenario: Scenario, restored: int) -> None:
+    """Check that the log has one publisher's event for each scenario line, unit key and restore."""
     registered = {
         str(line.data["unit"])
         for line in scenario.lines
         if line.type in UNIT_REGISTERED and line.expect is None
     }
     wanted = len(scenario.lines) + len(registered & scenario.setup.publishers.keys()) + restored
-    said = [one for one in entries if one.by != GENESIS and not _is_own(one)]
-    require(len(said) == wanted, f"{len(said)} publishers' events instead of {wanted}")
+    published = [one for one in entries if one.by != GENESIS and not _is_derived(one)]
+    require(len(published) == wanted, f"{len(published)} publishers' events instead of {wanted}")
 
 
-def _is_own(entry: Entry) -> bool:
+def _is_derived(entry: Entry) -> bool:
     return entry.jws is not None and parse_jws(entry.jws).kid.startswith("services/")
 
 

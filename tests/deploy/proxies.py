@@ -1,4 +1,4 @@
-"""The one site's two proxies before stand-ins of the processes behind it: a sandbox's forwarder, and nginx as ``deploy/`` sets it up."""
+"""The site's two proxies, the sandbox's forwarder and nginx as configured in ``deploy/``, in front of stub processes."""
 
 from __future__ import annotations
 
@@ -25,21 +25,21 @@ if TYPE_CHECKING:
 
 PROCESSES: Final = ("web", "door", "ballots")
 PORTS: Final = {"loopback": 8080, "tls": 8443, "tls, the door's": 8444}
-"""By the servers of the configuration, where they listen in a container."""
+"""The port in the container of each server in the nginx configuration."""
 
 
 @dataclass
 class House:
-    """What the stand-ins do and have seen."""
+    """The stub servers, and the events with which a test observes and controls them."""
 
     servers: dict[str, ThreadingHTTPServer] = field(default_factory=dict)
     begun: Event = field(default_factory=Event)
-    """The first bytes of a body have come."""
+    """An event that is set when the first bytes of a request body arrive."""
     may_answer: Event = field(default_factory=Event)
-    """Who asked for ``/…/slow`` is answered."""
+    """An event that releases the pending requests for ``/…/slow``."""
 
     def stop(self, name: str) -> None:
-        """End a stand-in; nobody listens at its address any more."""
+        """Stop a stub server and close its port."""
         self.servers[name].shutdown()
         self.servers[name].server_close()
 
@@ -56,15 +56,15 @@ def _answering(house: House, name: str) -> type[BaseHTTPRequestHandler]:
             body += self.rfile.read(size - len(body))
             if "/slow" in self.path:
                 house.may_answer.wait()
-            told = {
+            echo = {
                 "process": name,
                 "method": self.command,
                 "target": self.path,
                 "headers": {key.lower(): value for key, value in self.headers.items()},
                 "bytes": len(body),
             }
-            text = json.dumps(told).encode()
-            # nginx compresses a page that was found, and no other answer.
+            text = json.dumps(echo).encode()
+            # nginx compresses only successful responses such as 200, not 207.
             kind, _ = guess_type(self.path.partition("?")[0])
             self.send_response(200 if "/found" in self.path else 207)
             self.send_header("content-length", str(len(text)))
@@ -77,7 +77,7 @@ def _answering(house: House, name: str) -> type[BaseHTTPRequestHandler]:
             if self.command != "HEAD":
                 self.wfile.write(text)
 
-        do_GET = do_HEAD = do_POST = do_PATCH = answer  # noqa: N815 - the server's names
+        do_GET = do_HEAD = do_POST = do_PATCH = answer  # noqa: N815 - names required by http.server
 
         def log_message(self, *_: object) -> None:
             pass
@@ -87,21 +87,21 @@ def _answering(house: House, name: str) -> type[BaseHTTPRequestHandler]:
 
 @contextmanager
 def house() -> Iterator[House]:
-    """A stand-in for each process behind the site."""
-    whole = House()
+    """Run a stub server for each process behind the site."""
+    stubs = House()
     for name in PROCESSES:
-        server = ThreadingHTTPServer((LOOPBACK, 0), _answering(whole, name))
+        server = ThreadingHTTPServer((LOOPBACK, 0), _answering(stubs, name))
         Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        whole.servers[name] = server
-    yield whole
-    whole.may_answer.set()
+        stubs.servers[name] = server
+    yield stubs
+    stubs.may_answer.set()
     for name in PROCESSES:
-        whole.stop(name)
+        stubs.stop(name)
 
 
 @contextmanager
 def forwarder(behind: House) -> Iterator[str]:
-    """A sandbox's; its address."""
+    """Run the sandbox's forwarder and yield its URL."""
     with one_site(
         0, lambda process: f"http://{LOOPBACK}:{behind.servers[process].server_port}"
     ) as address:
@@ -111,39 +111,39 @@ def forwarder(behind: House) -> Iterator[str]:
 @contextmanager
 def nginx(behind: House, folder: Path, servers: str, clients: bytes = b"") -> Iterator[str]:
     """
-    Debian's nginx, started by ``deploy/proxy/start`` over a copy whose paths, ports and names are this machine's; its address.
+    Run Debian's nginx through ``deploy/proxy/start``, with local paths, ports and names, and yield its URL.
 
-    *clients* is the certificate of the authority that issues those of clients.
+    *clients* is the certificate of the CA that issues client certificates.
     """
-    here, tls, port = folder / "proxy", folder / "tls", free_port()
-    shutil.copytree(DEPLOY / "proxy", here)
+    config_folder, tls, port = folder / "proxy", folder / "tls", free_port()
+    shutil.copytree(DEPLOY / "proxy", config_folder)
     tls.mkdir()
-    places = {"/etc/thidua-proxy": here, "/tmp": folder, "/tls": tls}
+    places = {"/etc/thidua-proxy": config_folder, "/tmp": folder, "/tls": tls}
     upstreams = "".join(
         f"upstream {name} {{ server {LOOPBACK}:{one.server_port}; }}\n"
         for name, one in behind.servers.items()
     )
-    for path in here.iterdir():
+    for path in config_folder.iterdir():
         text = re.sub(
             "/etc/thidua-proxy|/tmp|/tls",
             lambda found: str(places[found[0]]),
             path.read_text(encoding="utf-8"),
         ).replace("chown -R 10002:10002", "true")
-        # Upstreams are found by their names alone.
+        # Refer to upstream blocks by name, without a port.
         text = re.sub(r"(proxy_pass http://\$\w+):8000", r"\1", text)
-        for inside in PORTS.values():
-            own = port if inside == PORTS[servers] else free_port()
-            text = text.replace(f"listen {inside}", f"listen {LOOPBACK}:{own}")
+        for container_port in PORTS.values():
+            own = port if container_port == PORTS[servers] else free_port()
+            text = text.replace(f"listen {container_port}", f"listen {LOOPBACK}:{own}")
         if path.name == "nginx.conf":
             text = text.replace("  include", f"{upstreams}  include", 1)
-            # A folder of root's is closed to the user that nginx would change to.
+            # The user that nginx would switch to cannot read root's folders.
             text = ("user root;\n" if os.geteuid() == 0 else "") + text
         path.write_text(text, encoding="utf-8")
     if servers != "loopback":
-        subprocess.run([here / "certificate"], check=True, capture_output=True)
+        subprocess.run([config_folder / "certificate"], check=True, capture_output=True)
     if clients:
         (tls / "clients.pem").write_bytes(clients)
-    running = subprocess.Popen([here / "start"], stderr=subprocess.PIPE)
+    running = subprocess.Popen([config_folder / "start"], stderr=subprocess.PIPE)
     try:
         wait_until(lambda: (folder / "nginx.pid").exists() or running.poll(), "nginx")
         assert running.poll() is None, running.stderr and running.stderr.read().decode()

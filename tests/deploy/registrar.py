@@ -1,4 +1,4 @@
-"""The authority of a stack's log, which registers units: one is recorded only when everybody who must is at work."""
+"""Unit registrations by a stack's authority, used to check that the whole write path works."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ UNIT: Final = {"short_vi": "A", "kind": "other", "valid_from": "2015-01-01", "ba
 
 
 def registration(stack: Stack, root: SigningKey, unit: str) -> str:
-    """The authority's next event, signed with its root key."""
+    """Return the authority's next event, a registration of *unit* signed with the root key."""
     authority = stack.setup.authority.code
     kid = f"{authority}/root"
-    speaker = Publisher(stack.setup.origin, f"/authorities/{authority}", kid, root)
+    publisher = Publisher(stack.setup.origin, f"/authorities/{authority}", kid, root)
     door = DoorClient(stack.door_url)
-    speaker.heads["units"] = door.head(kid, "units")
+    publisher.heads["units"] = door.head(kid, "units")
     door.close()
     data = {"unit": unit, "name_vi": f"Sở {unit}", "province": unit, **UNIT}
-    return speaker.sign(REGISTERED, authority, data)
+    return publisher.sign(REGISTERED, authority, data)
 
 
 def register(stack: Stack, root: SigningKey, unit: str) -> None:
-    """Register a unit; raises when that is not recorded at once."""
+    """Register a unit; raise unless the event is recorded immediately."""
     door = DoorClient(stack.door_url)
     reply = door.send(registration(stack, root, unit))
     door.close()

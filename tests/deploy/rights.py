@@ -1,8 +1,8 @@
-"""A deployment's list of rights, as an older Redis reads it."""
+"""A deployment's Redis access list, adapted for older Redis versions."""
 
 from __future__ import annotations
 
 
 def known_rights(line: str) -> list[str]:
-    """The words of one user's line for ``ACL SETUSER``; one of them Redis knows since 7.2, and clients do without it."""
+    """Return an ACL line's arguments for ``ACL SETUSER``, without the optional permission that needs Redis 7.2."""
     return [word for word in line.split()[1:] if word != "+client|setinfo"]

@@ -1,4 +1,4 @@
-"""The compose stack under a name, ports, image and settings of its own, beside whatever else runs here."""
+"""An isolated Compose stack for tests, with its own project name, ports, image and settings."""
 
 from __future__ import annotations
 
@@ -44,11 +44,11 @@ asyncio.run(read())
 
 
 class StackError(Exception):
-    """A command around the stack failed, or something did not come back; says what was seen."""
+    """A command on the stack failed or a check did not pass; the message gives what was observed."""
 
 
 def variables(deploy: Path = DEPLOY) -> dict[str, str]:
-    """Every setting of ``.env.example`` with its value there."""
+    """Return the settings in ``.env.example`` with their values."""
     lines = (deploy / ".env.example").read_text(encoding="utf-8").splitlines()
     pairs = (line.partition("=") for line in lines if re.match(r"[A-Z_]+=", line))
     return {name: value for name, _, value in pairs}
@@ -56,7 +56,7 @@ def variables(deploy: Path = DEPLOY) -> dict[str, str]:
 
 @dataclass(slots=True)
 class Stack:
-    """One stack; *folder* holds its settings and secrets, *setup* says what its log is founded with."""
+    """A test stack; *folder* contains its settings and secrets, and *setup* gives its log's name and authority."""
 
     folder: Path
     setup: Setup
@@ -67,17 +67,17 @@ class Stack:
 
     @property
     def image(self) -> str:
-        """The image that is built for this stack alone."""
+        """The name of the image built for this stack."""
         return f"{self.project}:test"
 
     @property
     def pages_url(self) -> str:
-        """Where the pages and the reporting API answer."""
+        """The base URL of the pages and the reporting API."""
         return self._url("PAGES")
 
     @property
     def door_url(self) -> str:
-        """Where the door answers."""
+        """The base URL of the door."""
         return self._url("DOOR")
 
     def _url(self, name: str) -> str:
@@ -86,51 +86,51 @@ class Stack:
         return f"http://{LOOPBACK}:{self.ports[f'{name}_PORT']}"
 
     def up(self) -> str:
-        """Bring it up by the one command an operator runs; what that printed."""
+        """Start the stack with ``deploy/up`` and return the script's output."""
         self.write_settings()
-        told = run(str(DEPLOY / "up"), environment=self.environment(), seconds=900)
+        output = run(str(DEPLOY / "up"), environment=self.environment(), seconds=900)
         if self.tls:
             certificate = self.folder / "certificate.pem"
             read = ("exec", "--no-TTY", "proxy", "cat", "/tls/certificate.pem")
             certificate.write_text(self.compose(*read), encoding="utf-8")
-            # What publishers do who were handed it.
+            # Trust the self-signed certificate, as a publisher who was given it would.
             os.environ["SSL_CERT_FILE"] = str(certificate)
-        return told
+        return output
 
     def compose(self, *words: str, seconds: float = 120) -> str:
-        """A docker compose command on this stack."""
-        given = ("--env-file", str(self.settings), "--file", str(DEPLOY / "compose.yaml"))
-        command = ("docker", "compose", *given, *words)
+        """Run a ``docker compose`` command on this stack and return its output."""
+        options = ("--env-file", str(self.settings), "--file", str(DEPLOY / "compose.yaml"))
+        command = ("docker", "compose", *options, *words)
         return run(*command, environment=self.environment(), seconds=seconds)
 
     def operator(self, *words: str, seconds: float = 300) -> str:
-        """A command of the operator's on this stack, with the keys where the stack keeps them."""
+        """Run a ``thidua`` command in the operator container, with the stack's home folder."""
         home = ("--home", "/secrets/founding")
         return self.compose("run", "--rm", "--no-TTY", "operator", *words, *home, seconds=seconds)
 
     def root_key(self) -> SigningKey:
-        """The authority's root key, read as an operator may who is not root."""
+        """Read the authority's root key through a container, as an operator without root would."""
         once = ("run", "--rm", "--no-deps", "--no-TTY")
         pem = self.compose(*once, "--entrypoint", "cat", "init", "/founding/keys/root.pem")
         return SigningKey.from_pem(pem.encode())
 
     def entries(self, asked: str = "archive") -> list[Entry]:
-        """The whole log as Redis holds it, read in the container of a process that may."""
-        told = self.compose("exec", "--no-TTY", asked, "python", "-c", READ_LOG)
-        lines = (line.split() for line in told.splitlines())
+        """Read the whole log from Redis, through the container of the service *asked*."""
+        output = self.compose("exec", "--no-TTY", asked, "python", "-c", READ_LOG)
+        lines = (line.split() for line in output.splitlines())
         return [read_entry(int(position), base64.b64decode(raw)) for position, raw in lines]
 
     def inspected(self, service: str) -> dict[str, Any]:
-        """What the engine says of a service's container."""
+        """Return the ``docker inspect`` data of a service's container."""
         container = self.compose("ps", "--all", "--quiet", service).strip()
         [found] = json.loads(run("docker", "inspect", container))
         return dict(found)
 
     def kill(self, service: str) -> str:
         """
-        End a service's first process with SIGKILL, as a crash would; when it had started.
+        Kill a service's main process with SIGKILL, as a crash would, and return the container's start time.
 
-        ``docker kill`` would count as an operator's stop, after which no restart policy acts.
+        ``docker kill`` would count as a manual stop, to which the restart policy does not apply.
         """
         state = self.inspected(service)["State"]
         guarded = ("--network", "none", "--cap-drop", "ALL", "--cap-add", "KILL")
@@ -139,7 +139,7 @@ class Stack:
         return str(state["StartedAt"])
 
     def wait_back(self, service: str, started: str) -> float:
-        """Return when the engine has started a service again and it is healthy; how long that took."""
+        """Wait until Docker has restarted a service and it is healthy; return the seconds this took."""
         begun = time.monotonic()
         while True:
             state = self.inspected(service)["State"]
@@ -150,8 +150,8 @@ class Stack:
             time.sleep(0.2)
 
     def remove(self) -> None:
-        """Take away containers, networks, volumes, the secrets and the image."""
-        # What is in these folders belongs to the containers' users, not to us.
+        """Remove the containers, networks, volumes, secrets and images."""
+        # The containers' users own the files in these folders, so delete them from inside a container.
         emptying = ("--entrypoint", "sh", "operator", "-c", "rm -rf /secrets/* /backups/* /keys/*")
         for words in (
             ("run", "--rm", "--no-TTY", *emptying),
@@ -169,12 +169,12 @@ class Stack:
 
     @property
     def settings(self) -> Path:
-        """The file of its settings."""
+        """The path of the stack's settings file."""
         return self.folder / "settings.env"
 
     def write_settings(self, deploy: Path = DEPLOY) -> None:
-        """Write what this stack is told, over the example of the release in *deploy*."""
-        told = {
+        """Write the stack's settings file, based on ``.env.example`` of the release in *deploy*."""
+        values = {
             **variables(deploy),
             "THIDUA_ORIGIN": self.setup.origin,
             "THIDUA_AUTHORITY": self.setup.authority.code,
@@ -190,14 +190,16 @@ class Stack:
             "TLS_ADDRESS": LOOPBACK,
             **{name: str(port) for name, port in self.ports.items()},
         }
-        # The images may be named for the whole machine: a mirror's, or a newer version to try.
-        told |= {name: os.environ[name] for name in told if "IMAGE" in name and name in os.environ}
-        told |= {"THIDUA_IMAGE": self.image, "PROXY_IMAGE": f"{self.image}-proxy"}
-        text = "".join(f"{name}={value}\n" for name, value in told.items())
+        # The environment may override images, for example with a mirror or a newer version.
+        values |= {
+            name: os.environ[name] for name in values if "IMAGE" in name and name in os.environ
+        }
+        values |= {"THIDUA_IMAGE": self.image, "PROXY_IMAGE": f"{self.image}-proxy"}
+        text = "".join(f"{name}={value}\n" for name, value in values.items())
         self.settings.write_text(text, encoding="utf-8")
 
     def environment(self) -> dict[str, str]:
-        """Ours without settings of the stack: those would go before the file's."""
+        """Return the current environment without stack settings, which would override the settings file."""
         own = {
             name: value
             for name, value in os.environ.items()
@@ -211,9 +213,9 @@ class Stack:
 
 
 def run(*command: str, environment: dict[str, str] | None = None, seconds: float = 120) -> str:
-    """What a command prints; raises :class:`StackError` with all it said when it fails."""
+    """Run a command and return its output; raise :class:`StackError` with that output if it fails."""
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             command,
             env=environment,
             capture_output=True,
@@ -224,7 +226,7 @@ def run(*command: str, environment: dict[str, str] | None = None, seconds: float
         )
     except subprocess.TimeoutExpired as error:
         raise StackError(f"{' '.join(command)[:200]}: no end after {seconds:.0f} s") from error
-    if done.returncode:
-        said = (done.stdout + done.stderr)[-6000:]
-        raise StackError(f"{' '.join(command)[:200]} ended with {done.returncode}:\n{said}")
-    return done.stdout
+    if result.returncode:
+        output = (result.stdout + result.stderr)[-6000:]
+        raise StackError(f"{' '.join(command)[:200]} ended with {result.returncode}:\n{output}")
+    return result.stdout

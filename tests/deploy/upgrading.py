@@ -1,4 +1,4 @@
-"""The manual's upgrade and its way back, in its order, on a clone that goes from the first release to this one and back."""
+"""The manual's upgrade and rollback, run on a clone that goes from the first release to this one and back."""
 
 from __future__ import annotations
 
@@ -20,64 +20,64 @@ if TYPE_CHECKING:
     from tests.deploy.steps import Steps
 
 FIRST: Final = "0eb6764"
-"""The release whose logs open with every later one."""
+"""The commit of the first release, whose logs every later release must open."""
 SECTION: Final = "Upgrade"
 
 
 def prove_upgrade(stack: Stack, steps: Steps) -> None:
     """
-    Found a log by the first release, upgrade it and go back; every entry and figure is there after each.
+    Create a log with the first release, upgrade and roll back, checking that no entry is lost.
 
-    *stack* gives name, ports and settings and has no container yet.
+    *stack* must have no containers yet.
     """
-    # Only in a real log do entries stand at the moment of today.
+    # Use a production log, because only there do entries carry the current time.
     stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
     clone = stack.folder / "clone"
     run("git", "clone", "--quiet", "--no-checkout", str(ROOT), str(clone))
     newest = run("git", "-C", str(ROOT), "rev-parse", "HEAD").strip()
     run("git", "-C", str(clone), "switch", "--quiet", "--detach", FIRST)
-    there, back = (text for text in _blocks() if "upgrade" in text)
+    forward, back = (text for text in _blocks() if "upgrade" in text)
     with steps.step(f"a log of {FIRST}"):
         stack.write_settings(clone / "deploy")
-        _type(stack, "make up")
-        _say(stack, "DVA")
+        _run_in_clone(stack, "make up")
+        _register_unit(stack, "DVA")
         before = _entries(stack)
-    with steps.step("the manual: upgraded to this release") as words:
-        _type(stack, there.replace("git pull", f"git switch --quiet --detach {newest}"))
+    with steps.step("the manual: upgraded to this release") as notes:
+        _run_in_clone(stack, forward.replace("git pull", f"git switch --quiet --detach {newest}"))
         require(_entries(stack) == before, "the log has changed")
-        _say(stack, "DVB")
-        words.append(_status(stack))
-    with steps.step("the manual: and back") as words:
+        _register_unit(stack, "DVB")
+        notes.append(_status(stack))
+    with steps.step("the manual: and back") as notes:
         before = _entries(stack)
-        _type(stack, back.replace("RELEASE-COMMIT", FIRST))
+        _run_in_clone(stack, back.replace("RELEASE-COMMIT", FIRST))
         require(_entries(stack) == before, "the log has changed")
-        _say(stack, "DVC")
-        words.append(_status(stack))
+        _register_unit(stack, "DVC")
+        notes.append(_status(stack))
 
 
 def _blocks() -> Iterator[str]:
     return (one.text for one in commands() if one.section == SECTION and "\n" in one.text)
 
 
-def _type(stack: Stack, text: str) -> str:
-    """What an operator types in the clone."""
+def _run_in_clone(stack: Stack, text: str) -> str:
+    """Run shell commands in the clone, as an operator would."""
     environment = stack.environment() | {"COMPOSE_ENV_FILES": str(stack.settings)}
     typed = re.sub(r"(compose.yaml) run\b", r"\1 run -T", text)
     script = f"set -euo pipefail\ncd {stack.folder / 'clone'}\n{typed}"
     return run("bash", "-c", script, environment=environment, seconds=1200)
 
 
-def _say(stack: Stack, unit: str) -> None:
-    """The authority registers a unit; it is recorded, so everybody who must works."""
-    told = _type(
+def _register_unit(stack: Stack, unit: str) -> None:
+    """Register a unit, to check that the write path works."""
+    root_pem = _run_in_clone(
         stack,
         "docker compose -f deploy/compose.yaml run --rm --no-deps --entrypoint cat init /founding/keys/root.pem",
     )
-    register(stack, SigningKey.from_pem(told.encode()), unit)
+    register(stack, SigningKey.from_pem(root_pem.encode()), unit)
 
 
 def _entries(stack: Stack) -> list[Any]:
-    """Every entry as the pages show it, once they have followed."""
+    """Return every log entry as served by the reporting API."""
     position = httpx.get(f"{stack.door_url}/v1/status").json()["position"]
     return [
         httpx.get(f"{stack.pages_url}/v1/entries/{number}").raise_for_status().content
@@ -86,6 +86,6 @@ def _entries(stack: Stack) -> list[Any]:
 
 
 def _status(stack: Stack) -> str:
-    """The operator's screen from inside; raises when a person is needed."""
-    asked = "docker compose -f deploy/compose.yaml exec -T archive thidua status --inside"
-    return _type(stack, asked).splitlines()[0]
+    """Run ``thidua status`` inside the stack and return its first line; raise if it reports a problem."""
+    command = "docker compose -f deploy/compose.yaml exec -T archive thidua status --inside"
+    return _run_in_clone(stack, command).splitlines()[0]

@@ -1,4 +1,4 @@
-"""A witness that signs with two keys, as one does that changes its key; runs in a container beside the archive."""
+"""A witness that signs with two keys, as during a key rotation; it runs in a container next to the archive."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ PORT = 7390
 
 
 class WitnessOfTwoKeys(Witness):
-    """Adds the line of another key under the same name."""
+    """A witness that adds a second signature line from another key with the same name."""
 
     other = NoteSigner(NAME, SigningKey.generate(Algorithm.EDDSA), COSIGNATURE)
 
     def add_checkpoint(self, request: bytes, *, now: int) -> Answer:
-        """The answer of the one key, and the line of the other before it."""
+        """Return the normal response, with the other key's signature line placed first."""
         answer = super().add_checkpoint(request, now=now)
         if answer.status is not HTTPStatus.OK:
             return answer
@@ -30,7 +30,7 @@ class WitnessOfTwoKeys(Witness):
 
 
 def main() -> None:
-    """Print the key that is in the policy, and serve for ever."""
+    """Print the witness key for the policy, then serve until killed."""
     log = NoteKey.parse(sys.argv[1])
     signer = NoteSigner(NAME, SigningKey.generate(Algorithm.EDDSA), COSIGNATURE)
     witness = WitnessOfTwoKeys(signer, {log.name: log}, Path("/tmp"))

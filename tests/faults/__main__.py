@@ -1,14 +1,14 @@
 """
-``python -m tests.faults``: the seed year under faults comes to what the calm year comes to.
+``python -m tests.faults``: checks that the seed year gives the same result with and without injected faults.
 
-The year is played calmly once; then once per case, with the very same signed events, while processes
-are killed or doubled and the store is killed, emptied or rolled back. Afterwards the log must hold the
-same entries (none lost, none doubled), in the same order per subject and per publisher's chain, must
-follow again by the pure judges, and must give the same read models. Exit code 1 when anything differs.
+The year is played once without faults, then once per case with the same signed events, while processes are
+killed or replicated and the store is killed, emptied or rolled back. The log must then contain the same
+entries (none lost or duplicated) in the same order per subject and per publisher's chain, replay through the
+pure judges, and give the same read models. The exit code is 1 if anything differs.
 
-With ``--docker`` the same in containers, as root, for so many minutes. The engine itself is killed when the environment
-says by which command it is started again: ``THIDUA_ENGINE_RESTART`` (and where its pid stands, when that is not
-``/var/run/docker.pid``: ``THIDUA_ENGINE_PID_FILE``). The engine is left alone while it runs anybody else's containers.
+With ``--docker``, the same runs in containers, as root, for the given minutes. The Docker engine itself is
+also killed if ``THIDUA_ENGINE_RESTART`` gives the command that restarts it; ``THIDUA_ENGINE_PID_FILE``
+overrides ``/var/run/docker.pid``. The engine is never killed while it runs unrelated containers.
 """
 
 from __future__ import annotations
@@ -50,107 +50,116 @@ SHORT_PART: Final = 0.35
 
 
 def main() -> int:
-    """Play, compare, print; 1 when any case differs."""
-    asked = argparse.ArgumentParser(prog="python -m tests.faults", description=__doc__)
-    asked.add_argument(
+    """Run the cases and print the results; return 1 if any case differs."""
+    parser = argparse.ArgumentParser(prog="python -m tests.faults", description=__doc__)
+    parser.add_argument(
         "--short",
         action="store_true",
         help="a third of the year and few strikes, within three minutes",
     )
-    asked.add_argument("--json", action="store_true", help="one JSON object instead of a table")
-    asked.add_argument("--seed", type=int, default=2020, help="what all chance comes from")
-    asked.add_argument("--only", choices=[*CASES], action="append", help="this case alone")
-    asked.add_argument(
-        "--kind", action="append", default=[], help="with --docker: faults with this word alone"
+    parser.add_argument("--json", action="store_true", help="one JSON object instead of a table")
+    parser.add_argument("--seed", type=int, default=2020, help="the random seed")
+    parser.add_argument("--only", choices=[*CASES], action="append", help="this case alone")
+    parser.add_argument(
+        "--kind",
+        action="append",
+        default=[],
+        help="with --docker: only faults whose name contains this word",
     )
-    asked.add_argument(
+    parser.add_argument(
         "--docker", action="store_true", help="containers, every kind of fault, round after round"
     )
-    asked.add_argument(
-        "--minutes", type=float, default=30, help="with --docker: begin rounds so long"
+    parser.add_argument(
+        "--minutes", type=float, default=30, help="with --docker: start new rounds for this long"
     )
-    asked.add_argument("--keep", type=Path, help="leave logs and data in this folder")
-    chosen = asked.parse_args()
+    parser.add_argument("--keep", type=Path, help="leave logs and data in this folder")
+    options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="thidua-faults-") as name:
-        folder = chosen.keep or Path(name)
+        folder = options.keep or Path(name)
         folder.mkdir(parents=True, exist_ok=True)
-        return _in_containers(chosen, folder) if chosen.docker else _all(chosen, folder)
+        return _in_containers(options, folder) if options.docker else _run_cases(options, folder)
 
 
-def _all(chosen: argparse.Namespace, folder: Path) -> int:
+def _run_cases(options: argparse.Namespace, folder: Path) -> int:
     began = time.monotonic()
-    tape = _calm(folder, SHORT_PART if chosen.short else 1)
-    _say(chosen, f"calm year: {len(tape.said)} events, {len(tape.entries)} entries", began)
-    _say(chosen, " ".join(f"{word:<{width}}" for word, width in zip(HEAD, WIDTHS, strict=True)))
+    tape = _record_baseline(folder, SHORT_PART if options.short else 1)
+    _print_progress(
+        options, f"calm year: {len(tape.said)} events, {len(tape.entries)} entries", began
+    )
+    _print_progress(
+        options, " ".join(f"{word:<{width}}" for word, width in zip(HEAD, WIDTHS, strict=True))
+    )
 
     def struck(name: str) -> Result:
-        case, chance = CASES[name], random.Random(f"{chosen.seed} {name}")
-        strikes = (chosen.short and case.short) or case.long
+        case, chance = CASES[name], random.Random(f"{options.seed} {name}")
+        strikes = (options.short and case.short) or case.long
         return case.run(Run(tape, folder / name, chance, strikes))
 
-    names = chosen.only or [name for name in CASES if CASES[name].short or not chosen.short]
+    names = options.only or [name for name in CASES if CASES[name].short or not options.short]
     results: dict[str, Result] = {}
-    # A publisher mostly waits; two years at once take little longer than one.
-    with ThreadPoolExecutor(2 if chosen.short else 1) as hands:
-        for name, result in zip(names, hands.map(struck, names), strict=True):
+    # Publishers mostly wait, so two years in parallel take little longer than one.
+    with ThreadPoolExecutor(2 if options.short else 1) as pool:
+        for name, result in zip(names, pool.map(struck, names), strict=True):
             results[name] = result
-            _say(chosen, _row(name, result))
+            _print_progress(options, _row(name, result))
             for line in (*result.notes, *_faults(result)):
-                _say(chosen, f"    {line}")
+                _print_progress(options, f"    {line}")
     holds = all(result.holds for result in results.values())
-    if chosen.json:
-        print(json.dumps(_document(chosen, results, time.monotonic() - began), indent=1))
+    if options.json:
+        print(json.dumps(_document(options, results, time.monotonic() - began), indent=1))
     elif not holds:
-        _say(
-            chosen,
+        _print_progress(
+            options,
             "Differs. Run again with --only CASE --keep FOLDER --seed "
-            f"{chosen.seed} and read FOLDER/CASE/*.log.",
+            f"{options.seed} and read FOLDER/CASE/*.log.",
         )
     else:
-        _say(chosen, "All hold.", began)
+        _print_progress(options, "All hold.", began)
     return 0 if holds else 1
 
 
-def _in_containers(chosen: argparse.Namespace, folder: Path) -> int:
-    """Rounds in containers until the time is over; the round that has begun is ended."""
+def _in_containers(options: argparse.Namespace, folder: Path) -> int:
+    """Run rounds in containers until the time is up, finishing the current round."""
     if not engine_answers():
         print("Không có Docker engine nào trả lời. / No Docker engine answers.", file=sys.stderr)
         return 1
     if os.geteuid() != 0:
         print("Cần quyền root để làm đầy đĩa. / Disks are filled by root alone.", file=sys.stderr)
         return 1
-    # Ended from outside it must still take its containers and disks away.
+    # Turn SIGTERM into a normal exit, so that containers and disks are still removed.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     began, steps, number, faults = time.monotonic(), Steps(), 0, list[str]()
     done = Counter[str]()
-    tape = _calm(folder, SHORT_PART if chosen.short else 1)
-    while number == 0 or time.monotonic() - began < 60 * chosen.minutes:
+    tape = _record_baseline(folder, SHORT_PART if options.short else 1)
+    while number == 0 or time.monotonic() - began < 60 * options.minutes:
         number += 1
-        print(f"round {number}, seed {chosen.seed}", flush=True)
+        print(f"round {number}, seed {options.seed}", flush=True)
         place = folder / f"round-{number}"
         place.mkdir()
-        told = play_round(
+        result = play_round(
             tape,
             place,
-            random.Random(f"{chosen.seed} {number}"),
+            random.Random(f"{options.seed} {number}"),
             steps,
-            short=chosen.short,
-            only=chosen.kind,
+            short=options.short,
+            only=options.kind,
         )
-        for line in (*told.notes, *(f"FAULT {fault}" for fault in told.faults)):
+        for line in (*result.notes, *(f"FAULT {fault}" for fault in result.faults)):
             print(f"    {line}", flush=True)
-        faults += told.faults
-        done += told.done
-        print(f"    {told.done.total()} faults of {len(told.done)} kinds, ", end="")
-        print(f"{told.acknowledged} events acknowledged, {told.sealed} entries sealed: ", end="")
-        print("holds" if not told.faults else "DIFFERS", flush=True)
+        faults += result.faults
+        done += result.done
+        print(f"    {result.done.total()} faults of {len(result.done)} kinds, ", end="")
+        print(
+            f"{result.acknowledged} events acknowledged, {result.sealed} entries sealed: ", end=""
+        )
+        print("holds" if not result.faults else "DIFFERS", flush=True)
     for name, count in sorted(done.items()):
         print(f"{count:3} x {name}")
     print(f"{number} rounds, {(time.monotonic() - began) / 60:.1f} minutes")
     return 1 if faults else 0
 
 
-def _calm(folder: Path, part: float) -> Tape:
+def _record_baseline(folder: Path, part: float) -> Tape:
     scenario = with_access(read_scenario(SEED_YEAR))
     end = round(len(scenario.lines) * part)
     scenario = replace(scenario, lines=scenario.lines[:end], numbers=scenario.numbers[:end])
@@ -193,11 +202,11 @@ def _faults(result: Result) -> list[str]:
 
 
 def _document(
-    chosen: argparse.Namespace, results: dict[str, Result], seconds: float
+    options: argparse.Namespace, results: dict[str, Result], seconds: float
 ) -> dict[str, Any]:
     return {
-        "seed": chosen.seed,
-        "short": chosen.short,
+        "seed": options.seed,
+        "short": options.short,
         "holds": all(result.holds for result in results.values()),
         "seconds": round(seconds, 1),
         "cases": {
@@ -217,8 +226,8 @@ def _document(
     }
 
 
-def _say(chosen: argparse.Namespace, text: str, began: float | None = None) -> None:
-    if not chosen.json:
+def _print_progress(options: argparse.Namespace, text: str, began: float | None = None) -> None:
+    if not options.json:
         passed = "" if began is None else f" ({time.monotonic() - began:.1f} s)"
         print(f"{text}{passed}", flush=True)
 

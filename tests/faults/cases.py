@@ -1,4 +1,4 @@
-"""The faults: what is done to the processes and to the store while the year is played."""
+"""The fault cases: what is done to the processes and the store while the year is played."""
 
 from __future__ import annotations
 
@@ -40,22 +40,22 @@ if TYPE_CHECKING:
     from tests.faults.tape import Tape
 
 LATE_SECONDS: Final = 1.0
-"""So much later than the process itself a busy machine may let us see that it has left."""
+"""The allowance for a busy machine's delay in noticing that a process has exited."""
 GIVE_UP_SECONDS: Final = 60.0
 REPLICAS: Final = tuple(f"{name}@2" for name in ALL)
 CLOSED: Final = frozenset({"gate_stays_closed", "follower_halted"})
-"""What the processes complain of when the log is shorter than what they followed."""
+"""The alarms that processes log when the log is shorter than what they have already read."""
 HARMED: Final = ("500", "502", "503", "504")
 UNFIT_SHARE: Final = 0.1
 FEED_SECONDS: Final = 0.05
 FEED_MOST: Final = 25
 PAUSE: Final = threading.Event()
-"""Never set: to wait on it is to let time pass."""
+"""An event that is never set; waiting on it is a timed pause."""
 
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """A fault: what is done, and how often in the short form (0: it is left out) and in the long one."""
+    """A fault case, with its number of strikes in the short run (0 skips it) and in the long run."""
 
     what: str
     run: Callable[[Run], Result]
@@ -64,19 +64,19 @@ class Case:
 
 
 def killed(run: Run) -> Result:
-    """Every process killed again and again on the way of some event, now and then while it starts."""
+    """Kill every process repeatedly while events are in flight, and sometimes while it is starting."""
     with run.system() as box:
         return under(run, box, _kills(run, box, ALL))
 
 
 def replicas(run: Run) -> Result:
-    """Two of every process at once, the doors asked in turn, and any of them killed."""
+    """Run two replicas of every process, alternate between the doors, and kill replicas at random."""
     with run.system(REPLICAS) as box:
         return under(run, box, _kills(run, box, (*ALL, *REPLICAS)))
 
 
 def store_killed(run: Run) -> Result:
-    """The store killed and started again over what it had written."""
+    """Kill the store and restart it on its existing data."""
 
     def blow() -> None:
         box.system.valkey.kill()
@@ -89,7 +89,7 @@ def store_killed(run: Run) -> Result:
 
 
 def emptied(run: Run) -> Result:
-    """FLUSHALL under running services; later the operator cuts it off the append-only file."""
+    """Run FLUSHALL under running services, then recover by cutting it from the append-only file."""
     run.allowed = CLOSED
 
     def blow() -> None:
@@ -107,7 +107,7 @@ def emptied(run: Run) -> Result:
 
 
 def rolled_back(run: Run) -> Result:
-    """The store started over an older copy of its folder; later over what it had written last."""
+    """Restart the store on an older copy of its data, then on its latest data."""
     run.allowed = CLOSED
 
     def copy() -> None:
@@ -122,8 +122,8 @@ def rolled_back(run: Run) -> Result:
         shutil.copytree(older, valkey.folder)
         valkey.start()
         with redis.Redis.from_url(valkey.url) as client:
-            held = contents(client)
-        run.faults += closed(run, box, held)
+            older_contents = contents(client)
+        run.faults += closed(run, box, older_contents)
         valkey.kill()
         run.kills += 2
         shutil.rmtree(valkey.folder)
@@ -141,7 +141,7 @@ def rolled_back(run: Run) -> Result:
 
 
 def storm(run: Run) -> Result:
-    """Garbage to the door and into publishers' own streams, at a high rate beside the whole year."""
+    """Send garbage to the door and to publishers' streams at a high rate throughout the year."""
     over = threading.Event()
     counts: Counter[str] = Counter()
 
@@ -167,7 +167,7 @@ def storm(run: Run) -> Result:
 
 
 def garbage(tape: Tape, chance: random.Random) -> bytes:
-    """A piece of what must never enter the log: no token, a spoilt one, an unfit one, or one said before."""
+    """Return input that must never enter the log: random bytes, or a corrupted or out-of-chain token."""
     token = chance.choice(tape.said).jws
     match chance.randrange(8):
         case 0:
@@ -181,7 +181,7 @@ def garbage(tape: Tape, chance: random.Random) -> bytes:
         case 4:
             return token.encode() + b"A" * 70_000
         case 5 if chance.random() < UNFIT_SHARE:
-            # These pass the door; each costs the judges a look, and the year waits for them.
+            # These pass the door and take the judges' time, which slows the year, so keep them rare.
             return chance.choice(tape.unfit).encode()
         case _:
             at = chance.randrange(len(token) - 1)
@@ -192,7 +192,7 @@ def garbage(tape: Tape, chance: random.Random) -> bytes:
 def _post(
     tape: Tape, system: System, chance: random.Random, over: threading.Event, counts: Counter[str]
 ) -> None:
-    """Post without a pause and count the answers by status."""
+    """Post garbage continuously and count the responses by status."""
     with httpx.Client(base_url=system.url("door"), timeout=30) as door:
         while not over.is_set():
             answer = door.post("/v1/events", content=garbage(tape, chance))
@@ -202,7 +202,7 @@ def _post(
 def _feed(
     tape: Tape, system: System, chance: random.Random, over: threading.Event, counts: Counter[str]
 ) -> None:
-    """Add to the own streams of all publishers, some of whom have no key yet."""
+    """Append garbage to every publisher's stream, including those of publishers without a key."""
     codes = sorted({*tape.scenario.setup.publishers, tape.scenario.setup.authority.code, "NOBODY"})
     with redis.Redis.from_url(system.redis_url) as client:
         while not over.wait(FEED_SECONDS):
@@ -216,7 +216,7 @@ def _feed(
 
 
 def terminated(run: Run) -> Result:
-    """SIGTERM to every process on the way of some event: it stops in time and says goodbye."""
+    """Send SIGTERM to every process while events are in flight, and check that it stops promptly and logs its exit."""
 
     def blow(name: str) -> None:
         box.system.wait_ready(name)
@@ -247,7 +247,7 @@ def terminated(run: Run) -> Result:
 
 
 def restart_halted(run: Run, system: System) -> None:
-    """What the operator does after restoring: start those again that have halted and say so."""
+    """Restart the processes that have halted, as an operator does after a restore."""
     for name in tuple(system.running):
         if not becomes_ready(system, name, 20):
             run.notes.append(f"{name} was started anew: {readiness(system, name)[1]}")
@@ -271,7 +271,7 @@ def _kills(run: Run, box: Sandbox, names: tuple[str, ...]) -> list[Strike]:
 
 
 def _cut_flushall(folder: Path) -> None:
-    """Cut the last append-only file before FLUSHALL, as Redis's own manual says."""
+    """Truncate the latest append-only file before FLUSHALL, as the Redis manual describes."""
     path = max(folder.glob("appendonlydir/*.incr.aof"), key=lambda one: one.stat().st_mtime)
     written = path.read_bytes()
     at = written.upper().rindex(b"$8\r\nFLUSHALL\r\n")

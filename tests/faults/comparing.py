@@ -1,4 +1,4 @@
-"""What a year came to, without what depends on positions, and how two such years differ."""
+"""A summary of a year's log that does not depend on positions, and the comparison of two such summaries."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ Order = dict[str, tuple[str, ...]]
 @dataclass(frozen=True, slots=True)
 class Year:
     """
-    The entries of a log by what they say, in order; per subject, per key's chain; and its read models.
+    A log's entries by content: in order, per subject and per key's chain, with the read models' fingerprints.
 
-    Publishers' events are named by their hash. A service's own event is named by its content and by what
-    caused it: its hash also holds its place in the service's chain, which runs through all subjects.
+    Publishers' events are identified by their hash. A derived event is identified by its content and its
+    cause, because its hash also depends on its place in the service's chain, which spans all subjects.
     """
 
     names: tuple[str, ...]
@@ -37,30 +37,32 @@ class Year:
 
     @classmethod
     def of(cls, entries: Sequence[Entry], fingerprints: Mapping[str, str]) -> Self:
-        """The year that stands in *entries* and was projected to read models with *fingerprints*."""
+        """Summarise *entries*, whose read models have the given *fingerprints*."""
         by_hash: dict[str, str] = {}
         words: dict[str, str] = {}
         names: list[str] = []
         subjects: dict[str, list[str]] = defaultdict(list)
         chains: dict[str, list[str]] = defaultdict(list)
         for entry in entries:
-            said = _said(entry)
-            own = said["source"].startswith("/services/")
-            content = _own(said, by_hash) if own else [said["hash"]]
+            envelope = _envelope_of(entry)
+            is_derived = envelope["source"].startswith("/services/")
+            content = _derived_content(envelope, by_hash) if is_derived else [envelope["hash"]]
             name = _digest([*content, entry.rx_ms, entry.by, _outcome(entry)])
-            by_hash[said["hash"]] = name
-            words[name] = f"{entry.position} {said['type']} {said['subject']} {_outcome(entry)[0]}"
+            by_hash[envelope["hash"]] = name
+            words[name] = (
+                f"{entry.position} {envelope['type']} {envelope['subject']} {_outcome(entry)[0]}"
+            )
             names.append(name)
             if entry.is_recorded:
-                subjects[said["subject"]].append(name)
-            if not own:
-                chains[f"{entry.by} {said['kid']}"].append(name)
+                subjects[envelope["subject"]].append(name)
+            if not is_derived:
+                chains[f"{entry.by} {envelope['kid']}"].append(name)
         return cls(tuple(names), _frozen(subjects), _frozen(chains), fingerprints, words)
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """How a year differs from the calm one: entries in words, subjects and chains, read models."""
+    """The differences between a year and the fault-free baseline, in entries, ordering and read models."""
 
     lost: tuple[str, ...]
     doubled: tuple[str, ...]
@@ -70,7 +72,7 @@ class Difference:
 
 
 def difference(calm: Year, year: Year) -> Difference:
-    """What *year* has lost, doubled, said otherwise, said in another order or shows otherwise than *calm*."""
+    """Return the entries that *year* lost, duplicated, added or reordered relative to *calm*, and the differing read models."""
     wanted, found = Counter(calm.names), Counter(year.names)
     lost, more = wanted - found, found - wanted
     order = [
@@ -96,7 +98,7 @@ def difference(calm: Year, year: Year) -> Difference:
 
 
 def read_models(entries: Sequence[Entry], *, bound_to_log: bool) -> dict[str, str]:
-    """The fingerprints of the read models that these entries alone give."""
+    """Return the fingerprints of read models rebuilt from *entries*."""
 
     def pages(after: int, most: int) -> list[tuple[int, bytes]]:
         return [(entry.position, entry.raw) for entry in entries[after : after + most]]
@@ -109,7 +111,7 @@ def read_models(entries: Sequence[Entry], *, bound_to_log: bool) -> dict[str, st
 
 
 def not_served(anew: Mapping[str, str], served: Mapping[str, str]) -> list[str]:
-    """The read models that are served otherwise than the log alone gives them *anew*."""
+    """Return a message for each served read model that differs from its rebuilt fingerprint in *anew*."""
     return [
         f"{name} as served is not what the log gives"
         for name in anew
@@ -117,16 +119,16 @@ def not_served(anew: Mapping[str, str], served: Mapping[str, str]) -> list[str]:
     ]
 
 
-def _said(entry: Entry) -> dict[str, Any]:
+def _envelope_of(entry: Entry) -> dict[str, Any]:
     if entry.said is not None:
         return {"source": "", **entry.said}
     parsed = parse_jws(entry.jws or b"")
     return {**json.loads(parsed.payload), "hash": parsed.hash, "kid": parsed.kid}
 
 
-def _own(said: Mapping[str, Any], by_hash: Mapping[str, str]) -> list[Any]:
-    cause = by_hash.get(said["cause"], said["cause"])
-    return [said["type"], said["subject"], said["time"], cause, said["data"]]
+def _derived_content(envelope: Mapping[str, Any], by_hash: Mapping[str, str]) -> list[Any]:
+    cause = by_hash.get(envelope["cause"], envelope["cause"])
+    return [envelope["type"], envelope["subject"], envelope["time"], cause, envelope["data"]]
 
 
 def _outcome(entry: Entry) -> list[Any]:

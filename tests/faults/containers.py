@@ -1,4 +1,4 @@
-"""The compose stack with faults in reach: stores on small disks, a clock that moves, lines that are cut, a file that is cut."""
+"""Fault injection for the Compose stack: small disks, clock jumps, network partitions and truncated Redis files."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ if TYPE_CHECKING:
     from thidua.log import Entry
 
 DISKS: Final = {"redis": ("redis-data", 96), "postgres": ("postgres-17-data", 320)}
-"""The stores' volumes, and the MiB of the disks under them."""
+"""Each store's volume and the size of its disk in MiB."""
 STORE: Final = 999
 CLOCK: Final = "/archive/.clock"
-"""Where every process of ours reads by how many seconds its clock is off."""
+"""The file from which every service reads its clock offset in seconds."""
 BASE: Final = f"""
 ARG BASE
 FROM ${{BASE}}
@@ -37,22 +37,22 @@ ENV LD_PRELOAD=/usr/lib/libfaketime.so FAKETIME_TIMESTAMP_FILE={CLOCK} FAKETIME_
     FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_DISABLE_SHM=1
 """
 NETWORKS: Final = {"postgres": "database", "web": "database"}
-"""The line of a container that is cut, where it is not the one to Redis."""
+"""The network to disconnect a container from, if it is not the one shared with Redis."""
 ENGINE_RESTART: Final = "THIDUA_ENGINE_RESTART"
-"""The command, given by the caller, that starts the engine again after it was killed; without it it is not killed."""
+"""The environment variable with the command that restarts Docker; if it is unset, the engine is never killed."""
 ENGINE_PID_FILE: Final = "THIDUA_ENGINE_PID_FILE"
 ALONE_SECONDS: Final = 120.0
-"""So long the kill of the engine waits until it runs nobody else's containers; then it is left out."""
+"""The time to wait for unrelated containers to end before skipping the kill of the engine."""
 HEALTHY_SECONDS: Final = 300.0
 LOG_APPEND: Final = b"$8\r\n{p0}:log\r\n"
 MULTI: Final = b"*1\r\n$5\r\nMULTI\r\n"
 PAUSE: Final = threading.Event()
-"""Never set: to wait on it is to let time pass."""
+"""An event that is never set; waiting on it is a timed pause."""
 
 
 @dataclass(frozen=True, slots=True)
 class Loss:
-    """A cut file: what stood in the log before, how much of it was sealed, what said that it is shorter."""
+    """A truncation of Redis's file: the log before it, the numbers of sealed and surviving entries, and the gate's reason."""
 
     before: list[Entry]
     sealed: int
@@ -63,10 +63,10 @@ class Loss:
 @dataclass(slots=True)
 class Containers:
     """
-    A stack founded with the tape's keys; only root can give its stores small disks.
+    A stack initialised with the tape's keys; mounting its small disks requires root.
 
-    ``faults`` is what did not go as it must while something was broken, ``losses`` every cut file, ``skipped`` what
-    was left out and why.
+    ``faults`` lists misbehaviour seen during a fault, ``losses`` every file truncation, and ``skipped`` the
+    faults that were not injected, with reasons.
     """
 
     stack: Stack
@@ -77,11 +77,11 @@ class Containers:
 
     @property
     def base(self) -> str:
-        """The base image with a clock that can be moved."""
+        """The name of the base image with an adjustable clock."""
         return f"{self.stack.project}-base"
 
     def up(self) -> None:
-        """Build, mount, found and start."""
+        """Build the images, mount the disks, and start the stack."""
         folder = self.stack.folder
         keys = folder / "secrets" / "founding" / "keys"
         keys.parent.mkdir(parents=True, exist_ok=True)
@@ -108,7 +108,7 @@ class Containers:
         self.stack.up()
 
     def down(self) -> None:
-        """Take away everything, disks too."""
+        """Remove the stack, its disks and the base image."""
         self.stack.remove()
         for name in DISKS:
             with suppress(StackError):
@@ -119,16 +119,16 @@ class Containers:
         os.environ.pop("PYTHON_IMAGE", None)
 
     def disk(self, name: str) -> Path:
-        """Where the disk under a store's volume is mounted here."""
+        """Return the host mount point of a store's disk."""
         return self.stack.folder / f"disk-{name}"
 
     def kill(self, name: str) -> str:
-        """SIGKILL; it comes back by itself."""
+        """Kill a container with SIGKILL and wait for its automatic restart."""
         before = self.stack.kill(name)
         return f"back after {self.stack.wait_back(name, before):.1f} s"
 
     def kill_engine(self) -> str:
-        """SIGKILL of the engine itself; the caller's command starts it again, and it the containers."""
+        """Kill the Docker engine, restart it with the configured command, and wait for the containers to recover."""
         own = self.stack.compose("ps", "--all", "--quiet").split()
         deadline = time.monotonic() + ALONE_SECONDS
         while set(run("docker", "ps", "--quiet", "--no-trunc").split()) - set(own):
@@ -144,15 +144,15 @@ class Containers:
         return f"all healthy {time.monotonic() - begun:.1f} s after the engine was back"
 
     def pause(self, name: str, seconds: float) -> str:
-        """Nothing of it runs for a while; its connections stay open."""
+        """Freeze a container for *seconds*, leaving its connections open."""
         container = self._container(name)
         run("docker", "pause", container)
         PAUSE.wait(seconds)
         run("docker", "unpause", container)
-        return self._healthy(name)
+        return self._wait_until_healthy(name)
 
     def cut(self, name: str, seconds: float) -> str:
-        """Its line is cut: what was sent is lost without a word, names are no longer found."""
+        """Disconnect a container from its network for *seconds*, so that packets are dropped and names do not resolve."""
         container, network = (
             self._container(name),
             f"{self.stack.project}_{NETWORKS.get(name, 'backend')}",
@@ -160,10 +160,10 @@ class Containers:
         run("docker", "network", "disconnect", network, container)
         PAUSE.wait(seconds)
         run("docker", "network", "connect", "--alias", name, network, container)
-        return self._healthy(name)
+        return self._wait_until_healthy(name)
 
     def fill(self, name: str, seconds: float) -> str:
-        """Its disk is full to the last byte for a while."""
+        """Fill a store's disk completely for *seconds*."""
         ballast = self.disk(name) / "ballast"
         piece = b"x" * 65_536
         with ballast.open("wb", buffering=0) as file, suppress(OSError):
@@ -172,10 +172,10 @@ class Containers:
         free = os.statvfs(self.disk(name)).f_bavail
         PAUSE.wait(seconds)
         ballast.unlink()
-        return f"{free} blocks were left, {self._healthy(name)}"
+        return f"{free} blocks were left, {self._wait_until_healthy(name)}"
 
     def move_clock(self, seconds: float) -> str:
-        """Every process's clock jumps an hour on, then an hour back, then is right again."""
+        """Set every process's clock an hour ahead, then an hour behind, then back to the correct time."""
         for offset in ("+3600", "-3600", "+0"):
             self.stack.compose(
                 "exec", "--no-TTY", "archive", "sh", "-c", f"echo {offset} > {CLOCK}"
@@ -185,21 +185,22 @@ class Containers:
 
     def cut_file(self, *, sealed_too: bool) -> str:
         """
-        Redis dies, and its file ends before the last append to the log, which was not sealed, or before one that was.
+        Kill Redis and truncate its file before the last unsealed entry or, with *sealed_too*, before a sealed one.
 
-        The gate must close and name the loss. Then what the manual says is done: processes stopped, log restored
-        from the archive, read models made anew.
+        The gate must close and report the loss. The manual's recovery then follows: stop the processes,
+        restore the log from the archive, and rebuild the read models.
         """
-        # Not only paused: the entry would wait in its connection, and be sealed after all.
+        # Kill rather than pause: a paused archive would find the entry in its socket later and seal it.
         self.stack.compose("kill", "--signal", "SIGKILL", "archive")
         sealed = self.sealed()
         deadline = time.monotonic() + 30
         while self._tail() <= sealed and time.monotonic() < deadline:
             PAUSE.wait(0.05)
-        # Publishers go on; what is counted here must be all that the file holds.
+        # Pause the services, since publishers keep sending and the count below must cover the whole file.
         self.stack.compose("pause", *SERVICES)
         before = self.stack.entries("projector")
-        # The gate knows of an unsealed entry by the read models alone, which the fault before may still hold up.
+        # The gate learns of an unsealed entry only from the read models, which may still lag after the
+        # previous fault.
         wait_until(lambda: self._projected() >= len(before), "the read models")
         self.stack.compose("kill", "--signal", "SIGKILL", "redis")
         self.stack.compose("unpause", *SERVICES)
@@ -213,7 +214,7 @@ class Containers:
         self.stack.compose("up", "--detach", "--no-build", "--no-deps", "--wait", "redis")
         left = len(self.stack.entries("projector"))
         self.stack.compose("up", "--detach", "--no-build", "--no-deps", "archive")
-        named = self._closed()
+        named = self._wait_for_closed_gate()
         loss = Loss(before, sealed, left, named)
         self.losses.append(loss)
         if left > len(before) - lost:
@@ -227,10 +228,11 @@ class Containers:
         )
 
     def _restore(self) -> None:
-        """What the manual says."""
+        """Restore the log and rebuild the read models as the manual describes."""
         self.stack.compose("stop", *OURS)
         why = "Tệp của Redis bị cắt"
-        # With the root key the restoration speaks in the authority's chain, and the tape's next event would be a fork.
+        # With the root key, the restore would extend the authority's chain, making the tape's next event a
+        # fork.
         root = self.stack.folder / "secrets" / "founding" / "keys" / "root.pem"
         away = root.rename(root.with_suffix(".away"))
         self.stack.operator("log", "restore", "/archive", "--reason", why)
@@ -238,29 +240,29 @@ class Containers:
         self.stack.compose("rm", "--stop", "--force", "postgres")
         for path in self.disk("postgres").iterdir():
             shutil.rmtree(path) if path.is_dir() else path.unlink()
-        # Not `up` with its build: the code beside may have changed since, and another image would show other read models.
+        # Do not rebuild the image: the source may have changed since, which could change the read models.
         self.stack.compose("up", "--detach", "--no-build", "--wait", seconds=600)
 
-    def _closed(self) -> str:
-        """Why the gate is closed, as the pages say it; a fault when it does not close."""
+    def _wait_for_closed_gate(self) -> str:
+        """Wait for the gate to close and return the reported reason; record a fault if it stays open."""
         deadline = time.monotonic() + HEALTHY_SECONDS
         while time.monotonic() < deadline:
             with suppress(httpx.HTTPError, ValueError):
-                told = httpx.get(f"{self.stack.pages_url}/v1/archive", timeout=5).json()
-                if not told["is_open"]:
-                    return str(told["reason"])
+                status = httpx.get(f"{self.stack.pages_url}/v1/archive", timeout=5).json()
+                if not status["is_open"]:
+                    return str(status["reason"])
             PAUSE.wait(0.2)
         self.faults.append("the gate did not close over a log that lost entries")
         return "?"
 
     def sealed(self) -> int:
-        """How far the archive has sealed."""
+        """Return the archive's sealed position."""
         return int(httpx.get(f"{self.stack.pages_url}/v1/archive", timeout=10).json()["position"])
 
     def _projected(self) -> int:
         with suppress(httpx.HTTPError, ValueError, KeyError):
-            told = httpx.get(f"{self.stack.door_url}/v1/status", timeout=5).json()
-            return int(told["followed"]["projector"])
+            status = httpx.get(f"{self.stack.door_url}/v1/status", timeout=5).json()
+            return int(status["followed"]["projector"])
         return 0
 
     def _tail(self) -> int:
@@ -272,11 +274,11 @@ class Containers:
         return self.stack.compose("ps", "--all", "--quiet", name).strip()
 
     def all_healthy(self) -> None:
-        """Return when every container is."""
+        """Wait until every container is healthy."""
         for name in (*STORES, *OURS):
-            self._healthy(name)
+            self._wait_until_healthy(name)
 
-    def _healthy(self, name: str) -> str:
+    def _wait_until_healthy(self, name: str) -> str:
         begun = time.monotonic()
         while time.monotonic() - begun < HEALTHY_SECONDS:
             state = self.stack.inspected(name)["State"]
@@ -287,7 +289,7 @@ class Containers:
 
 
 def place_of_cut(written: bytes, entries: int) -> int:
-    """Where an append-only file must end to lack the log's last *entries*: before the transaction of the first of them."""
+    """Return the offset at which to truncate an append-only file to drop the transactions of the last *entries* entries."""
     end = len(written)
     for _ in range(entries):
         end = written.rindex(LOG_APPEND, 0, end)

@@ -1,4 +1,4 @@
-"""What publishers hold in their hands: every receipt they were ever given, compared with the log in the end."""
+"""A record of every receipt given to publishers, to be compared with the final log."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class Ledger:
-    """The receipts by event hash, in the order they were given; one that was given again is kept once."""
+    """The positions in each event's receipts, by event hash and in order; consecutive repeats are stored once."""
 
     given: dict[str, list[int]] = field(default_factory=lambda: defaultdict(list))
 
     def note(self, event_hash: str, position: int) -> None:
-        """A publisher was told that its event stands at this position."""
+        """Record a receipt that places an event at *position*."""
         if self.given[event_hash][-1:] != [position]:
             self.given[event_hash].append(position)
 
     def moved(self) -> list[str]:
-        """The events that stand elsewhere than was once said, with old and new receipt."""
+        """Describe each event whose receipts gave different positions."""
         return [
             f"{event_hash[:12]}: {' → '.join(map(str, positions))}"
             for event_hash, positions in self.given.items()
@@ -35,17 +35,18 @@ class Ledger:
 
     def faults(self, entries: Sequence[Entry], *, lost: bool) -> list[str]:
         """
-        Where the log does not hold what the last receipt says; that one moved counts only when nothing was *lost*.
+        Describe each event whose latest receipt does not match the log.
 
-        Something was lost only where a file was cut: then the event is sent again and has a new receipt.
+        An event that moved is also a fault unless entries were *lost*: after a file truncation, events are
+        resent and get new receipts.
         """
-        held: dict[str, list[int]] = defaultdict(list)
+        positions_in_log: dict[str, list[int]] = defaultdict(list)
         for entry in entries:
             if entry.jws is not None:
-                held[parse_jws(entry.jws).hash].append(entry.position)
+                positions_in_log[parse_jws(entry.jws).hash].append(entry.position)
         wrong = [
-            f"{event_hash[:12]}: receipt for {positions[-1]}, in the log at {held[event_hash]}"
+            f"{event_hash[:12]}: receipt for {positions[-1]}, in the log at {positions_in_log[event_hash]}"
             for event_hash, positions in self.given.items()
-            if held[event_hash] != positions[-1:]
+            if positions_in_log[event_hash] != positions[-1:]
         ]
-        return wrong if lost else wrong + [f"moved: {one}" for one in self.moved()]
+        return wrong if lost else wrong + [f"moved: {description}" for description in self.moved()]

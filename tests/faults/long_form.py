@@ -1,9 +1,9 @@
 """
-The long form of ``python -m tests.faults``: the year again and again in containers, until the time is over.
+The long form of ``python -m tests.faults``, which replays the year in containers until the time is up.
 
-In every round each container is killed, stores and services are paused and cut off, the stores' disks filled, clocks
-moved and Redis' file cut, at random moments. Then the log, the read models and the publishers' receipts must come to
-what the calm year came to.
+In every round, at random moments, each container is killed, stores and services are paused and disconnected,
+the stores' disks are filled, clocks are moved and Redis's file is truncated. The log, the read models and the
+publishers' receipts must then match the fault-free year.
 """
 
 from __future__ import annotations
@@ -41,16 +41,16 @@ if TYPE_CHECKING:
     from tests.faults.tape import Tape
 
 SOON: Final = 15.0
-"""Seconds after which a publisher that gets nowhere sends what it sent before once more."""
+"""The seconds without progress after which a publisher resends its earlier events."""
 BACK: Final = 12
-"""So many events it sends again while it waits; what is in the log is answered by the same receipt."""
+"""The number of events that a waiting publisher resends; those already in the log get the same receipt again."""
 ROUND_SECONDS: Final = 5400.0
 GATE_FOLLOWS: Final = 20.0
 
 
 @dataclass(slots=True)
 class Round:
-    """One year under faults: what was done, and what is wrong with what it came to."""
+    """The results of one round: the faults injected and the problems found."""
 
     acknowledged: int = 0
     sealed: int = 0
@@ -68,43 +68,45 @@ def play_round(
     short: bool,
     only: Sequence[str] = (),
 ) -> Round:
-    """Play the tape in a stack of its own under every kind of fault."""
+    """Play the tape on a new stack while injecting every kind of fault."""
     founding_moment = format_instant(tape.scenario.lines[0].arrival)
     stack = Stack(
         folder, tape.scenario.setup, founding_moment, f"thidua-faults-{os.getpid()}", tls=False
     )
-    containers, told = Containers(stack, tape), Round()
+    containers, result = Containers(stack, tape), Round()
     try:
         with steps.step("a stack with small disks and a clock that moves"):
             containers.up()
-        strikes = _strikes(containers, chance, told, steps, len(tape.said), short=short, only=only)
+        strikes = _strikes(
+            containers, chance, result, steps, len(tape.said), short=short, only=only
+        )
         ledger = _play(stack, tape, strikes)
         with steps.step("at rest again"):
             containers.all_healthy()
         with steps.step("the checker") as words:
-            _check(containers, tape, ledger, told)
+            _check(containers, tape, ledger, result)
             words.append(f"{len(ledger.given)} receipts")
     except (StackError, AssertionError) as error:
-        told.faults.append(str(error))
+        result.faults.append(str(error))
         with_logs = stack.compose("logs", "--no-color", "--tail", "60")
         (folder / "containers.log").write_text(with_logs, encoding="utf-8")
     finally:
         with steps.step("taken away"):
             containers.down()
-    return told
+    return result
 
 
 def _strikes(
     containers: Containers,
     chance: random.Random,
-    told: Round,
+    result: Round,
     steps: Steps,
     events: int,
     *,
     short: bool,
     only: Sequence[str] = (),
 ) -> list[Strike]:
-    """Every kind at least once, in a random order at random moments; in the *short* form not of every container."""
+    """Schedule every kind of fault at least once, at random moments; the *short* form targets fewer containers."""
     killed = list(chance.sample(OURS, 2)) if short else [*STORES, *OURS]
     hindered = [chance.choice(STORES)] if short else [*STORES, chance.choice(OURS)]
     kinds: list[tuple[str, Callable[[], str]]] = [
@@ -143,7 +145,7 @@ def _strikes(
         with steps.step(f"  {name}") as words:
             words.append(work())
         if words[0] not in containers.skipped:
-            told.done[name] += 1
+            result.done[name] += 1
 
     return [
         Strike(at, chance.uniform(0, 0.04), partial(blow, name, work))
@@ -152,7 +154,7 @@ def _strikes(
 
 
 def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
-    """Send the tape as outboxes would: in order, and again from its beginning when nothing is answered for good."""
+    """Send the tape as an outbox would: in order, restarting from the beginning when a response is not final."""
     striking, ledger = Striking(strikes), Ledger()
     striking.start()
     door = DoorClient(stack.door_url)
@@ -164,17 +166,18 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
         while number < len(tape.said) or striking.is_alive():
             if time.monotonic() > deadline or striking.error is not None:
                 break
-            # A year is played in less time than one fault lasts; each fault is to meet events that are new.
+            # The whole year plays faster than one fault lasts, so wait to give each fault new events.
             if number == len(tape.said) or striking.is_behind(number):
                 striking.reached(number)
                 PAUSE.wait(1)
-                # A file cut after the last event: its publishers look whether they still have their receipts.
+                # Resend the latest events, in case a truncation after the last one has invalidated their
+                # receipts.
                 number = max(0, number - BACK)
                 continue
-            one = tape.said[number]
+            event = tape.said[number]
             striking.reached(number)
             try:
-                reply = player.deliver(one.jws, one.arrival)
+                reply = player.deliver(event.jws, event.arrival)
             except (DoorUnreachableError, NotQuietError, httpx.HTTPError, ValueError):
                 number = 0
                 continue
@@ -182,8 +185,8 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
                 number = 0
                 PAUSE.wait(0.5)
                 continue
-            hold_to(number, one, reply)
-            ledger.note(parse_jws(one.jws).hash, int(reply.document["position"]))
+            hold_to(number, event, reply)
+            ledger.note(parse_jws(event.jws).hash, int(reply.document["position"]))
             number += 1
     except BaseException:
         striking.abandon()
@@ -198,58 +201,60 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
     return ledger
 
 
-def _check(containers: Containers, tape: Tape, ledger: Ledger, told: Round) -> None:
+def _check(containers: Containers, tape: Tape, ledger: Ledger, result: Round) -> None:
     stack = containers.stack
     door = DoorClient(stack.door_url)
     root = founded(tape.scenario, tape.seed).root
     Player(tape.scenario, door, root, "", patience=120).settle()
     door.close()
     entries = stack.entries()
-    told.faults += containers.faults
+    result.faults += containers.faults
     if [entry.position for entry in entries] != list(range(1, len(entries) + 1)):
-        told.faults.append("the positions are not dense")
+        result.faults.append("the positions are not dense")
     try:
         Rejudging(JUDGES, origin=tape.scenario.setup.origin, root_spki=root.verifying_key.spki).run(
             entries
         )
     except (NotFollowingError, NotAuthenticError) as error:
-        told.faults.append(f"the log does not follow: {error}")
+        result.faults.append(f"the log does not follow: {error}")
     served = _served(stack, len(entries))
     anew = read_models(entries, bound_to_log=True)
-    told.faults += not_served(anew, served)
+    result.faults += not_served(anew, served)
     found = difference(tape.year(), Year.of(entries, read_models(entries, bound_to_log=False)))
     restored = [one for one in found.other if "log-restored" in one]
-    told.faults += [f"lost: {one}" for one in found.lost] + [
+    result.faults += [f"lost: {one}" for one in found.lost] + [
         f"doubled: {one}" for one in found.doubled
     ]
-    told.faults += [f"other: {one}" for one in found.other if one not in restored]
+    result.faults += [f"other: {one}" for one in found.other if one not in restored]
     if not restored:
-        told.faults += [f"order: {one}" for one in found.order]
-    told.faults += ledger.faults(entries, lost=bool(containers.losses))
-    told.acknowledged, told.sealed = len(ledger.given), containers.sealed()
-    told.notes += containers.skipped
-    told.notes += [f"receipt {one}" for one in ledger.moved()]
-    told.notes += [f"{count} x {event}" for event, count in sorted(_alarms(stack).items())]
+        result.faults += [f"order: {one}" for one in found.order]
+    result.faults += ledger.faults(entries, lost=bool(containers.losses))
+    result.acknowledged, result.sealed = len(ledger.given), containers.sealed()
+    result.notes += containers.skipped
+    result.notes += [f"receipt {one}" for one in ledger.moved()]
+    result.notes += [f"{count} x {event}" for event, count in sorted(_alarms(stack).items())]
 
 
 def _served(stack: Stack, position: int) -> dict[str, str]:
-    """The fingerprints that the pages tell, once they have followed to the log's end."""
+    """Return the served fingerprints once the read models have reached *position*."""
     deadline = time.monotonic() + GATE_FOLLOWS * 3
     while True:
-        told = httpx.get(f"{stack.pages_url}/v1/fingerprints", timeout=60).raise_for_status().json()
-        if told["position"] == position or time.monotonic() > deadline:
-            return dict(told["fingerprints"])
+        response = (
+            httpx.get(f"{stack.pages_url}/v1/fingerprints", timeout=60).raise_for_status().json()
+        )
+        if response["position"] == position or time.monotonic() > deadline:
+            return dict(response["fingerprints"])
         PAUSE.wait(0.3)
 
 
 def _alarms(stack: Stack) -> Counter[str]:
-    """What the processes' own logs complained of, by name."""
-    found: Counter[str] = Counter()
+    """Count the errors in the processes' logs by service and event name."""
+    counts: Counter[str] = Counter()
     for line in stack.compose("logs", "--no-color", "--no-log-prefix", *OURS).splitlines():
         if line.startswith("{"):
-            told = json.loads(line)
-            if told.get("level") in ALARMS:
-                found[f"{told.get('service')}: {told['event']}"] += 1
+            record = json.loads(line)
+            if record.get("level") in ALARMS:
+                counts[f"{record.get('service')}: {record['event']}"] += 1
         elif "Traceback" in line:
-            found["a traceback"] += 1
-    return found
+            counts["a traceback"] += 1
+    return counts

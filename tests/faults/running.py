@@ -1,4 +1,4 @@
-"""One run of the tape under faults: strikes at chosen moments, and what is found afterwards."""
+"""One run of the tape with faults injected at chosen moments, and the checks that follow it."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ NOT_WRITING: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Strike:
-    """What is done *after* seconds into sending event number *at* of the tape."""
+    """A fault to inject *after* seconds into sending event number *at* of the tape."""
 
     at: int
     after: float
@@ -60,9 +60,9 @@ class Strike:
 @dataclass(slots=True)
 class Run:
     """
-    A case at work: its tape, its chance, and what it counts and finds.
+    The state of a running case: its tape, random generator, counters and findings.
 
-    ``allowed`` are the alarms the processes may raise in their own logs in this case.
+    ``allowed`` names the alarms that the processes may log in this case.
     """
 
     tape: Tape
@@ -76,21 +76,21 @@ class Run:
 
     @contextmanager
     def system(self, replicas: Sequence[str] = ()) -> Iterator[Sandbox]:
-        """A system of its own for this run."""
+        """Start a separate system for this run."""
         with system(self.tape.scenario, self.tape.seed, self.folder, replicas) as box:
             yield box
 
     def moments(
         self, blow: Callable[[int], Callable[[], None]], most: float = 0.04
     ) -> list[Strike]:
-        """As many strikes as the case has, each at a moment of its own on the way of some event."""
+        """Schedule the case's strikes, each at a random moment while some event is in flight."""
         ats = sorted(self.chance.randrange(len(self.tape.said)) for _ in range(self.strikes))
         return [
             Strike(at, self.chance.uniform(0, most), blow(number)) for number, at in enumerate(ats)
         ]
 
     def kill(self, box: Sandbox, name: str) -> None:
-        """End a process with SIGKILL and start it again at once."""
+        """Kill a process with SIGKILL and restart it immediately."""
         ended = box.system.running[name].poll()
         if ended is not None:
             self.faults.append(f"{name} had ended by itself with {ended}")
@@ -101,7 +101,7 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What a run came to beside the calm year."""
+    """The result of a run, compared with the fault-free year."""
 
     kills: int
     entries: int
@@ -112,13 +112,13 @@ class Result:
 
     @property
     def holds(self) -> bool:
-        """Whether nothing at all differs."""
+        """Whether the run found no differences and no faults."""
         d = self.difference
         return not (d.lost or d.doubled or d.other or d.order or d.fingerprints or self.faults)
 
 
 class Striking(threading.Thread):
-    """Carries out strikes in order while somebody else plays and says how far it is."""
+    """A thread that injects the strikes in order as the player reports its progress."""
 
     def __init__(self, strikes: Sequence[Strike]) -> None:
         super().__init__(name="striking", daemon=True)
@@ -131,23 +131,23 @@ class Striking(threading.Thread):
         self._abandoned = False
 
     def abandon(self) -> None:
-        """Begin no other strike: whoever played has given up."""
+        """Cancel the remaining strikes, because the player has given up."""
         self._abandoned = True
         self._over.set()
         self.reached(1_000_000)
 
     def reached(self, number: int) -> None:
-        """The tape is at this event now."""
+        """Report that the player has reached event *number*."""
         with self._moved:
             self._at = number
             self._moved.notify_all()
 
     def is_behind(self, number: int) -> bool:
-        """Whether a strike that was due before this event has not begun."""
+        """Return whether a strike that was due before event *number* has not started."""
         return any(strike.at < number for strike in self._strikes[self._begun :])
 
     def finish(self) -> None:
-        """Do what is left at once, and wait for it."""
+        """Inject the remaining strikes immediately and wait for them."""
         self._over.set()
         self.reached(1_000_000)
         self.join()
@@ -164,12 +164,12 @@ class Striking(threading.Thread):
                     return
                 self._begun += 1
                 strike.blow()
-        except BaseException as error:  # noqa: BLE001 - it is raised again where the run is waited for
+        except BaseException as error:  # noqa: BLE001 - raised again by finish()
             self.error = error
 
 
 def under(run: Run, box: Sandbox, strikes: Sequence[Strike]) -> Result:
-    """Play the tape under *strikes* and say what it came to."""
+    """Play the tape while injecting *strikes*, and return the result."""
     began = time.monotonic()
     striking = Striking(strikes)
     striking.start()
@@ -178,12 +178,12 @@ def under(run: Run, box: Sandbox, strikes: Sequence[Strike]) -> Result:
     finally:
         striking.finish()
     settled(box)
-    found = _found(run, box, run.tape.year())
+    found = _check_final_state(run, box, run.tape.year())
     return Result(run.kills, *found, tuple(run.faults), tuple(run.notes), time.monotonic() - began)
 
 
 def settled(box: Sandbox) -> None:
-    """Return when every process is ready and every service has followed the log to its end."""
+    """Wait until every process is ready and every service has read the whole log."""
     for name in box.system.running:
         if not becomes_ready(box.system, name, PATIENCE):
             raise NotStartedError(name, box.system.folder / f"{name}.log")
@@ -197,7 +197,7 @@ def settled(box: Sandbox) -> None:
 
 
 def readiness(system: System, name: str) -> tuple[int, str]:
-    """What a process says of itself: HTTP status and words; 0 when it does not answer."""
+    """Return the HTTP status and text of a process's readiness check; the status is 0 if it does not respond."""
     try:
         answer = httpx.get(f"{system.url(name)}/health/ready", timeout=5)
     except httpx.HTTPError as error:
@@ -206,7 +206,7 @@ def readiness(system: System, name: str) -> tuple[int, str]:
 
 
 def becomes_ready(system: System, name: str, seconds: float) -> bool:
-    """Whether a process says in time that it is ready."""
+    """Return whether a process becomes ready within *seconds*."""
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         if readiness(system, name)[0] == OK:
@@ -216,36 +216,38 @@ def becomes_ready(system: System, name: str, seconds: float) -> bool:
 
 
 def contents(client: redis.Redis) -> dict[bytes, bytes]:
-    """Every key of the store with its value, but for the gate's own word, how far followers are, and where entries stand."""
+    """Return a dump of every Redis key except the gate flag, the followers' positions and the entry indexes."""
     keys = (key for key in client.scan_iter() if not key.startswith(NOT_WRITING))
-    held = {bytes(key): client.dump(key) for key in keys}
-    return {key: bytes(value) for key, value in held.items() if value}
+    dumps = {bytes(key): client.dump(key) for key in keys}
+    return {key: bytes(value) for key, value in dumps.items() if value}
 
 
 def closed(run: Run, box: Sandbox, held: dict[bytes, bytes]) -> list[str]:
     """
-    What is wrong while the store holds less than was followed: nothing, if all is well.
+    Check the system's behaviour after the store has lost entries, and return the problems found.
 
-    The door must name its refusal, every process must stay up and say why it is not ready, and for
-    ``WATCH_SECONDS`` the store must hold *held* and nothing else.
+    The door must refuse events with the right code, every process must stay up and report why it is not
+    ready, and the store must contain exactly *held* for ``WATCH_SECONDS``.
     """
     jws = next(one for one in reversed(run.tape.said) if parse_jws(one.jws).kid.endswith("/root"))
     system, faults = box.system, list[str]()
     door = DoorClient(system.url("door"))
     wanted = {str(Code.GATE_CLOSED), str(Code.BUSY)}
     deadline, until = time.monotonic() + PATIENCE, time.monotonic() + WATCH_SECONDS
-    unsaid = set(system.running)
-    said = ""
-    while (unsaid or said != Code.GATE_CLOSED or time.monotonic() < until) and not faults:
+    unreported = set(system.running)
+    door_outcome = ""
+    while (
+        unreported or door_outcome != Code.GATE_CLOSED or time.monotonic() < until
+    ) and not faults:
         with suppress(DoorUnreachableError):
             reply = door.send(jws.jws, wait=0, arrival=jws.arrival)
-            said = outcome(reply)
-            if said not in wanted or not reply.document.get("retryable"):
+            door_outcome = outcome(reply)
+            if door_outcome not in wanted or not reply.document.get("retryable"):
                 faults.append(f"the door answers {reply.document} while the log is closed")
-        for name in tuple(unsaid):
-            status, words = readiness(system, name)
-            if status == UNAVAILABLE and CLOSED_WORDS.search(words):
-                unsaid.discard(name)
+        for name in tuple(unreported):
+            status, status_text = readiness(system, name)
+            if status == UNAVAILABLE and CLOSED_WORDS.search(status_text):
+                unreported.discard(name)
         faults += [
             f"{name} ended" for name, one in system.running.items() if one.poll() is not None
         ]
@@ -254,16 +256,16 @@ def closed(run: Run, box: Sandbox, held: dict[bytes, bytes]) -> list[str]:
                 changed = sorted(k.decode() for k in now.keys() | held if now.get(k) != held.get(k))
                 faults.append(f"written while the log is closed: {changed}")
         if time.monotonic() > deadline:
-            told = {name: readiness(system, name) for name in unsaid}
+            responses = {name: readiness(system, name) for name in unreported}
             faults.append(
-                f"the door says {said!r}; these do not say that the log is closed: {told}"
+                f"the door says {door_outcome!r}; these do not say that the log is closed: {responses}"
             )
         time.sleep(0.1)
     door.close()
     return faults
 
 
-def _found(run: Run, box: Sandbox, calm: Year) -> tuple[int, Difference]:
+def _check_final_state(run: Run, box: Sandbox, calm: Year) -> tuple[int, Difference]:
     entries = box.entries()
     if [entry.position for entry in entries] != list(range(1, len(entries) + 1)):
         run.faults.append("the positions are not dense")
@@ -286,14 +288,14 @@ def _found(run: Run, box: Sandbox, calm: Year) -> tuple[int, Difference]:
 
 
 def alarms(folder: Path, allowed: frozenset[str]) -> list[str]:
-    """What the processes' own logs complain of that a fault from outside does not explain."""
-    found: list[str] = []
+    """Return the errors in the processes' logs that the injected fault does not explain."""
+    unexpected: list[str] = []
     for path in sorted(folder.glob("*.log")):
         for line in path.read_text(encoding="utf-8", errors="replace").splitlines():
             if not line.startswith("{"):
-                found.append(f"{path.name}: {line[:200]}")
+                unexpected.append(f"{path.name}: {line[:200]}")
                 continue
-            told = json.loads(line)
-            if told.get("level") in ALARMS and told["event"] not in allowed:
-                found.append(f"{path.name}: {told['event']}: {str(told)[:300]}")
-    return found
+            record = json.loads(line)
+            if record.get("level") in ALARMS and record["event"] not in allowed:
+                unexpected.append(f"{path.name}: {record['event']}: {str(record)[:300]}")
+    return unexpected

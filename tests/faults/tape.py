@@ -1,4 +1,4 @@
-"""The calm year on tape: every event as its publisher signed it, to be sent again under faults."""
+"""The tape: a recording of the fault-free year's signed events, for resending under faults."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ if TYPE_CHECKING:
     from thidua.log import Entry
 
 PATIENCE: Final = 180.0
-"""Seconds a publisher goes on asking: kills come in rows, and the machine may be busy."""
+"""The seconds for which a publisher retries; kills come in series and the machine may be busy."""
 ACCESS_GRANTED: Final = "thidua.units.access-granted.v1"
 STARTING: Final = threading.Lock()
-"""Only one system starts at a time: a start has work for every core, a year that is played mostly waits."""
+"""A lock that starts one system at a time, since starting uses every core while playing mostly waits."""
 NOWHERE: Final = "1990"
-"""A year that no event of a scenario is about; its clock may be moved without harm."""
+"""A year that no scenario uses, so its sandbox clock can be moved without harm."""
 
 
 class OtherAnswerError(AssertionError):
-    """An event was answered otherwise than in the calm year."""
+    """An event received a different response from the one in the fault-free year."""
 
     def __init__(self, number: int, wanted: str, reply: Reply) -> None:
         super().__init__(f"event {number} of the tape: {wanted} in the calm year, {reply.document}")
@@ -46,7 +46,7 @@ class OtherAnswerError(AssertionError):
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """One event as signed, when it arrives, and what it came to."""
+    """A signed event with its arrival time and outcome."""
 
     jws: str
     arrival: datetime
@@ -56,9 +56,10 @@ class Said:
 @dataclass(frozen=True, slots=True)
 class Tape:
     """
-    A calm year: its events in order, its log, and tokens that no door or judge may let into it.
+    A fault-free year: its events in order, its log, and signed tokens that must never enter the log.
 
-    ``seed`` is the founded log's folder that every run starts from, so that all share keys and genesis.
+    ``seed`` is the folder of the initialised log from which every run starts, so that all share keys and
+    genesis.
     """
 
     scenario: Scenario
@@ -68,12 +69,12 @@ class Tape:
     unfit: Sequence[str]
 
     def year(self) -> Year:
-        """What the calm year came to."""
+        """Return the summary of the fault-free year."""
         return Year.of(self.entries, read_models(self.entries, bound_to_log=False))
 
 
 class RecordingDoor(DoorClient):
-    """The door as a publisher sees it, with everything that entered the log written down."""
+    """A door client that records every event that enters the log."""
 
     def __init__(self, url: str) -> None:
         super().__init__(url)
@@ -87,7 +88,7 @@ class RecordingDoor(DoorClient):
 
 
 class TurningDoor(DoorClient):
-    """Several replicas of the door: every question goes to the next one."""
+    """A door client that sends requests to several replicas in rotation."""
 
     def __init__(self, urls: Sequence[str]) -> None:
         super().__init__(urls[0])
@@ -98,21 +99,21 @@ class TurningDoor(DoorClient):
 
 
 def outcome(reply: Reply) -> str:
-    """``recorded``, or the code of the refusal."""
+    """Return ``recorded``, or the refusal's code."""
     return str(reply.document.get("code") or reply.outcome)
 
 
-def hold_to(number: int, one: Said, reply: Reply) -> None:
-    """Raise ``OtherAnswerError`` when an event was answered otherwise than in the calm year."""
-    if outcome(reply) != one.outcome or not reply.in_log:
-        raise OtherAnswerError(number, one.outcome, reply)
+def hold_to(number: int, event: Said, reply: Reply) -> None:
+    """Raise ``OtherAnswerError`` if an event's response differs from the one in the fault-free year."""
+    if outcome(reply) != event.outcome or not reply.in_log:
+        raise OtherAnswerError(number, event.outcome, reply)
 
 
 @contextmanager
 def system(
     scenario: Scenario, seed: Path, folder: Path, replicas: Sequence[str] = ()
 ) -> Iterator[Sandbox]:
-    """A copy of the founded log at *seed* with every process running, and *replicas* beside them."""
+    """Run every process, plus *replicas*, on a copy of the initialised log at *seed*."""
     shutil.copytree(seed, folder)
     valkey = RedisServer(folder / "valkey")
     founding = founded(scenario, folder)
@@ -128,13 +129,13 @@ def system(
         try:
             yield Sandbox(scenario, running, founding)
         finally:
-            # All was looked at; how processes stop is a case of its own.
+            # The checks are complete, and graceful shutdown has its own case, so just kill the processes.
             for name in running.running:
                 running.kill(name)
 
 
 def with_access(scenario: Scenario) -> Scenario:
-    """The same year, in which every unit may also publish straight into Redis."""
+    """Return *scenario* with every unit also granted direct access to Redis."""
     lines, numbers = [], []
     for line, number in zip(scenario.lines, scenario.numbers, strict=True):
         lines.append(line)
@@ -147,7 +148,7 @@ def with_access(scenario: Scenario) -> Scenario:
 
 
 async def founded_at(scenario: Scenario, folder: Path) -> None:
-    """Found a log for *scenario* and leave it stopped in *folder*."""
+    """Initialise a log for *scenario* in *folder*, then stop its server."""
     founding = founded(scenario, folder)
     valkey = RedisServer(folder / "valkey")
     valkey.start()
@@ -158,7 +159,7 @@ async def founded_at(scenario: Scenario, folder: Path) -> None:
 
 
 def record(box: Sandbox, seed: Path) -> Tape:
-    """Play the scenario calmly and keep what was said."""
+    """Play the scenario without faults and return the recording."""
     door = RecordingDoor(box.system.url("door"))
     try:
         player = box.player(door)
@@ -170,22 +171,23 @@ def record(box: Sandbox, seed: Path) -> Tape:
 
 
 def play(box: Sandbox, said: Sequence[Said], on_step: Callable[[int], None]) -> None:
-    """Send the tape as its publishers would: the same bytes again until they are answered for good."""
+    """Send the tape as its publishers would, resending each event until the response is final."""
     doors = [box.system.url(name) for name in box.system.ports if name.partition("@")[0] == "door"]
     door = TurningDoor(doors)
     player = Player(box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE)
-    for number, one in enumerate(said):
+    for number, event in enumerate(said):
         on_step(number)
-        reply = player.deliver(one.jws, one.arrival)
-        hold_to(number, one, reply)
+        reply = player.deliver(event.jws, event.arrival)
+        hold_to(number, event, reply)
     player.settle()
 
 
 def _unfit(box: Sandbox, publisher: Publisher) -> Iterator[str]:
     """
-    A fork, a gap and an event for another log, all signed with the publisher's own key.
+    Yield a fork, a gap and an event for another log, all signed with the publisher's own key.
 
-    The fork is at the second place: at the first it would be right for a chain that has not begun.
+    The fork is at the second position, because at the first it would be valid for a chain that has not
+    started.
     """
     line = next(line for line in box.scenario.lines if line.subject.count("/") > 1)
     subject = line.subject.rpartition("/")[0] + f"/{NOWHERE}"
@@ -196,5 +198,5 @@ def _unfit(box: Sandbox, publisher: Publisher) -> Iterator[str]:
         (f"{publisher.origin}/other", 1),
     ):
         heads = dict.fromkeys(SERVICES, ChainHead(seq, EMPTY_HASH))
-        speaker = Publisher(origin, *owner, heads=heads)
-        yield speaker.sign(line.type, subject, line.data, time=line.time)
+        signer = Publisher(origin, *owner, heads=heads)
+        yield signer.sign(line.type, subject, line.data, time=line.time)

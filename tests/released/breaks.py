@@ -1,4 +1,4 @@
-"""What a program that was written against one surface no longer finds in another, or must give that it did not."""
+"""Detection of backward-incompatible changes between two descriptions of the public API."""
 
 from __future__ import annotations
 
@@ -9,24 +9,24 @@ if TYPE_CHECKING:
 
 
 def breaks(released: Mapping[str, Any], today: Mapping[str, Any], at: str = "") -> Iterator[str]:
-    """One line for each thing that is gone, is another, or needs more than it did. New things are fine."""
+    """Yield a message for everything that was removed, changed, or made required; additions are allowed."""
     for name, before in released.items():
         place = f"{at} › {name}" if at else name
         now = today.get(name)
         if now is None:
             yield f"{place}: gone"
         elif name == "takes":
-            yield from _taken(before, now, at)
+            yield from _input_breaks(before, now, at)
         elif isinstance(before, dict):
             yield from breaks(before, now, place)
         elif before.startswith("(") and now.startswith("("):
-            yield from _called(before, now, place)
+            yield from _signature_breaks(before, now, place)
         elif not set(now.split(" or ")) <= set(before.split(" or ")):
             yield f"{place}: was {before}, is {now}"
 
 
-def _taken(released: Mapping[str, str], today: Mapping[str, str], at: str) -> Iterator[str]:
-    """Options, settings and members that somebody gives: ``required …`` or ``optional …``."""
+def _input_breaks(released: Mapping[str, str], today: Mapping[str, str], at: str) -> Iterator[str]:
+    """Compare options, settings or input fields, each described as ``required …`` or ``optional …``."""
     for name, before in released.items():
         if name not in today:
             yield f"{at}: {name} is gone"
@@ -42,8 +42,8 @@ def _taken(released: Mapping[str, str], today: Mapping[str, str], at: str) -> It
             yield f"{at}: {name} is new and required"
 
 
-def _called(before: str, now: str, at: str) -> Iterator[str]:
-    """Whether every call that fitted the parameters *before* fits those of *now*."""
+def _signature_breaks(before: str, now: str, at: str) -> Iterator[str]:
+    """Yield a message for each way in which a call valid for the signature *before* could fail with *now*."""
     was, is_ = _Parameters(before), _Parameters(now)
     for place, name in enumerate(was.by_place):
         if (
@@ -62,20 +62,20 @@ def _called(before: str, now: str, at: str) -> Iterator[str]:
 
 
 class _Parameters:
-    """``(data, *, time, patience=)`` taken apart."""
+    """A parsed signature such as ``(data, *, time, patience=)``."""
 
-    def __init__(self, said: str) -> None:
+    def __init__(self, signature: str) -> None:
         self.by_place: list[str] = []
         self.needs: dict[str, bool] = {}
         self.takes_any_place = self.takes_any_name = False
         is_named = False
-        for one in filter(None, said.strip("()").split(", ")):
-            if one.startswith("**"):
+        for parameter in filter(None, signature.strip("()").split(", ")):
+            if parameter.startswith("**"):
                 self.takes_any_name = True
-            elif one.startswith("*"):
-                is_named, self.takes_any_place = True, len(one) > 1
-            elif not one.startswith("_"):  # such a parameter is nobody's to give
-                name = one.removesuffix("=")
-                self.needs[name] = name == one
+            elif parameter.startswith("*"):
+                is_named, self.takes_any_place = True, len(parameter) > 1
+            elif not parameter.startswith("_"):  # private parameters are not part of the API
+                name = parameter.removesuffix("=")
+                self.needs[name] = name == parameter
                 if not is_named:
                     self.by_place.append(name)

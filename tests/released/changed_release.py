@@ -1,4 +1,4 @@
-"""``thidua verify`` as a release has it whose officers' read model is another; run with one of the changes and the command's own words."""
+"""``thidua verify`` as run by a simulated release with changed read models; the first argument selects the change."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ CHANGE, *WORDS = sys.argv[1:]
 READ_MODEL = columns.read_model
 
 
-def changed(name: str, vi: str, en: str, *given: Column[Any], appended: bool = False) -> Table:
-    """The table as its module declares it, but for the officers' column that was added or removed."""
+def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool = False) -> Table:
+    """Declare a read model, adding or removing a column of the officers' table if that change is selected."""
     if name == "officer_steps" and CHANGE == "column-added":
-        given = (*given, columns.text("colour", "màu", "colour"))
+        declared = (*declared, columns.text("colour", "màu", "colour"))
     if name == "officer_steps" and CHANGE == "column-removed":
-        given = tuple(column for column in given if column.name != "basis")
-    return READ_MODEL(name, vi, en, *given, appended=appended)
+        declared = tuple(column for column in declared if column.name != "basis")
+    return READ_MODEL(name, vi, en, *declared, appended=appended)
 
 
 columns.read_model = changed

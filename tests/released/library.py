@@ -1,4 +1,4 @@
-"""The library's public names, and how each is called, as data that can be compared."""
+"""The library's public names and signatures, as data that can be compared between releases."""
 
 from __future__ import annotations
 
@@ -24,9 +24,10 @@ Json = dict[str, Any]
 
 def library(released: Json | None = None) -> Json:
     """
-    Modules of ``thidua`` with their public names and how each is called.
+    Return the modules of ``thidua`` with their public names and signatures.
 
-    With a *released* one, exactly its names are looked up, each by its released path: where it lies today does not matter.
+    If *released* is given, only its names are looked up, each by its released import path, wherever it is
+    defined now.
     """
     names = released or {module: dict.fromkeys(_public(module)) for module in modules()}
     found: Json = {}
@@ -36,7 +37,7 @@ def library(released: Json | None = None) -> Json:
         except ImportError:
             continue
         found[path] = {
-            name: _offered(getattr(module, name), (of_module[name] or {}).get("members"))
+            name: _describe(getattr(module, name), (of_module[name] or {}).get("members"))
             for name in of_module
             if hasattr(module, name)
         }
@@ -44,28 +45,29 @@ def library(released: Json | None = None) -> Json:
 
 
 def modules() -> list[str]:
-    """All but the modules of the commands, which are offered as commands."""
+    """Return the names of all modules except those of the CLI, whose API is its commands."""
     package = import_module("thidua")
     found = (one.name for one in pkgutil.walk_packages(package.__path__, "thidua."))
     return sorted(name for name in found if not name.startswith("thidua.cli."))
 
 
 def _public(path: str) -> list[str]:
-    """The names that a module makes or says it offers; a package also offers what it has from its modules."""
+    """Return a module's ``__all__``, or else the public names it defines or, for a package, imports from its submodules."""
     module = import_module(path)
-    told = getattr(module, "__all__", None)
-    if told is not None:
-        return list(told)
-    made = set(_assigned(module))
+    exported = getattr(module, "__all__", None)
+    if exported is not None:
+        return list(exported)
+    assigned = set(_assigned(module))
     is_package = hasattr(module, "__path__")
     return [
         name
         for name, value in vars(module).items()
-        if not name.startswith("_") and (name in made or _is_of(value, path, is_package))
+        if not name.startswith("_")
+        and (name in assigned or _is_defined_in(value, path, is_package))
     ]
 
 
-def _is_of(value: Any, path: str, is_package: bool) -> bool:
+def _is_defined_in(value: Any, path: str, is_package: bool) -> bool:
     home = getattr(value, "__module__", None) or ""
     return home == path or (is_package and home.startswith(f"{path}."))
 
@@ -76,18 +78,20 @@ def _assigned(module: ModuleType) -> Iterator[str]:
         yield from (one.id for one in targets if isinstance(one, ast.Name))
 
 
-def _offered(value: Any, members: Iterable[str] | None) -> Json:
+def _describe(value: Any, members: Iterable[str] | None) -> Json:
     if not callable(value):
         return {}
-    told: Json = {"call": _signature(value)}
+    description: Json = {"call": _signature(value)}
     if inspect.isclass(value):
         wanted = _members(value) if members is None else members
-        told["members"] = {name: _member(value, name) for name in wanted if _has(value, name)}
-    return told
+        description["members"] = {
+            name: _member(value, name) for name in wanted if _has(value, name)
+        }
+    return description
 
 
 def _members(kind: type) -> set[str]:
-    """The public members that classes of ours give it."""
+    """Return the public members of *kind* that are defined by ``thidua`` classes."""
     ours = [one for one in kind.__mro__ if one.__module__.startswith("thidua")]
     return {
         name for one in ours for name in vars(one) if not name.startswith(("_", "model_"))
@@ -114,7 +118,7 @@ def _member(kind: type, name: str) -> str:
 
 
 def _signature(value: Any) -> str:
-    """The names of the parameters as a caller needs them: ``(data, *, time, patience=)``."""
+    """Return the parameter names in the form that matters to callers: ``(data, *, time, patience=)``."""
     if inspect.isclass(value) and issubclass(value, BaseModel):
         # A model with ``defer_build`` has the signature ``(**data)`` until it is first used.
         value.model_rebuild(raise_errors=False)
@@ -122,10 +126,12 @@ def _signature(value: Any) -> str:
         parameters = list(inspect.signature(value).parameters.values())
     except (TypeError, ValueError):
         return "(*args, **more)"
-    said: list[str] = []
-    for one in parameters:
-        if one.kind is one.KEYWORD_ONLY and not any(each.startswith("*") for each in said):
-            said.append("*")
-        mark = {one.VAR_POSITIONAL: "*", one.VAR_KEYWORD: "**"}.get(one.kind, "")
-        said.append(f"{mark}{one.name}{'' if one.default is one.empty else '='}")
-    return f"({', '.join(said)})"
+    parts: list[str] = []
+    for parameter in parameters:
+        if parameter.kind is parameter.KEYWORD_ONLY and not any(
+            each.startswith("*") for each in parts
+        ):
+            parts.append("*")
+        mark = {parameter.VAR_POSITIONAL: "*", parameter.VAR_KEYWORD: "**"}.get(parameter.kind, "")
+        parts.append(f"{mark}{parameter.name}{'' if parameter.default is parameter.empty else '='}")
+    return f"({', '.join(parts)})"

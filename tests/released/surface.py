@@ -1,7 +1,7 @@
 """
-What this checkout offers to programs: commands, library, routes, settings and event types, as data that can be compared.
+The public API of this checkout (commands, library, routes, settings, event types) as comparable data.
 
-``python -m tests.released.surface FOLDER`` writes it down, one file a part; README.md beside this file says when.
+``python -m tests.released.surface FOLDER`` writes one file per part; README.md in this folder explains when.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ Json = dict[str, Any]
 
 
 def commands() -> Json:
-    """Every command by the words that call it: what it takes. Arguments are known by their place."""
+    """Return the parameters of every command, keyed by its full name; arguments are identified by position."""
 
     def walk(words: str, command: Command) -> Iterator[tuple[str, Json]]:
         inner: Mapping[str, Command] = getattr(command, "commands", {})
         for name, one in inner.items():
             yield from walk(f"{words} {name}", one)
         if not inner:
-            yield words, {"takes": dict(_taken(command.params))}
+            yield words, {"takes": dict(_describe_parameters(command.params))}
 
     found = dict(walk("thidua", get_command(thidua)))
     for point in entry_points(group="thidua.commands"):
@@ -60,24 +60,24 @@ def _command(found: Any, name: str) -> Command:
     return get_command(alone)
 
 
-def _taken(parameters: Iterable[Parameter]) -> Iterator[tuple[str, str]]:
+def _describe_parameters(parameters: Iterable[Parameter]) -> Iterator[tuple[str, str]]:
     place = 0
-    for one in parameters:
-        need = "required" if one.required else "optional"
-        many = " many" if one.nargs == -1 or getattr(one, "multiple", False) else ""
-        names = [*one.opts, *one.secondary_opts]
-        if one.param_type_name == "argument":
+    for parameter in parameters:
+        need = "required" if parameter.required else "optional"
+        many = " many" if parameter.nargs == -1 or getattr(parameter, "multiple", False) else ""
+        names = [*parameter.opts, *parameter.secondary_opts]
+        if parameter.param_type_name == "argument":
             place += 1
             names = [f"argument {place}"]
-        elif one.envvar and isinstance(one.envvar, str):
-            names.append(one.envvar)
-        kind = "flag" if getattr(one, "is_flag", False) else "value"
+        elif parameter.envvar and isinstance(parameter.envvar, str):
+            names.append(parameter.envvar)
+        kind = "flag" if getattr(parameter, "is_flag", False) else "value"
         for name in names:
             yield name, f"{need} {kind}{many}"
 
 
 def exits() -> Json:
-    """The exit codes by name, and which one an error of the library comes to."""
+    """Return the exit codes by name, and the exit code for each of the library's errors."""
     answers = import_module("thidua.cli.answers")
     errors = import_module("thidua.errors")
     for module in modules():
@@ -89,15 +89,15 @@ def exits() -> Json:
                 yield one
             yield from below(one)
 
-    told = {one.__name__: answers.exit_of(one.__new__(one)) for one in below(errors.ThiduaError)}
+    codes = {one.__name__: answers.exit_of(one.__new__(one)) for one in below(errors.ThiduaError)}
     return {
         "names": {one.name: str(one.value) for one in answers.Exit},
-        "errors": {name: str(int(code)) for name, code in told.items()},
+        "errors": {name: str(int(code)) for name, code in codes.items()},
     }
 
 
 def settings() -> Json:
-    """What each process reads from its environment, and what the compose file is given."""
+    """Return the environment variables that each process and the Compose file read."""
     found = {name: {"takes": dict(_variables(_settings_of(_maker(name))))} for name in _processes()}
     compose = (ROOT / "deploy" / "compose.yaml").read_text(encoding="utf-8")
     given: dict[str, str] = {}
@@ -130,13 +130,13 @@ def _variables(kind: Any) -> Iterator[tuple[str, str]]:
 
 
 def routes() -> Json:
-    """The routes of the three processes that people and programs reach, with the members of their answers."""
+    """Return the routes of the three public processes, with the fields of their requests and responses."""
     with TemporaryDirectory() as folder:
         return _routes(Path(folder))
 
 
 def _routes(folder: Path) -> Json:
-    given = {
+    values = {
         "origin": ORIGIN,
         "signing_key": SigningKey.generate(Algorithm.EDDSA).to_pem().decode(),
         "database_url": "sqlite://",
@@ -146,12 +146,12 @@ def _routes(folder: Path) -> Json:
     found: Json = {}
     for name in ("door", "ballots", "reporting"):
         maker = _maker(name)
-        app = maker(_settings_of(maker).model_validate(given))
+        app = maker(_settings_of(maker).model_validate(values))
         found[name] = {path: {} for path in _paths(app.routes)}
         document = app.openapi() if hasattr(app, "openapi") else {"paths": {}}
         for path, methods in document["paths"].items():
-            for method, told in methods.items():
-                found[name][f"{method.upper()} {path}"] = _operation(told, document)
+            for method, operation in methods.items():
+                found[name][f"{method.upper()} {path}"] = _operation(operation, document)
     return found
 
 
@@ -166,38 +166,38 @@ def _paths(of: Iterable[Any], prefix: str = "") -> Iterator[str]:
             yield f"{prefix}{route.path}"
 
 
-def _operation(told: Json, document: Json) -> Json:
-    taken = {
+def _operation(operation: Json, document: Json) -> Json:
+    inputs = {
         f"{one['in']} {one['name']}": "required" if one.get("required") else "optional"
-        for one in told.get("parameters", [])
+        for one in operation.get("parameters", [])
     }
-    for kind, body in told.get("requestBody", {}).get("content", {}).items():
-        taken |= {f"{kind} {name}": need for name, need in _needed(body["schema"], document)}
+    for kind, body in operation.get("requestBody", {}).get("content", {}).items():
+        inputs |= {f"{kind} {name}": need for name, need in _input_fields(body["schema"], document)}
     answers = {
-        f"{status} {kind}": dict(_given(content.get("schema", {}), document))
-        for status, answer in told["responses"].items()
+        f"{status} {kind}": dict(_output_fields(content.get("schema", {}), document))
+        for status, answer in operation["responses"].items()
         for kind, content in answer.get("content", {}).items()
     }
-    return {"takes": taken, "answers": answers}
+    return {"takes": inputs, "answers": answers}
 
 
 def events() -> Json:
-    """Every event type by its wire name, with the members of its data."""
+    """Return the data fields of every event type, keyed by its wire name."""
     found = {}
     for name, contract in CONTRACTS.items():
         schema = contract.data.model_json_schema()
-        found[name] = {"takes": dict(_needed(schema, schema))}
+        found[name] = {"takes": dict(_input_fields(schema, schema))}
     return found
 
 
-def _needed(schema: Json, document: Json, at: str = "") -> Iterator[tuple[str, str]]:
-    """The members that a sender gives, and whether each must be there when what holds it is."""
+def _input_fields(schema: Json, document: Json, at: str = "") -> Iterator[tuple[str, str]]:
+    """Yield each input field and whether it is required when its parent is present."""
     for path, need, _ in _walk(schema, document, at, ()):
         yield path, need
 
 
-def _given(schema: Json, document: Json) -> Iterator[tuple[str, str]]:
-    """The members that a reader finds, and their types."""
+def _output_fields(schema: Json, document: Json) -> Iterator[tuple[str, str]]:
+    """Yield each output field and its type."""
     for path, _, kind in _walk(schema, document, "", ()):
         yield path, kind
 
@@ -205,7 +205,7 @@ def _given(schema: Json, document: Json) -> Iterator[tuple[str, str]]:
 def _walk(
     schema: Json, document: Json, at: str, above: tuple[str, ...]
 ) -> Iterator[tuple[str, str, str]]:
-    """Path, need and type of every member; a schema that holds itself is told once."""
+    """Yield the path, requirement and type of every field; a recursive schema is visited once."""
     reference = schema.get("$ref")
     if reference is not None:
         if reference in above:
@@ -241,7 +241,7 @@ def _kind(schema: Json, document: Json) -> str:
 
 
 def surface(released: Json | None = None) -> Json:
-    """All parts by name; names of the library are looked up where *released* has them."""
+    """Return all parts of the API by name; library names are looked up at their paths in *released*."""
     return {
         "commands": commands(),
         "exits": exits(),

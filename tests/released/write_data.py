@@ -61,7 +61,7 @@ PATIENCE_SECONDS = 600
 
 
 def pack(folder: Path, target: Path) -> None:
-    """One file with all of *folder*, the same for the same content whoever packs it."""
+    """Pack *folder* into a tar file without lock files, owners or timestamps, so that the result is reproducible."""
 
     def plain(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
         if member.name.endswith(LOCKS):
@@ -76,7 +76,7 @@ def pack(folder: Path, target: Path) -> None:
 
 
 def system(folder: Path, target: Path) -> None:
-    """The seed year: its archive, then the data folder as its services left it, a backup, and an outbox."""
+    """Play the seed year and write its archive, its data folder, a backup and an outbox."""
     year = read_scenario(SEED)
     there = folder / "system"
     there.mkdir(parents=True)
@@ -111,7 +111,7 @@ def system(folder: Path, target: Path) -> None:
 
 
 def published(box: Sandbox) -> None:
-    """Return when the archive has published the figures of the last entry."""
+    """Wait until the archive has published the fingerprints for the last entry."""
     with closing(DoorClient(box.system.url("door"))) as door:
         last = at_rest(door)
     deadline = time.monotonic() + PATIENCE_SECONDS
@@ -122,14 +122,14 @@ def published(box: Sandbox) -> None:
 
 
 def told(box: Sandbox, path: str) -> Any:
-    """What reporting answers."""
+    """Return a JSON response of the reporting API."""
     return httpx.get(f"{box.system.url('reporting')}{path}", timeout=60).raise_for_status().json()
 
 
 def unit_speaks(box: Sandbox, moment: datetime, folder: Path) -> None:
-    """A unit's new key says what a rule refuses and what has no form, of which the log has the hash alone; and stores a file."""
+    """Register a unit key, then use it for an event refused by a rule, one that fails schema validation, and a file upload."""
     origin, kid, key = box.founding.origin, f"{UNIT}/2", SigningKey.generate(Algorithm.ES256)
-    said = {
+    registration = {
         "kid": kid,
         "owner": f"/units/{UNIT}",
         "alg": "ES256",
@@ -139,17 +139,23 @@ def unit_speaks(box: Sandbox, moment: datetime, folder: Path) -> None:
     report = "thidua.units.report-submitted.v1"
     door = DoorClient(box.system.url("door"))
     authority, unit = publisher(box, origin), Publisher(origin, f"/units/{UNIT}", kid, key)
-    for number, (speaker, kind, subject, data, outcome) in enumerate(
+    for number, (signer, kind, subject, data, outcome) in enumerate(
         (
-            (authority, "thidua.units.key-registered.v1", box.founding.authority, said, "recorded"),
+            (
+                authority,
+                "thidua.units.key-registered.v1",
+                box.founding.authority,
+                registration,
+                "recorded",
+            ),
             (unit, report, CYCLE, {"unit": UNIT, "kind": "half-year"}, "refused"),
             (unit, report, CYCLE, {"unit": 1}, "refused"),
         )
     ):
         at_rest(door)
         at = moment + timedelta(minutes=number)
-        speaker.heads["units"] = door.head(speaker.kid, "units")
-        reply = door.send(speaker.sign(kind, subject, data, time=at), arrival=at, wait=60)
+        signer.heads["units"] = door.head(signer.kid, "units")
+        reply = door.send(signer.sign(kind, subject, data, time=at), arrival=at, wait=60)
         if (reply.in_log, reply.outcome) != (True, outcome):
             raise SystemExit(f"{outcome} expected: {reply}")
     path = folder / "bao-cao.pdf"
@@ -177,14 +183,14 @@ def stored_draft(box: Sandbox) -> Any:
 
 
 def publisher(box: Sandbox, origin: str) -> Publisher:
-    """The authority, speaking to the log *origin*."""
+    """Return a publisher that signs as the authority for the log *origin*."""
     founding = box.founding
     source = f"/authorities/{founding.authority}"
     return Publisher(origin, source, founding.root_kid, founding.root)
 
 
 def outbox(box: Sandbox, folder: Path, moment: datetime) -> None:
-    """An outbox with an event in every state: recorded, refused, dropped, signed, stuck and queued."""
+    """Write an outbox with an event in every state: recorded, refused, dropped, signed, stuck and queued."""
     founding = box.founding
     wrong, right = publisher(box, "sandbox/other"), publisher(box, founding.origin)
     held = Outbox(folder)
@@ -226,7 +232,7 @@ def outbox(box: Sandbox, folder: Path, moment: datetime) -> None:
 
 
 def custody(folder: Path, target: Path) -> None:
-    """The folders of two trustees, one of whom has opened the sum, and of a voter; the ballot they are of."""
+    """Write the folders of two trustees (one has decrypted the tally) and of a voter, with their ballot."""
     packed = folder / "custody"
     story = closed()
     counted = recount(story.told, story.told)
@@ -318,7 +324,7 @@ WRITERS = {
 
 
 def main(target: Path, names: list[str]) -> None:
-    """Write what *names* say, all when none is given, into *target*."""
+    """Run the writers in *names* (default: all) and put their output in *target*."""
     target.mkdir(parents=True, exist_ok=True)
     for name in names or WRITERS:
         with tempfile.TemporaryDirectory() as folder:

@@ -1,4 +1,4 @@
-"""A matter put to the vote until it is decided, by roll call or on paper, while anything happens to the units."""
+"""Voting on a question until it is decided, by roll call or paper ballot, while random events disturb the units."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _ATTEMPTS: Final = 30
 
 
 def attendance(cluster: Cluster) -> None:
-    """Who is there now; the conference waits while they are too few."""
+    """Record attendance, first waiting for absent units if there is no quorum."""
     if 2 * len(cluster.here) <= len(cluster.members):
         cluster.wait()
 
@@ -31,34 +31,34 @@ def attendance(cluster: Cluster) -> None:
 
 
 def vote(cluster: Cluster, about: str) -> None:
-    """Vote on a matter until it has an outcome, no further round is due and no tie is open."""
+    """Vote on a question until it has an outcome, no further round is due and no tie is open."""
     for attempt in range(_ATTEMPTS):
         attendance(cluster)
-        asked = [one for one in cluster.voting.ballots.values() if one.about == about]
-        last = next((one for one in reversed(asked) if one.state != "voided"), None)
+        ballots = [one for one in cluster.voting.ballots.values() if one.about == about]
+        last = next((one for one in reversed(ballots) if one.state != "voided"), None)
         if last is not None and last.equal and _tie_decided(cluster, last):
             continue
-        again = _standing(cluster, last)
+        again = _revote_nominees(cluster, last)
         if last is not None and not again and (about not in OFFICES or _elected(cluster, last)):
             return
         name = f"{about}-{attempt}"
-        opening = _opened(cluster, about, name, again, last.name if last and again else None)
+        opening = _open_ballot(cluster, about, name, again, last.name if last and again else None)
         if opening is None:
             cluster.happened["ballot put otherwise"] += 1
             cluster.wait()
             continue
-        # In the end they agree on one.
+        # In later attempts everyone votes for one nominee, so that the loop ends.
         sure = opening.nominees[:1] if attempt > _ATTEMPTS // 3 else ()
         if opening.mode == "paper":
-            _on_paper(cluster, opening, sure)
+            _vote_on_paper(cluster, opening, sure)
         else:
-            _by_call(cluster, opening, sure)
+            _vote_by_roll_call(cluster, opening, sure)
     msg = f"no outcome on {about}"
     raise AssertionError(msg)
 
 
-def _standing(cluster: Cluster, ballot: Ballot | None) -> tuple[str, ...]:
-    """Among whom a further round is due: members for an office, who is eligible and has an heir for a title."""
+def _revote_nominees(cluster: Cluster, ballot: Ballot | None) -> tuple[str, ...]:
+    """Return the nominees for a further round: current members for an office, eligible units with a successor for a title."""
     ordered = ballot.ordered if ballot is not None else None
     if ballot is None or ordered is None:
         return ()
@@ -76,7 +76,7 @@ def _elected(cluster: Cluster, ballot: Ballot) -> bool:
 
 
 def _tie_decided(cluster: Cluster, ballot: Ballot) -> bool:
-    """The conference prefers the first of the equal units that can still be chosen, if any."""
+    """Decide a tie for the first tied unit that can still be chosen, and return whether there was one."""
     for unit in ballot.equal:
         decided = b.TieDecided(
             ballot=ballot.name, conference=CONFERENCE, chosen=(unit,), reason="Giơ tay"
@@ -86,8 +86,8 @@ def _tie_decided(cluster: Cluster, ballot: Ballot) -> bool:
     return False
 
 
-def _able(cluster: Cluster, about: str) -> tuple[str, ...]:
-    """Whom the members may choose; for a title the authority excepts somebody where nobody is eligible."""
+def _possible_nominees(cluster: Cluster, about: str) -> tuple[str, ...]:
+    """Return the units that can be nominated; if none is eligible for a title, the authority grants an exception."""
     if about == "chair":
         return cluster.members
     if about == "deputy":
@@ -106,11 +106,11 @@ def _able(cluster: Cluster, about: str) -> tuple[str, ...]:
     raise AssertionError(msg)
 
 
-def _opened(
+def _open_ballot(
     cluster: Cluster, about: str, name: str, again: tuple[str, ...], previous: str | None
 ) -> b.BallotOpened | None:
-    """The ballot with a new counting board; nothing when a nominee has dropped out by then."""
-    able = _able(cluster, about)
+    """Elect a counting board and open the ballot; return ``None`` if a nominee has dropped out meanwhile."""
+    able = _possible_nominees(cluster, about)
     nominees = again or tuple(cluster.chance.sample(able, min(2, len(able))))
     others = [unit for unit in cluster.here if unit not in nominees] or cluster.here
     board = tuple(
@@ -135,7 +135,7 @@ def _opened(
     return opening if cluster.tried(lambda: opening) is None else None
 
 
-def _by_call(cluster: Cluster, opening: b.BallotOpened, sure: tuple[str, ...]) -> None:
+def _vote_by_roll_call(cluster: Cluster, opening: b.BallotOpened, sure: tuple[str, ...]) -> None:
     for unit in cluster.here:
         cluster.disturb()
         chosen = sure or [one for one in opening.nominees if cluster.chance.random() < 0.8]
@@ -146,8 +146,8 @@ def _by_call(cluster: Cluster, opening: b.BallotOpened, sure: tuple[str, ...]) -
     cluster.together.settle(cluster.now)
 
 
-def _on_paper(cluster: Cluster, opening: b.BallotOpened, sure: tuple[str, ...]) -> None:
-    """Slips, box, two equal counts and their signatures; who cannot go on has the ballot voided."""
+def _vote_on_paper(cluster: Cluster, opening: b.BallotOpened, sure: tuple[str, ...]) -> None:
+    """Hold a paper ballot: issue the slips, seal and open the box, and record and sign two matching counts."""
     name = opening.ballot
     there = cluster.voting.conferences[CONFERENCE].attending & cluster.voting.ballots[name].roll
     number = len(there)

@@ -1,4 +1,4 @@
-"""A cluster that carries its year through, whoever of its units merges, leaves, is suspended or stays away."""
+"""A simulated cluster that completes its year while units randomly merge, leave, are suspended or are absent."""
 
 from __future__ import annotations
 
@@ -40,14 +40,15 @@ DISTURBANCES: Final[tuple[Disturbance, ...]] = (
     "stay away",
 )
 _FEWEST: Final = 4
-"""No more units merge or leave when so few are left: a conference of two decides nothing."""
+"""The cluster size at which units stop merging or leaving, since a conference of two cannot decide anything."""
 
 
 class Cluster:
     """
-    The units of a cluster on one log; *often* is how likely something happens to one before anything is said.
+    The units of a cluster on one log; *often* is the probability of a disturbance before each event.
 
-    Whoever is ``away`` says nothing until it comes back: when the others have no other way, or some stages later.
+    A unit in ``away`` publishes nothing until it returns, either when the others cannot continue without it
+    or at a later stage.
     """
 
     def __init__(self, chance: Random, often: float) -> None:
@@ -61,50 +62,50 @@ class Cluster:
 
     @property
     def day(self) -> date:
-        """Today."""
+        """The current local date."""
         return local_day(self.now)
 
     @property
     def registry(self) -> Registry:
-        """The units and the cluster's members, as the log has them."""
+        """The registry of units and memberships according to the log."""
         return self.together.stories["units"].fold.registry(year.AUTHORITY)
 
     @property
     def members(self) -> tuple[str, ...]:
-        """Today's members."""
+        """The cluster's current members."""
         return self.registry.members(year.CLUSTER, self.day)
 
     @property
     def here(self) -> tuple[str, ...]:
-        """The members that can be reached."""
+        """The members that are not absent."""
         return tuple(unit for unit in self.members if unit not in self.away)
 
     @property
     def voting(self) -> Cycle:
-        """The cycle as the ballots service knows it."""
+        """The cycle's state in the ballots service."""
         state: Cycle = self.together.stories["ballots"].state
         return state
 
     def until(self, day: str) -> None:
-        """Nothing more is said before *day*; who was away may be back."""
+        """Advance the clock to *day*; absent units may return."""
         self.now = max(self.now, local(f"{day} 08:00"))
         self.together.settle(self.now)
         if self.chance.random() < 0.5:
             self.away.clear()
 
     def say(self, source: str, data: EventData) -> Refused | None:
-        """Why *data* is refused; nothing when it is recorded."""
+        """Publish *data* and return its refusal, or ``None`` if it is recorded."""
         self.now += timedelta(seconds=10)
         judgement = self.together.says(self.now, source, data)
         return None if isinstance(judgement, Recorded) else judgement
 
     def authority(self, data: EventData) -> None:
-        """The authority says what it may always say."""
+        """Publish *data* as the authority and assert that it is recorded."""
         refused = self.say(year.MINISTRY, data)
         assert refused is None, (data, refused)
 
     def each(self, data: type[EventData], **given: Any) -> None:
-        """Every member that is there says it of itself."""
+        """Have every member that is present publish an event of type *data* about itself."""
         for unit in self.members:
             self.disturb()
             if unit in self.here:
@@ -112,16 +113,17 @@ class Cluster:
                 assert refused is None, (unit, data, refused)
 
     def led(self, made: Callable[[], EventData]) -> None:
-        """Somebody says what an officer, a board member or an heir says, as things are by then."""
+        """Apply a possible disturbance, then have any entitled unit publish the event that *made* builds."""
         self.disturb()
         refused = self.tried(made)
         assert refused is None, (made(), refused, self.away, self.members)
 
     def tried(self, made: Callable[[], EventData]) -> Refused | None:
         """
-        Why nobody can say what is *made*; nothing when somebody has.
+        Try to have some unit publish the event that *made* builds; return the refusal, or ``None`` on success.
 
-        Who may say it does; else who takes over, whom the authority names, and at last who comes back.
+        The attempts are, in order: the units as they are, a take-over of the conference, officers appointed
+        by the authority, and waiting for absent units.
         """
         refused = None
         for way in (self._as_it_is, self._take_over, self._name_officers, self.wait):
@@ -138,16 +140,16 @@ class Cluster:
         return refused
 
     def _as_it_is(self) -> None:
-        """Nobody new is needed."""
+        """Change nothing before the first attempt."""
 
     def _take_over(self) -> None:
-        """The deputy leads the open conference, or whoever acts as chair."""
+        """Have the deputy or acting chair take over the open conference."""
         taken = b.ConferenceTakenOver(conference=CONFERENCE, chair_absent=AWAY)
         if CONFERENCE in self.voting.conferences:
             any(self.say(f"/units/{unit}", taken) is None for unit in self.here)
 
     def _name_officers(self) -> None:
-        """The authority fills the offices that are empty."""
+        """Have the authority fill any vacant offices."""
         for office in ("chair", "deputy"):
             for unit in self.here:
                 named = {"office": office, "unit": unit, "elected_on": self.day, "basis": "QĐ 12"}
@@ -157,14 +159,14 @@ class Cluster:
         self._take_over()
 
     def wait(self) -> None:
-        """The others wait until everybody is there again."""
+        """Bring all absent units back."""
         if self.away:
             self.happened["wait for who was away"] += 1
         self.away.clear()
         self._take_over()
 
     def disturb(self) -> None:
-        """Perhaps something happens to a unit."""
+        """Apply a random disturbance to a unit, with probability ``often``."""
         if self.chance.random() >= self.often:
             return
         what = self.chance.choice(DISTURBANCES)
@@ -178,7 +180,7 @@ class Cluster:
         self.happened[what] += 1
 
     def _registered(self, what: Disturbance, unit: str, other: str) -> Refused | None:
-        """What the authority says of *unit*; refused where it was said before, or the unit is of today."""
+        """Publish a suspension, departure or merger of *unit*; it is refused if it is a repeat or the unit was created today."""
         if what == "suspend":
             stopped = u.UnitSuspended(unit=unit, reason="Đang được thanh tra", basis="QĐ 7")
             return self.say(year.MINISTRY, stopped)
@@ -206,4 +208,4 @@ class Cluster:
 _OTHERS_MAY: Final = frozenset(
     {Code.ROLE_REQUIRED, Code.NOT_MEMBER, Code.UNIT_MERGED, Code.SELF_SCORING}
 )
-"""Refusals of who speaks, not of what is said."""
+"""The refusal codes that concern the publisher rather than the event, so another unit may succeed."""

@@ -1,4 +1,4 @@
-"""A year of five units in as few events as decide it; units are numbers here, and get their codes when it is played."""
+"""A minimal year of five units, which are identified by number and given codes only when the year is played."""
 
 from __future__ import annotations
 
@@ -38,10 +38,11 @@ _NOTHING: Final = Requirements(registration=False, pledge=False, ranking=False, 
 @dataclass(frozen=True)
 class Facts:
     """
-    What the units did, by their numbers.
+    The inputs that determine a year's outcome, with units identified by number.
 
-    ``points`` are those of two criteria, ``reported`` the days of the yearly reports; ``votes`` are who says yes to
-    whom, in the first round and in a further one. ``chosen`` is whom the conference prefers among equals.
+    ``points`` are the scores for two criteria, and ``reported`` the days of the yearly reports. ``votes``
+    gives each unit's yes votes in the first and second rounds. ``chosen`` is the conference's order of
+    preference in a tie.
     """
 
     about: str
@@ -58,14 +59,14 @@ class Facts:
 
 @dataclass(frozen=True)
 class Telling:
-    """What decides nothing: the code that each unit has, and the order in which they speak and are listed."""
+    """The inputs that must not affect the outcome: the units' codes and the order in which they act and are listed."""
 
     codes: tuple[str, ...]
     order: tuple[int, ...]
 
 
 def founded(units: Sequence[str], officers: tuple[str, str], deadlines: Deadlines) -> Together:
-    """A cluster of *units* whose year 2020 is open, with chair and deputy, judged by the newest version."""
+    """Return a cluster of *units* with the year 2020 open, a chair and a deputy, under the newest judge version."""
     together = Together()
     at, since = "2020-01-03 08:00", date(2009, 2, 13)
     opened = u.LogOpened(
@@ -95,12 +96,12 @@ def founded(units: Sequence[str], officers: tuple[str, str], deadlines: Deadline
 
 
 def played(facts: Facts, telling: Telling) -> Together:
-    """The year, from the registry to the conference's decision on what was left open."""
+    """Play the year from the registry to the conference's decision on any open tie."""
     return _Year(facts, telling).together
 
 
 def outcome(together: Together, telling: Telling) -> dict[str, Any]:
-    """What the year came to, with numbers for codes; nothing of it has an order but what the rules order."""
+    """Return the year's results with units as numbers, and unordered except where the rules define an order."""
     number = {code: at for at, code in enumerate(telling.codes)}
 
     def numbers(codes: Sequence[str]) -> frozenset[int]:
@@ -110,18 +111,19 @@ def outcome(together: Together, telling: Telling) -> dict[str, Any]:
     return {
         "ranking": {number[row.unit]: (row.rank, row.total) for row in ranking.rows},
         "rounds": [
-            (one.ballot, numbers(one.reached), numbers(one.passed), one.tie_by, one.next)
-            for one in together.told(b.OutcomeDecided)
+            (event.ballot, numbers(event.reached), numbers(event.passed), event.tie_by, event.next)
+            for event in together.told(b.OutcomeDecided)
         ],
-        "again": [(numbers(one.among), one.places) for one in together.told(b.RevoteOrdered)],
+        "again": [(numbers(event.among), event.places) for event in together.told(b.RevoteOrdered)],
         "open": [
-            (numbers(one.among), one.places, one.left_to) for one in together.told(b.TieLeftOpen)
+            (numbers(event.among), event.places, event.left_to)
+            for event in together.told(b.TieLeftOpen)
         ],
         "proposed": {
-            number[one.unit]: (one.order, one.votes, one.against_ranking)
-            for one in together.told(b.ProposalRecorded)
+            number[event.unit]: (event.order, event.votes, event.against_ranking)
+            for event in together.told(b.ProposalRecorded)
         },
-        "elected": [number[one.unit] for one in together.told(b.ChairElected)],
+        "elected": [number[event.unit] for event in together.told(b.ChairElected)],
     }
 
 
@@ -140,7 +142,7 @@ class _Year:
         self.together.accepts(at, source, data)
 
     def codes(self, numbers: Sequence[int]) -> tuple[str, ...]:
-        """Codes of *numbers* in the order of the telling."""
+        """Return the codes of the units *numbers*, in this year's listing order."""
         return tuple(self.code[number] for number in self.order if number in numbers)
 
     def _scores(self) -> None:

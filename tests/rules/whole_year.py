@@ -1,4 +1,4 @@
-"""The stages of a year from the rulebook to its closing, each done by whoever is left to do it."""
+"""The stages of a year from the rulebook to its closing, each carried out by whichever units remain."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _ATTEMPTS: Final = 30
 
 
 def rulebook(cluster: Cluster) -> None:
-    """Chair or deputy publish the rules of the year."""
+    """Set the base salary and have an officer publish the year's rulebook."""
     cluster.authority(
         u.BaseSalarySet(amount=1_490_000, valid_from=date(2019, 7, 1), basis="NĐ 38/2019/NĐ-CP")
     )
@@ -59,21 +59,21 @@ def rulebook(cluster: Cluster) -> None:
 
 
 def registration(cluster: Cluster) -> None:
-    """Every member takes part."""
+    """Register every member's participation."""
     cluster.each(u.ParticipationRegistered, aims=(u.Aim(title="co-bo"),))
 
 
 def pledge(cluster: Cluster) -> None:
-    """Drafted, opened, signed by whoever is there, and sent on the last day for it."""
+    """Draft the pledge, have the members present sign it, and send it on the last permitted day."""
     cluster.led(lambda: draft(1, target()))
     (opened,) = cluster.together.told(p.PledgeOpened)
-    _signed(cluster, opened)
+    _sign_pledge(cluster, opened)
     cluster.until("2020-03-29")
-    _signed(cluster, opened)
+    _sign_pledge(cluster, opened)
     cluster.led(lambda: p.PledgeSent(version=opened.version))
 
 
-def _signed(cluster: Cluster, opened: p.PledgeOpened) -> None:
+def _sign_pledge(cluster: Cluster, opened: p.PledgeOpened) -> None:
     for unit in opened.members:
         cluster.disturb()
         signed = {one.unit for one in cluster.together.told(p.PledgeSigned)}
@@ -83,7 +83,7 @@ def _signed(cluster: Cluster, opened: p.PledgeOpened) -> None:
 
 
 def scoring(cluster: Cluster) -> None:
-    """Reports, own scores, the cross-check by teams that are planned anew when one cannot go, protests, the ranking."""
+    """Play the reports, self-scores, cross-checks (replanned when a team drops out), a protest and the ranking."""
     cluster.until("2020-10-20")
     cluster.each(u.ReportSubmitted, kind="yearly")
     cluster.until("2020-11-01")
@@ -93,17 +93,17 @@ def scoring(cluster: Cluster) -> None:
         if unit in taking_part:
             sheet = u.ScoreSheetSubmitted(unit=unit, rulebook=1, marks=marks)
             assert cluster.say(f"/units/{unit}", sheet) is None
-    _checked(cluster)
-    _protested(cluster)
+    _cross_check(cluster)
+    _protest(cluster)
     cluster.until("2020-11-05")
     cluster.led(u.ScoringClosed)
 
 
-def _checked(cluster: Cluster) -> None:
+def _cross_check(cluster: Cluster) -> None:
     for _ in range(_ATTEMPTS):
-        told = cluster.together.told
-        done = {one.unit: one.team for one in told(u.CrossCheckRecorded)}
-        sheets = {one.unit for one in told(u.ScoreSheetSubmitted)}
+        recorded = cluster.together.told
+        done = {one.unit: one.team for one in recorded(u.CrossCheckRecorded)}
+        sheets = {one.unit for one in recorded(u.ScoreSheetSubmitted)}
         waiting = [one for one in cluster.members if one in sheets and one not in done]
         if not waiting:
             return
@@ -113,7 +113,7 @@ def _checked(cluster: Cluster) -> None:
             cluster.disturb()
             if unit in cluster.members:
                 team = next(
-                    one for one in told(u.CrossCheckPlanned)[-1].teams if unit in one.checks
+                    one for one in recorded(u.CrossCheckPlanned)[-1].teams if unit in one.checks
                 )
                 check = u.CrossCheckRecorded(unit=unit, team=team.team, findings=())
                 if team.lead in cluster.here:
@@ -122,7 +122,7 @@ def _checked(cluster: Cluster) -> None:
 
 
 def _plan(cluster: Cluster, done: dict[str, str]) -> u.CrossCheckPlanned:
-    """Two teams, each of units that the other checks; who was checked stays with the team that did it."""
+    """Plan two teams that check each other's units; a unit that was already checked stays with the same team."""
     taking_part = {one.unit for one in cluster.together.told(u.ParticipationRegistered)}
     second = [one for one in cluster.members if done.get(one) == "doan-1"]
     first = [one for one in cluster.members if done.get(one) == "doan-2"]
@@ -142,8 +142,8 @@ def _plan(cluster: Cluster, done: dict[str, str]) -> u.CrossCheckPlanned:
     return u.CrossCheckPlanned(teams=teams, starts=date(2020, 11, 3), ends=date(2020, 11, 4))
 
 
-def _protested(cluster: Cluster) -> None:
-    """A unit protests, perhaps the one that would have to answer."""
+def _protest(cluster: Cluster) -> None:
+    """Have a random unit protest its score, possibly the one that would have to resolve the protest."""
     checked = {one.unit for one in cluster.together.told(u.CrossCheckRecorded)}
     able = [unit for unit in cluster.here if unit in checked]
     unit = cluster.chance.choice(able)
@@ -159,7 +159,7 @@ def _protested(cluster: Cluster) -> None:
 
 
 def conference(cluster: Cluster) -> None:
-    """From the invitation to the minutes."""
+    """Hold the conference, from the invitation to the minutes."""
     cluster.until("2020-11-16")
     starts = local("2020-11-21 08:00")
     cluster.led(
@@ -182,7 +182,7 @@ def conference(cluster: Cluster) -> None:
 
 
 def decisions(cluster: Cluster) -> None:
-    """The cluster's report, a dossier for each proposal, the authority's decisions, the end of the year."""
+    """Submit the cluster's report and a dossier for each proposal, decide the awards, and close the year."""
     cluster.until("2020-11-25")
     cluster.led(lambda: b.ClusterReportSubmitted(ranking=1, document=SHA256))
     proposed = [one.unit for one in cluster.together.told(b.ProposalRecorded)]
@@ -195,11 +195,11 @@ def decisions(cluster: Cluster) -> None:
         cluster.led(lambda unit=unit: completed(unit))
         cluster.authority(b.DossierAppraised(unit=unit, result="qualified"))
     if proposed:
-        _awarded(cluster, proposed)
+        _decide_awards(cluster, proposed)
     cluster.authority(u.CycleClosed())
 
 
-def _awarded(cluster: Cluster, proposed: list[str]) -> None:
+def _decide_awards(cluster: Cluster, proposed: list[str]) -> None:
     cluster.until("2021-01-28")
     votes = dict.fromkeys(proposed, 20)
     cluster.authority(b.CouncilVoted(title="co-bo", held_on=cluster.day, present=20, votes=votes))
@@ -210,8 +210,8 @@ def _awarded(cluster: Cluster, proposed: list[str]) -> None:
         cluster.authority(
             b.AwardDecided(unit=unit, award="co-bo", reward=REWARDS["co-bo"], **decision)
         )
-        told = heirs(cluster.registry, unit, cluster.day)
-        cluster.authority(b.ResultNotified(units=told, notified_on=cluster.day))
+        successors = heirs(cluster.registry, unit, cluster.day)
+        cluster.authority(b.ResultNotified(units=successors, notified_on=cluster.day))
 
 
 STAGES: Final[tuple[Callable[[Cluster], None], ...]] = (
@@ -222,4 +222,4 @@ STAGES: Final[tuple[Callable[[Cluster], None], ...]] = (
     conference,
     decisions,
 )
-"""The year in its order."""
+"""The stages of the year in order."""

@@ -1,4 +1,4 @@
-"""A collector of traces on loopback: takes OTLP over HTTP as any other does, and keeps every span."""
+"""A minimal OTLP/HTTP trace collector on the loopback address, which keeps every span."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Span:
-    """A span as it came over the wire; ids in lower-case hex, ``parent`` empty at the root."""
+    """A received span; ids are lower-case hex, and ``parent`` is empty for a root span."""
 
     service: str
     name: str
@@ -39,7 +39,7 @@ class Span:
 
 @dataclass
 class Collector:
-    """What was sent so far; ``bodies`` are the requests to the byte, ``asked`` their paths."""
+    """The spans received so far, with the raw request ``bodies`` and the request paths in ``asked``."""
 
     url: str = ""
     spans: list[Span] = field(default_factory=list)
@@ -47,18 +47,18 @@ class Collector:
     asked: set[str] = field(default_factory=set)
 
     def wait(self, holds: Callable[[list[Span]], Any], what: str) -> None:
-        """Return when *holds* is true of the spans; fails after a while."""
+        """Wait until the predicate *holds* is true of the spans; fail on timeout."""
         wait_until(
             lambda: holds(list(self.spans)),
             lambda: f"{what}, of {[one.name for one in self.spans]}",
         )
 
     def of(self, trace: str) -> list[Span]:
-        """The spans of one trace, in the order of their beginnings."""
+        """Return the spans of one trace, ordered by start time."""
         return sorted((one for one in self.spans if one.trace == trace), key=lambda one: one.start)
 
     def take(self, body: bytes) -> None:
-        """Keep one request's spans."""
+        """Store the spans of one export request."""
         self.bodies.append(body)
         for resource in ExportTraceServiceRequest.FromString(body).resource_spans:
             service = facts_of(resource.resource.attributes)["service.name"]
@@ -66,17 +66,17 @@ class Collector:
                 self.spans += [
                     Span(
                         service,
-                        one.name,
-                        one.trace_id.hex(),
-                        one.span_id.hex(),
-                        one.parent_span_id.hex(),
-                        one.kind,
-                        one.start_time_unix_nano,
-                        one.end_time_unix_nano,
-                        facts_of(one.attributes),
-                        tuple((event.name, facts_of(event.attributes)) for event in one.events),
+                        span.name,
+                        span.trace_id.hex(),
+                        span.span_id.hex(),
+                        span.parent_span_id.hex(),
+                        span.kind,
+                        span.start_time_unix_nano,
+                        span.end_time_unix_nano,
+                        facts_of(span.attributes),
+                        tuple((event.name, facts_of(event.attributes)) for event in span.events),
                     )
-                    for one in scope.spans
+                    for span in scope.spans
                 ]
 
 
@@ -89,7 +89,7 @@ def facts_of(attributes: Any) -> dict[str, Any]:
 
 @contextmanager
 def a_collector() -> Iterator[Collector]:
-    """A collector that listens until the end."""
+    """Run a collector for the duration of the block."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:

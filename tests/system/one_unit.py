@@ -1,4 +1,4 @@
-"""A real log with a door, the units service and one unit, for programs and commands that are run beside it."""
+"""A running production log with a door, the units service and one unit, for testing client programs and commands."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ AUTHORITY: Final = "BVHTTDL"
 
 @dataclass
 class OneUnit:
-    """The log's processes, its authority, and the unit LCA, whose keys are files of *folder*."""
+    """The log's processes, its authority, and the unit LCA, whose key files are in *folder*."""
 
     system: System
     founding: Founding
@@ -35,7 +35,7 @@ class OneUnit:
     door: DoorClient
 
     def must(self, name: str, data: dict[str, Any]) -> None:
-        """The authority says something that is recorded."""
+        """Publish an event as the authority and assert that it is recorded."""
         wire_type = f"thidua.units.{name}.v1"
         jws = self.authority.sign(wire_type, AUTHORITY, data)
         reply = self.door.send(jws)
@@ -43,7 +43,7 @@ class OneUnit:
         self.authority.entered(wire_type, jws)
 
     def register(self, kid: str, name: str) -> None:
-        """A new key of LCA's, in the file *name*."""
+        """Generate a key for LCA, save it in the file *name*, and register it."""
         key = SigningKey.generate(Algorithm.ES256)
         (self.folder / name).write_bytes(key.to_pem())
         registered = {"kid": kid, "owner": "/units/LCA", "alg": "ES256"}
@@ -56,7 +56,7 @@ T = TypeVar("T", bound=OneUnit)
 
 @contextmanager
 def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
-    """A running log with LCA registered, as a *kind*; it is stopped in the end."""
+    """Run a log with LCA registered and yield it as an instance of *kind*."""
     founding = plan(
         folder,
         origin=ORIGIN,
@@ -74,8 +74,8 @@ def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
         authority = Publisher(ORIGIN, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
         with closing(DoorClient(system.url("door"))) as door:
             authority.heads["units"] = door.head(founding.root_kid, "units")
-            one = kind(system, founding, folder, authority, door)
+            running = kind(system, founding, folder, authority, door)
             unit = {"unit": "LCA", "name_vi": "Sở VHTTDL Lào Cai", "short_vi": "Lào Cai"}
             unit |= {"kind": "culture-sports-tourism", "province": "LCA", "basis": "QĐ 1"}
-            one.must("unit-registered", {**unit, "valid_from": "2015-01-01"})
-            yield one
+            running.must("unit-registered", {**unit, "valid_from": "2015-01-01"})
+            yield running

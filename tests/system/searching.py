@@ -1,4 +1,4 @@
-"""What a system has kept, searched for secrets: every place, every way in which a number or a text may be written."""
+"""A search for leaked secrets in everything that a system has stored, in every common encoding."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ _SCALAR: Final = re.compile(rb'\\?"(?:challenge|response)\\?": ?\\?"([0-9]+)')
 _PLAIN: Final = re.compile(rb'"marks": ?\{"[A-Z0-9-]+": ?"(?:yes|no|none)"')
 _ALIGNMENTS: Final = 3
 _LONGEST: Final = 700
-"""Digits of the longest numbers: elements of the group."""
+"""The number of digits of the longest numbers, which are group elements."""
 
 
 def place_of(path: Path, folder: Path) -> str:
-    """Which place of a system in *folder* the file *path* belongs to."""
-    inside = path.relative_to(folder)
-    if inside.parts[0] in _FOLDERS:
-        return _FOLDERS[inside.parts[0]]
+    """Return the storage category, such as ``archive`` or ``logs``, of a file of the system in *folder*."""
+    relative = path.relative_to(folder)
+    if relative.parts[0] in _FOLDERS:
+        return _FOLDERS[relative.parts[0]]
     if path.suffix in _SUFFIXES:
         return "database"
     return "logs" if path.suffix == ".log" else "rest"
@@ -44,17 +44,17 @@ def place_of(path: Path, folder: Path) -> str:
 
 @dataclass
 class Seen:
-    """What stands in bytes and in what they encode, wherever it could be a secret."""
+    """The potential secrets found in some bytes and in the base64 that they contain."""
 
     numbers: set[int] = field(default_factory=set)
     scalars: set[int] = field(default_factory=set)
-    """Of proofs: they are drawn as secrets are, and meant to be seen."""
+    """The scalars of proofs, which look like secrets but are meant to be public."""
     choices: list[bytes] = field(default_factory=list)
     votes: int = 0
     _texts: set[bytes] = field(default_factory=set)
 
     def take(self, raw: bytes) -> bool:
-        """Look at *raw* and at what its base64 stands for; whether it was new."""
+        """Scan *raw* and any base64 in it; return whether it had not been scanned before."""
         if raw in self._texts:
             return False
         self._texts.add(raw)
@@ -71,12 +71,12 @@ class Seen:
         return sum(map(len, self._texts))
 
     def holds(self, secrets: Iterable[int | str]) -> list[int | str]:
-        """Which of *secrets* stand there: plain, in hexadecimal, in base64 or base64url, or as a number's bytes."""
+        """Return the *secrets* that were seen, whether as plain text, hex, base64, base64url or a number's bytes."""
         whole = b"\0".join(self._texts)
         return [
             one
             for one in secrets
-            if one in self.numbers or any(needle in whole for needle in _written(one))
+            if one in self.numbers or any(needle in whole for needle in _secret_encodings(one))
         ]
 
     def _decode(self, token: bytes) -> None:
@@ -89,8 +89,8 @@ class Seen:
             self.votes += b'"thidua.ballots.secret-vote-cast.v1"' in decoded
 
 
-def _written(secret: int | str) -> set[bytes]:
-    """The ways in which a secret may be written, whatever stands beside it."""
+def _secret_encodings(secret: int | str) -> set[bytes]:
+    """Return the byte strings by which a secret can be recognised in any encoding and alignment."""
     if isinstance(secret, str):
         return _encoded(secret.encode())
     raw = secret.to_bytes(32, "big")
@@ -103,17 +103,17 @@ def _encoded(raw: bytes) -> set[bytes]:
         padded = bytes(before) + raw
         whole = padded[: len(padded) // 3 * 3]
         for encode in (b64encode, urlsafe_b64encode):
-            # The first group mixes with what stands before; the rest is the same wherever it stands.
+            # The first base64 group depends on the preceding bytes; the rest does not.
             needles.add(encode(whole)[4 if before else 0 :])
     return needles
 
 
 def seen_in(folder: Path, redis_url: str) -> dict[str, Seen]:
-    """By place, what a system in *folder* has kept: its files, and all that its store answers."""
+    """Scan the files of the system in *folder* and all its Redis values, grouped by storage category."""
     found = {
         name: Seen() for name in ("redis", "database", "archive", "logs", TRACES, "keys", "rest")
     }
-    for value in asyncio.run(_stored(redis_url)):
+    for value in asyncio.run(_redis_values(redis_url)):
         found["redis"].take(value)
     for path in sorted(folder.rglob("*")):
         if path.is_file():
@@ -121,8 +121,8 @@ def seen_in(folder: Path, redis_url: str) -> dict[str, Seen]:
     return found
 
 
-async def _stored(redis_url: str) -> list[bytes]:
-    """Every value of the store, after it has written all that it holds anew."""
+async def _redis_values(redis_url: str) -> list[bytes]:
+    """Make Redis save a snapshot to disk, and return every stored value."""
     client: Any = new_client(redis_url)
     reading = {
         b"string": client.get,
@@ -156,7 +156,7 @@ def _leaves(value: Any) -> Iterator[bytes]:
 
 @contextmanager
 def receiving(folder: Path) -> Iterator[str]:
-    """A receiver of traces over HTTP (OTLP) that keeps in *folder* whatever it gets; its address."""
+    """Run an OTLP/HTTP receiver that saves each request in *folder*, and yield its URL."""
     folder.mkdir()
     lock = threading.Lock()
 

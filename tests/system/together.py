@@ -1,4 +1,4 @@
-"""The three deciding services' pure halves over one shared story: what one records, all take in and react to."""
+"""The three services' pure judges over one shared log, where each applies and reacts to what the others record."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SERVICES: Final = ("units", "ballots", "pledges")
 
 
 class Together:
-    """One log and its three judges; after every event each service records what it owes."""
+    """One log and its three judges; after every event, each service records the derived events that are due."""
 
     def __init__(self) -> None:
         judges: tuple[Judge[Any], ...] = (UNITS, BALLOTS, PLEDGES)
@@ -42,14 +42,14 @@ class Together:
         self.events: list[Event] = []
 
     def stands(self, at: str | datetime, source: str, data: EventData) -> None:
-        """*data* stands in the log unjudged, as the founding does."""
+        """Add *data* to the log without judging it, as for genesis entries."""
         self._story(data).given(at, source, data)
         self._share()
 
     def says(
         self, at: str | datetime, source: str, data: EventData, subject: str | None = None
     ) -> Judgement:
-        """What its service judges of *data*; then every service records what is due."""
+        """Submit *data* and return the verdict, after every service has recorded the derived events that are due."""
         judgement = self._story(data).when(at, source, data, subject)
         self._share()
         self.settle(local(at) if isinstance(at, str) else at)
@@ -58,12 +58,12 @@ class Together:
     def accepts(
         self, at: str | datetime, source: str, data: EventData, subject: str | None = None
     ) -> None:
-        """*data* is recorded."""
+        """Submit *data* and assert that it is recorded."""
         judgement = self.says(at, source, data, subject)
         assert isinstance(judgement, Recorded), (data, judgement)
 
     def settle(self, at: str | datetime) -> None:
-        """Every service records what every cycle owes it at that moment."""
+        """Have every service record the derived events that are due at time *at*, for every cycle."""
         for _ in range(20):
             before = len(self.events)
             for story in self.stories.values():
@@ -76,7 +76,7 @@ class Together:
         raise AssertionError(msg)
 
     def told(self, kind: type[Data], subject: str = year.CYCLE) -> list[Data]:
-        """The recorded data of one event type under a subject, in order."""
+        """Return the data of the recorded events of one type and subject, in order."""
         return [
             event.data
             for event in self.events
@@ -84,11 +84,11 @@ class Together:
         ]
 
     def event(self, kind: type[EventData], number: int = -1) -> Event:
-        """The last event of a type, or that of another number."""
+        """Return the recorded event of a type at index *number* (default: the last)."""
         return [event for event in self.events if isinstance(event.data, kind)][number]
 
     def frames(self, subject: str) -> list[Frame]:
-        """What each service knows of a cycle's frame."""
+        """Return each service's copy of a cycle's frame."""
         return [story.fold.cycle(subject).frame for story in self.stories.values()]
 
     def _story(self, data: EventData) -> Story[Any]:
@@ -97,7 +97,7 @@ class Together:
         return self.stories[service]
 
     def _share(self) -> None:
-        """What one service has recorded, the others take in."""
+        """Apply one service's newly recorded events to the other services."""
         known = len(self.events)
         for story in self.stories.values():
             new = story.events[known:]
@@ -111,14 +111,14 @@ class Together:
 
 
 def unchanged(data: EventData) -> EventData:
-    """The year as it was."""
+    """Return *data* unchanged."""
     return data
 
 
 def opened(
     until: str = "2020-01-31 00:00", change: Callable[[EventData], EventData] = unchanged
 ) -> Together:
-    """The year 2020 up to a local moment, judged step by step, with what *change* makes of its events."""
+    """Play the year 2020 up to the local time *until*, passing each event through *change*."""
     together = Together()
     told = sorted(scenarios.closed().events, key=lambda event: event.rx)
     for event in told:
@@ -139,12 +139,12 @@ def opened(
 
 
 def ranked(change: Callable[[EventData], EventData] = unchanged) -> Together:
-    """The year 2020 with its pledge, up to the closing of scoring."""
+    """Play the year 2020, with its pledge, up to the closing of scoring."""
     return opened("2020-11-14 00:00", change)
 
 
 def meeting(together: Together, present: Iterable[str] = year.UNITS) -> Together:
-    """Next year's cycle is open and the conference of 21 November has begun."""
+    """Open next year's cycle and start the conference of 21 November."""
     here = tuple(present)
     together.accepts("2020-11-20 08:00", year.MINISTRY, u.CycleOpened(), NEXT)
     together.accepts(
@@ -174,7 +174,7 @@ def call(
     conference: str | None = CONFERENCE,
     closes: str | datetime = "2020-11-21 11:00",
 ) -> b.BallotOpened:
-    """A roll call, of an officer of 2021 or of a title of 2020."""
+    """Return the opening of a roll-call vote on an office for 2021 or a title for 2020."""
     return b.BallotOpened.model_validate(
         {
             "ballot": name or about,
@@ -198,7 +198,7 @@ def elect(
     voters: Iterable[str] = year.UNITS,
     opening: b.BallotOpened | None = None,
 ) -> None:
-    """All *voters* elect *unit* by roll call; it is closed when its time has come, 20 minutes at a conference."""
+    """Have all *voters* elect *unit* by roll call, and advance to the ballot's closing (by default 20 minutes later)."""
     ballot = opening or call(office, unit, closes=local(at) + timedelta(minutes=20))
     together.accepts(at, by, ballot)
     for code in voters:
@@ -209,7 +209,7 @@ def elect(
 
 
 def elected() -> Together:
-    """The conference has elected Lào Cai and Hà Giang for 2021."""
+    """Play the year up to the election of Lào Cai and Hà Giang for 2021."""
     together = meeting(ranked())
     elect(together, "chair", "LCA")
     elect(together, "deputy", "HGI", at="2020-11-21 09:30")

@@ -1,4 +1,4 @@
-"""The page over HTTP with a ballot of the test's own, and a door that checks each vote as the service does."""
+"""A test server for the voting page, with one ballot and a fake door that checks each vote as the service does."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ ORIGIN: Final = "so.example.vn/p0"
 
 @dataclass
 class Desk(Served):
-    """A running page; ``events`` are what its door took, ``turn`` may answer a request in the door's stead."""
+    """A running voting page; ``events`` lists what its door accepted, and ``turn`` can intercept a request to the door."""
 
     held: Held
     keys: dict[str, SigningKey]
@@ -48,9 +48,9 @@ class Desk(Served):
     running: list[dict[str, Any]] = field(default_factory=list)
     missing: set[str] = field(default_factory=set)
     box: dict[str, BoxedVote] = field(default_factory=dict)
-    """By tracker."""
+    """The votes in the ballot box, by tracker."""
     read_to: int | None = None
-    """How far the page's service has read; None: as far as the door has taken events."""
+    """The log position that the page's service has read up to; ``None`` means all accepted events."""
     turn: Callable[[str, bytes], tuple[int, dict[str, Any] | None] | None] | None = None
     port: int = field(default_factory=free_port)
     _routes: dict[str, Any] = field(init=False)
@@ -63,7 +63,7 @@ class Desk(Served):
         )
 
     def lose_the_next_answer(self) -> list[bytes]:
-        """The door takes what comes next, and its answer never arrives; what it took then."""
+        """Make the door accept the next event but drop its response; return the list that will receive that event."""
         lost: list[bytes] = []
 
         def losing(path: str, body: bytes) -> tuple[int, None] | None:
@@ -78,20 +78,20 @@ class Desk(Served):
 
     @property
     def url(self) -> str:
-        """Where the page of the ballot is."""
+        """The URL of the ballot's page."""
         return f"http://{LOOPBACK}:{self.port}/bo-phieu?nam={SUBJECT}&phieu={BALLOT}"
 
     @property
     def events(self) -> list[Any]:
-        """What the door took, in order."""
+        """The data of the events that the door accepted, in order."""
         return [envelope.data for envelope in self._chains.events]
 
     def take(self, token: bytes) -> Answer:
-        """What the door answers to an event."""
+        """Submit a signed event to the fake door and return its response."""
         return self._chains.take(token)
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
-        """The page's routes, and the two of the door that it uses."""
+        """Serve the page's routes and the two door routes that the page uses."""
         self.requests.append(f"{scope['method']} {scope['path']}?{scope['query_string'].decode()}")
         routes = self._routes
         if scope["path"] in routes and scope["path"] not in self.missing:
@@ -99,10 +99,10 @@ class Desk(Served):
             return
         body = await body_of(receive)
         self.bodies.append(body)
-        instead = self.turn(scope["path"], body) if self.turn else None
-        status, document = instead or self._chains.answer(scope["path"], body)
-        told = b"<html>" if document is None else json.dumps(document).encode()
-        await respond(send, status, PROBLEM if status >= 400 else "application/json", told)
+        intercepted = self.turn(scope["path"], body) if self.turn else None
+        status, document = intercepted or self._chains.answer(scope["path"], body)
+        payload = b"<html>" if document is None else json.dumps(document).encode()
+        await respond(send, status, PROBLEM if status >= 400 else "application/json", payload)
 
     def _look(self, _subject: str, _ballot: str, tracker: str) -> dict[str, Any]:
         position = len(self.events) if self.read_to is None else self.read_to
@@ -124,7 +124,7 @@ class Desk(Served):
             ballot = read_ballot(election, data.vote)
             check_ballot(election, ballot)
             assert ballot.tracker == data.tracker
-            [voter] = [one for one in self.setup["roll"] if one["unit"] == unit]
+            [voter] = [row for row in self.setup["roll"] if row["unit"] == unit]
             assert (str(ballot.credential), data.sequence) == (
                 voter["credential"],
                 voter["votes"] + 1,
@@ -155,10 +155,10 @@ def desk(
     **changed: Any,
 ) -> Desk:
     """
-    A ballot on *questions* that is open: a unit with an ES256, an Ed25519 and an RSA key each.
+    Return a test server with an open ballot on *questions* and three units, with an ES256, an Ed25519 and an RSA key.
 
-    *bound* are members of the election's text, *shape* its trustees as `appoint` takes them, *changed* members of the
-    setup, where they are not the usual ones.
+    *bound* adds fields to the election's text, *shape* describes the trustees as for `appoint`, and *changed*
+    overrides fields of the set-up.
     """
     more = {
         "x_ballot": f"{SUBJECT}/{BALLOT}",

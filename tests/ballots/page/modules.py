@@ -9,5 +9,5 @@ from tests.shared.browser.script import Script
 
 
 def page_modules() -> Script:
-    """One Node.js process with everything that the page loads."""
+    """Start a Node.js process with all the modules that the page loads."""
     return Script(Path(__file__).with_name("answering.mjs"), files())

@@ -1,4 +1,4 @@
-"""A log with its desk in one process: whatever a browser signs is judged by the judges themselves, sealed, and on the pages at once."""
+"""An in-process log with its desk: events signed in a browser are judged, sealed and projected immediately."""
 
 from __future__ import annotations
 
@@ -52,13 +52,10 @@ AUTHORITY: Final = "BVHTTDL"
 
 
 class OpenDesk(Served):
-    """
-    A log and everything that one address serves of it: just founded, or the seed year, played before the first line that is
-    wanted.
-    """
+    """A test server for the whole site over a log that is either newly initialised or partly played from a scenario."""
 
     voting_page = ""
-    """Where the pages send those who vote in secret; there is none here."""
+    """The URL of the voting page, which this server does not have."""
 
     def __init__(
         self,
@@ -66,7 +63,7 @@ class OpenDesk(Served):
         until: Callable[[Line], bool] | None = None,
         year: Scenario | None = None,
     ) -> None:
-        """With *until* it is a sandbox in which *year*, else the seed year, was played up to that line."""
+        """Create the log; with *until*, it is a sandbox with *year* (default: the seed year) played up to the matching line."""
         self.port = free_port()
         self.keys = folder / "keys"
         self.is_sandbox = until is not None
@@ -79,7 +76,7 @@ class OpenDesk(Served):
         self._open(folder)
 
     def _begin(self, folder: Path, until: Callable[[Line], bool], scenario: Scenario) -> None:
-        """Found a sandbox, and play its year up to the first line that is wanted."""
+        """Initialise a sandbox and play its scenario up to the first line that matches *until*."""
         self.founding = founded(scenario, folder)
         self.door = PureDoor(self.founding)
         door: Any = self.door
@@ -100,17 +97,17 @@ class OpenDesk(Served):
         return lines[at]
 
     def play_on(self, wanted: Callable[[Line], bool]) -> Line:
-        """Play the year on to the next line that is wanted, which is given back unsaid."""
+        """Play the scenario up to the next line that matches *wanted*, and return that line without playing it."""
         line = self._play_until(wanted)
         self._tell()
         return line
 
     def _open(self, folder: Path) -> None:
-        """Seal what the door holds, and put the pages over it."""
+        """Seal the log so far and set up the read models and the site."""
         self.is_cut = False
-        """Whether answers about events are lost on their way."""
+        """Whether responses to submitted events are dropped."""
         self.is_busy = False
-        """Whether the door takes nothing now and says so."""
+        """Whether the door rejects events as busy."""
         self._receipts: dict[str, Answer] = {}
         origin = self.founding.origin
         signer = NoteSigner(origin, kept_key(folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA))
@@ -119,24 +116,24 @@ class OpenDesk(Served):
         engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
         self._projector = Projector(engine)
         self._projector.start()
-        self._told = 0
+        self._projected_count = 0
         self._tell()
         self._site = FastAPI(docs_url=None, redoc_url=None)
         archive, page = SealedLog(folder / "archive"), self.voting_page
         add_site(self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page)
 
     def url(self, path: str) -> str:
-        """Where a page is."""
+        """Return the URL of a page."""
         return f"http://{LOOPBACK}:{self.port}{path}"
 
     def sit_down(self, page: Page) -> None:
-        """Open the authority's desk with the root key open in *browser*."""
+        """Open the authority's desk in *page*, with the root key unlocked."""
         page.goto(self.url(f"/ban-lam-viec/{AUTHORITY}"))
         root, source = self.founding.root, f"/authorities/{AUTHORITY}"
         open_key(page, root.verifying_key.spki, root, self.founding.root_kid, source)
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
-        """The door's routes, and the site's for everything else."""
+        """Serve the door's routes, and pass all other requests to the site."""
         path = scope["path"]
         if path == "/v1/drafts":
             await respond(send, HTTPStatus.OK, "application/json", b'{"drafts": []}')
@@ -157,11 +154,11 @@ class OpenDesk(Served):
         await respond(send, status, media, json.dumps(document).encode())
 
     def comes(self, moment: datetime) -> None:
-        """A sandbox's time goes by."""
+        """Advance the sandbox's clock to *moment*."""
         self.says(ClockAdvanced(to=moment), moment)
 
     def says(self, data: EventData, at: datetime | None = None) -> None:
-        """The root key says something of the registry, now or at a sandbox's moment."""
+        """Publish a registry event with the root key, now or at the sandbox time *at*."""
         root = Publisher(
             self.founding.origin,
             f"/authorities/{AUTHORITY}",
@@ -169,9 +166,9 @@ class OpenDesk(Served):
             self.founding.root,
         )
         root.heads["units"] = self.door.head(root.kid, "units")
-        given = data.model_dump(mode="json", exclude_none=True)
-        told = root.sign(data.TYPE, AUTHORITY, given, time=at)
-        status, document = self._judged(told)
+        fields = data.model_dump(mode="json", exclude_none=True)
+        jws = root.sign(data.TYPE, AUTHORITY, fields, time=at)
+        status, document = self._judged(jws)
         assert status == HTTPStatus.OK, document
 
     def _answer(self, path: str, body: bytes) -> Answer:
@@ -187,24 +184,24 @@ class OpenDesk(Served):
             }
         if path == "/v1/events":
             return self._judged(body.decode())
-        given = path.rpartition("/")[2]
-        unknown = problem(Code.RECEIPT_UNKNOWN, {"given": given})
-        return self._receipts.get(given, (404, unknown))
+        event_hash = path.rpartition("/")[2]
+        unknown = problem(Code.RECEIPT_UNKNOWN, {"given": event_hash})
+        return self._receipts.get(event_hash, (404, unknown))
 
     def _judged(self, jws: str) -> Answer:
         parsed = parse_jws(jws)
-        wanted = parsed.hash
-        if wanted not in self._receipts:
-            # A sandbox goes by the time that its events tell.
-            told = read_envelope(parsed.payload).time if self.is_sandbox else datetime.now(UTC)
-            self.door.send(jws, arrival=told)
+        event_hash = parsed.hash
+        if event_hash not in self._receipts:
+            # In a sandbox, an event arrives at the time it states.
+            arrival = read_envelope(parsed.payload).time if self.is_sandbox else datetime.now(UTC)
+            self.door.send(jws, arrival=arrival)
             self._tell()
-        return self._receipts[wanted]
+        return self._receipts[event_hash]
 
     def _tell(self) -> None:
-        """Seal and project what the judges have said since."""
-        fresh = list(enumerate(self.door.raw, 1))[self._told :]
-        self._told += len(fresh)
+        """Seal and project the entries added since the last call."""
+        fresh = list(enumerate(self.door.raw, 1))[self._projected_count :]
+        self._projected_count += len(fresh)
         self._archive.seal(fresh)
         self._projector.apply(fresh)
         for position, raw in fresh:

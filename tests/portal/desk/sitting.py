@@ -1,4 +1,4 @@
-"""Somebody's key opened in a browser, as from its file."""
+"""A helper that unlocks a key in the browser, as if it had been opened from its file."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ PASSPHRASE: Final = "mot cum tu du dai"
 
 
 def open_key(page: Page, root: str, signer: SigningKey, kid: str, source: str) -> None:
-    """Open the key of *source* on the desk's page that *browser* shows; *root* is the log's root key, which it is filed under."""
+    """Unlock the key of *source* on the desk page shown in *page*; *root* is the log's root key, under which it is stored."""
     key = load_pem_private_key(signer.to_pem(), None)
     sealed = key.private_bytes(
         Encoding.PEM, PrivateFormat.PKCS8, BestAvailableEncryption(PASSPHRASE.encode())

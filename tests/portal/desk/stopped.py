@@ -1,4 +1,4 @@
-"""The seed year stopped before one of its lines: a sealed log, its read models and the site over them, without a process."""
+"""The seed year stopped before one of its lines, as an in-process archive, read models and site."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Stopped:
-    """The year up to, and without, the line that was asked for."""
+    """The state of the seed year just before ``line``."""
 
     line: Line
     engine: Engine
@@ -41,16 +41,16 @@ class Stopped:
 
     @property
     def ledger(self) -> Ledger:
-        """The log as the desk reads it."""
+        """The log's state as the desk reads it."""
         return LiveLedger(SealedLog(self.folder)).newest()
 
     @cached_property
     def site(self) -> FastAPI:
-        """The pages over it, for all who visit that moment."""
+        """The site for this state, shared by all tests that use it."""
         return site_on(self.engine, self.folder)
 
     def visitor(self, url: str = "http://site") -> httpx.AsyncClient:
-        """Somebody who reads those pages; what is asked begins with *url*."""
+        """Return an HTTP client for the site, with *url* as its base URL."""
         return httpx.AsyncClient(transport=httpx.ASGITransport(self.site), base_url=url)
 
 
@@ -58,7 +58,7 @@ _STOPPED: Final[dict[Callable[[Line], bool], Stopped]] = {}
 
 
 def stopped_before(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
-    """The seed year before the first line that *is_wanted*; its files lie in the *home* of whoever asked first."""
+    """Return the seed year before the first line that matches *is_wanted*; the result is cached in the first caller's *home*."""
     if is_wanted not in _STOPPED:
         _STOPPED[is_wanted] = _stopped(home, is_wanted)
     return _STOPPED[is_wanted]
@@ -80,7 +80,7 @@ def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
 
 @cache
 def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
-    """The seed year's lines and its log, played once for all who stop in it, and how many entries stood before each line."""
+    """Return the seed year's lines, its log, and the number of entries before each line; the year is played only once."""
     scenario = read_scenario(SEED)
     with TemporaryDirectory() as keys:
         founding = founded(scenario, Path(keys))

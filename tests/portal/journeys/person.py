@@ -1,4 +1,4 @@
-"""A person at the desk: opens a key file, finds a task, fills in its form, signs; by visible controls alone."""
+"""A simulated desk user who opens a key file, finds a task, fills in its form and signs, using only visible controls."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ _ELSE: Final = """(meant) => [...new Set([...document.getElementById("form").ele
   .filter((one) => one.name && !meant.includes(one.name) && (one.type === "checkbox" ? one.checked
     : ["text", "textarea", "select-one"].includes(one.type) && one.value))
   .map(({ name }) => name))]"""
-"""What is filled in beside what is meant."""
+"""A script that lists the form fields that are filled in but are not among the intended ones."""
 
 
 def _named_lines(shapes: Sequence[FieldSpec], data: Mapping[str, Any]) -> dict[str, str]:
-    """The names that lines of tables get in *data*, each with the field that holds it."""
+    """Map each generated row name in *data* to the form field that contains it."""
     return {
         row[part.name]: f"{shape.name}/{place}/{part.name}"
         for shape in shapes

@@ -1,4 +1,4 @@
-"""A scenario played up to a moment, and from there on in browsers: one process, with the judges themselves behind the door."""
+"""A scenario played up to a chosen line and continued in browsers, in one process with the real judges."""
 
 from __future__ import annotations
 
@@ -38,18 +38,18 @@ WHOLE: Final = [pytest.mark.desk, pytest.mark.long]
 
 
 def with_rules(year: Scenario, **changed: object) -> Scenario:
-    """*year* with parts of its rulebook *changed*."""
+    """Return *year* with the rulebook fields in *changed* overridden."""
     lines = (
-        one.model_copy(update={"type": RulebookAdoptedV2.TYPE, "data": {**one.data, **changed}})
-        if one.type == RulebookAdopted.TYPE
-        else one
-        for one in year.lines
+        line.model_copy(update={"type": RulebookAdoptedV2.TYPE, "data": {**line.data, **changed}})
+        if line.type == RulebookAdopted.TYPE
+        else line
+        for line in year.lines
     )
     return replace(year, lines=tuple(lines))
 
 
 class PlayedDesk(OpenDesk):
-    """The lines of a scenario before the first that *is_wanted*, played; and the site over them, with the voting page."""
+    """A test server for the site and voting page, with a scenario played up to the first line that matches *is_wanted*."""
 
     voting_page = "/"
 
@@ -67,28 +67,28 @@ class PlayedDesk(OpenDesk):
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        """Close every page first: a conference's asks for what is new as long as it is open."""
+        """Close every page first, because an open conference page keeps polling the server."""
         for one in self.seated:
             one.page.goto("about:blank")
         super().__exit__(kind, error, trace)
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
-        """The voting page's routes beside the others."""
+        """Serve the voting page's routes in addition to the others."""
         await self._voting.get(scope["path"], super().app)(scope, receive, send)
 
     @property
     def publishers(self) -> dict[str, Publisher]:
-        """Everybody who has a key, by code."""
+        """The publishers that have a key, by code."""
         assert self._player is not None
         return self._player._publishers
 
     def play_rest(self, said: int) -> None:
-        """Play the scenario to its end, but for its next lines, as many as were *said* in a browser."""
+        """Play the rest of the scenario, skipping the next *said* lines, which were submitted in a browser."""
         lines, self._waiting = self._waiting[said:], ()
         self.tell(lines)
 
     def tell(self, lines: Sequence[Line]) -> None:
-        """Programs say these lines, as those of a scenario."""
+        """Publish *lines* through the scenario player, without a browser."""
         assert self._player is not None
         for signer in self.publishers.values():
             signer.heads |= {name: self.door.head(signer.kid, name) for name in SERVICES}
@@ -99,27 +99,27 @@ class PlayedDesk(OpenDesk):
         self._tell()
 
     def said(self, kind: type[EventData]) -> list[Any]:
-        """What of that kind is recorded."""
+        """Return the data of all recorded events of type *kind*."""
         entries = (read_entry(position, raw) for position, raw in enumerate(self.door.raw, 1))
-        found = (recorded_event(entry) for entry in entries if entry.is_recorded)
-        return [one.data for one in found if isinstance(one.data, kind)]
+        events = (recorded_event(entry) for entry in entries if entry.is_recorded)
+        return [event.data for event in events if isinstance(event.data, kind)]
 
     def decides(self, data: EventData, subject: str, at: datetime, by: str = "") -> None:
-        """The authority, or another one's program, says something at a moment; it has no browser here."""
+        """Publish an event at time *at* without a browser, as the authority or as the publisher *by*."""
         signer, name = self.publishers[by or self.authority], service_of(data.TYPE) or ""
         signer.heads[name] = self.door.head(signer.kid, name)
-        told = data.model_dump(mode="json", exclude_none=True)
-        status, document = self._judged(signer.sign(data.TYPE, subject, told, time=at))
+        fields = data.model_dump(mode="json", exclude_none=True)
+        status, document = self._judged(signer.sign(data.TYPE, subject, fields, time=at))
         assert status == HTTPStatus.OK, document
 
     def comes(self, moment: datetime) -> None:
-        """Time goes by."""
+        """Advance the sandbox's clock to *moment*."""
         self.decides(ClockAdvanced(to=moment), self.authority, moment)
 
 
 @dataclass
 class Seated:
-    """Somebody who sits in a conference with the page open, and goes on from it by what can be read there."""
+    """A simulated conference participant who navigates only by what the page shows."""
 
     desk: PlayedDesk
     page: Page
@@ -127,11 +127,11 @@ class Seated:
     clicks: int = field(default=0)
 
     def sit_down(self, cycle: str = "") -> None:
-        """Open the conference, of the scenario's own year or another."""
+        """Open the conference page of *cycle* (default: the scenario's)."""
         self.sits_at(f"{ROOT}/{self.code}/hoi-nghi/{cycle or self.desk.cycle}")
 
     def sits_at(self, path: str) -> None:
-        """Open a page in a browser of one's own, with one's key open."""
+        """Open *path* in this participant's browser and unlock their key."""
         self.desk.seated.append(self)
 
         self.page.goto(self.desk.url(path))
@@ -140,11 +140,11 @@ class Seated:
 
     @property
     def key_file(self) -> Path:
-        """The file of one's key."""
+        """The path of this participant's key file."""
         return self.desk.keys / f"{self.code}.pem"
 
     def click(self, words: str, at: str = "main", *, leaves: bool = True) -> None:
-        """Click what begins with *words*, after opening what it is folded away in."""
+        """Click the control whose label starts with *words*, first expanding any collapsed section that hides it."""
         start = re.compile(rf"^\s*{re.escape(words)}")
         region = self.page.locator(at)
         controls = region.locator("a, button, label, summary")
@@ -161,25 +161,25 @@ class Seated:
             control.click()
 
     def types(self, field_: str, text: str) -> None:
-        """Write into a field."""
+        """Fill in a text field."""
         self.page.locator(f"#o-{field_}").fill(text)
 
     def ticks(self, name: str, value: str) -> None:
-        """Tick a box, or choose one of several answers."""
+        """Click a checkbox or radio button."""
         self.page.locator(f'main input[name="{name}"][value="{value}"]').first.click()
         self.clicks += 1
 
     def looks(self) -> None:
-        """Turn to one's own page, as it is now."""
+        """Reload the current page."""
         self.page.goto(self.page.url)
 
     def goes_on(self, words: str) -> None:
-        """Sign what needs nothing to be filled in."""
+        """Open and sign a task that has no fields to fill in."""
         self.click(words)
         self.signs(checks=False)
 
     def signs(self, *, checks: bool = True, back: str = "Về hội nghị") -> None:
-        """Check, sign, and go back to the conference, or to one's desk."""
+        """Review and sign the form, then follow the link *back* to the conference or the desk."""
         if checks:
             self.click("Kiểm tra và xem lại")
         expect(self.page.locator("#sign:enabled, #wrong").first).to_be_attached()
@@ -193,11 +193,11 @@ class Seated:
 
     @property
     def first(self) -> str:
-        """What one's page leads to first."""
+        """The text of the first suggested action, after reloading the page."""
         self.looks()
         return self.page.locator("#first").inner_text()
 
     @property
     def stage(self) -> str:
-        """What is read large."""
+        """The text of the conference page's main display."""
         return re.sub(r"\s+", " ", self.page.locator("#stage").inner_text())

@@ -30,9 +30,9 @@ def site_on(
     engine: Engine, archive: Path | None = None, *, sandbox: bool = True, voting_page: str = ""
 ) -> FastAPI:
     """
-    The pages and the API over a database and an archive, empty if none is named; nothing follows the log.
+    Return the pages and API over a database and an optional archive, with no process following the log.
 
-    Sites over the same archive are one, and read the database that was named last.
+    The app is cached per archive, and reads the database from the most recent call.
     """
     app = _site(archive or Path("/nonexistent"), sandbox, voting_page)
     app.state.moments.live = engine
@@ -41,7 +41,7 @@ def site_on(
 
 @cache
 def _site(archive: Path, sandbox: bool, voting_page: str) -> FastAPI:
-    """Made once, for putting its routes together takes longer than most tests do."""
+    """Build the app once, because assembling its routes takes longer than most tests."""
     app = FastAPI(openapi_url="/v1/openapi.json", docs_url=None, redoc_url=None)
     unread = open_engine("sqlite://")
     add_site(app, unread, SealedLog(archive), sandbox=sandbox, voting_page=voting_page)
@@ -50,7 +50,7 @@ def _site(archive: Path, sandbox: bool, voting_page: str) -> FastAPI:
 
 @contextmanager
 def followed(log: Entries, folder: Path) -> Iterator[Engine]:
-    """A database under *folder* that has followed a log."""
+    """Provide a database in *folder* into which *log* has been projected."""
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
     projector = Projector(engine)
     projector.start()
@@ -62,7 +62,7 @@ def followed(log: Entries, folder: Path) -> Iterator[Engine]:
 
 
 def seal(log: Entries, folder: Path) -> Path:
-    """Seal the whole log under *folder*."""
+    """Seal the whole log into an archive in *folder*."""
     archive = archive_in(folder)
     archive.seal(log.raw)
     archive.stop()
@@ -71,27 +71,27 @@ def seal(log: Entries, folder: Path) -> Path:
 
 @pytest.fixture(scope="package")
 def engine_2020(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engine]:
-    """A database that has followed the year 2020."""
+    """Provide the read models of the year 2020."""
     with followed(year_2020(), tmp_path_factory.mktemp("site")) as engine:
         yield engine
 
 
 @pytest.fixture(scope="package")
 def site(engine_2020: Engine, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
-    """The site of the year 2020, sealed."""
+    """Provide the site of the year 2020, with its archive."""
     return site_on(engine_2020, seal(year_2020(), tmp_path_factory.mktemp("archive")))
 
 
 @pytest.fixture(scope="package")
 def engine_secret(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engine]:
-    """A database that has followed the year with a counted secret ballot."""
+    """Provide the read models of the year with a counted secret ballot."""
     with followed(entries(counted()), tmp_path_factory.mktemp("secret")) as engine:
         yield engine
 
 
 @pytest.fixture(scope="package")
 def secret_site(engine_secret: Engine, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
-    """The site of the year with a counted secret ballot, sealed."""
+    """Provide the site of the year with a counted secret ballot, with its archive."""
     folder = seal(entries(counted()), tmp_path_factory.mktemp("secret-archive"))
     return site_on(engine_secret, folder)
 
@@ -101,7 +101,7 @@ Visit = Callable[[FastAPI], httpx.AsyncClient]
 
 @pytest.fixture
 def visit() -> Visit:
-    """A reader of a site; whatever goes wrong inside it is raised."""
+    """Provide a factory of HTTP clients for a site; exceptions in the app propagate to the test."""
 
     def reader(app: FastAPI) -> httpx.AsyncClient:
         return httpx.AsyncClient(
@@ -113,13 +113,13 @@ def visit() -> Visit:
 
 @pytest.fixture
 async def secret_reader(secret_site: FastAPI, visit: Visit) -> AsyncIterator[httpx.AsyncClient]:
-    """A reader of the year with a counted secret ballot."""
+    """Provide an HTTP client for the year with a counted secret ballot."""
     async with visit(secret_site) as reader:
         yield reader
 
 
 @pytest.fixture
 async def client(site: FastAPI, visit: Visit) -> AsyncIterator[httpx.AsyncClient]:
-    """A reader of the year 2020."""
+    """Provide an HTTP client for the year 2020."""
     async with visit(site) as reader:
         yield reader

@@ -1,4 +1,4 @@
-"""A strict reader of pages: what is not well-formed, or not readable by everybody, is a fault."""
+"""A strict HTML parser for tests, which reports malformed or inaccessible markup."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ BLOCKS = {"p", "ul", "dl", "div", "table", "section", "h1", "h2", "h3", "nav", "
 
 @dataclass
 class Page(HTMLParser):
-    """A page as it was read: its links, its words, and the faults found."""
+    """A parsed page: its links, its text, and the markup errors found."""
 
     links: list[str] = field(default_factory=list)
     words: list[str] = field(default_factory=list)
@@ -26,7 +26,7 @@ class Page(HTMLParser):
 
     @classmethod
     def read(cls, text: str) -> Page:
-        """The page of this text."""
+        """Parse an HTML document."""
         page = cls()
         if not text.startswith("<!doctype html>"):
             page.faults.append("no doctype")
@@ -36,13 +36,13 @@ class Page(HTMLParser):
         return page
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = dict(attrs)
+        attributes = dict(attrs)
         parent = self._open[-1] if self._open else ""
         if tag in BLOCKS and "p" in self._open:
             self.faults.append(f"<{tag}> inside <p>")
         if parent in {"ul", "ol"} and tag != "li":
             self.faults.append(f"<{tag}> in a list")
-        if parent == "tr" and tag == "th" and given.get("scope") not in {"row", "col"}:
+        if parent == "tr" and tag == "th" and attributes.get("scope") not in {"row", "col"}:
             self.faults.append("<th> without scope")
         if parent == "table" and tag == "thead" and "caption" not in self.ids_of_table:
             self.faults.append("a table without caption")
@@ -51,14 +51,14 @@ class Page(HTMLParser):
         if tag == "caption":
             self.ids_of_table.add("caption")
         if tag == "html":
-            self.language = given.get("lang")
-        if "id" in given:
-            if given["id"] in self.ids:
-                self.faults.append(f"id {given['id']} twice")
-            self.ids.add(given["id"] or "")
-        if "style" in given or any(name.startswith("on") for name in given):
+            self.language = attributes.get("lang")
+        if "id" in attributes:
+            if attributes["id"] in self.ids:
+                self.faults.append(f"id {attributes['id']} twice")
+            self.ids.add(attributes["id"] or "")
+        if "style" in attributes or any(name.startswith("on") for name in attributes):
             self.faults.append(f"<{tag}> with a style or a script of its own")
-        self.links += [given[name] or "" for name in ("href", "src") if name in given]
+        self.links += [attributes[name] or "" for name in ("href", "src") if name in attributes]
         if tag in {"h1", "h2", "h3"}:
             self.headings.append(tag)
         if tag not in VOID:
@@ -78,5 +78,5 @@ class Page(HTMLParser):
 
     @property
     def text(self) -> str:
-        """All words of the page, one space between."""
+        """The page's text with whitespace collapsed."""
         return " ".join(" ".join(self.words).split())

@@ -1,4 +1,4 @@
-"""A page as axe-core judges it: what keeps people with a screen reader, a keyboard or weak eyes from using it."""
+"""Accessibility checks of a page with axe-core."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => viol
 
 
 def barriers(page: Page) -> list[str]:
-    """What axe-core finds serious or critical in the page, by its rule and where; what is folded away is opened for it."""
+    """Expand all collapsed sections and return axe-core's serious and critical violations, by rule and element."""
     script = files("axe_core_python").joinpath("axe.min.js").read_text(encoding="utf-8")
     page.evaluate(f"{script}; 0")
     found: list[str] = page.evaluate(RUN)

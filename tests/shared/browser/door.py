@@ -1,4 +1,4 @@
-"""A door for pages under test: it serves their files, and checks signature, chain and id of each event as the service does."""
+"""A fake door for page tests, which serves their files and checks each event's signature, chain and id."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ if TYPE_CHECKING:
 PROBLEM: Final = "application/problem+json"
 HTML: Final = "text/html; charset=utf-8"
 Answer = tuple[int, dict[str, Any] | None]
-"""A status and its document; none for the page of some proxy."""
+"""An HTTP status and JSON body; a body of ``None`` simulates a proxy's HTML error page."""
 
 
 class Served:
-    """A server on this machine while the block runs; ``app`` is what answers."""
+    """A context manager that serves the ASGI method ``app`` on the loopback address."""
 
     port: int
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
-        """Answer one request."""
+        """Handle one ASGI request."""
         raise NotImplementedError
 
     def __enter__(self) -> Self:
@@ -68,7 +68,7 @@ class Served:
 
 
 async def body_of(receive: Any) -> bytes:
-    """The whole body of a request."""
+    """Read the whole body of an ASGI request."""
     body = b""
     while (message := await receive())["type"] == "http.request":
         body += message.get("body", b"")
@@ -78,14 +78,14 @@ async def body_of(receive: Any) -> bytes:
 
 
 async def respond(send: Any, status: int, media: str, content: bytes) -> None:
-    """Send a whole answer."""
+    """Send a complete ASGI response."""
     headers = [(b"content-type", media.encode())]
     await send({"type": "http.response.start", "status": status, "headers": headers})
     await send({"type": "http.response.body", "body": content})
 
 
 def sealed(key: SigningKey, passphrase: str) -> bytes:
-    """The file of a key under a passphrase, as programs other than ours write it."""
+    """Return *key* as an encrypted PKCS #8 file, as third-party tools write it."""
     private = load_pem_private_key(key.to_pem(), None)
     how = BestAvailableEncryption(passphrase.encode())
     return private.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, how)
@@ -93,22 +93,25 @@ def sealed(key: SigningKey, passphrase: str) -> bytes:
 
 @dataclass
 class Chains:
-    """What the log keeps of each key; ``events`` are the payloads that were recorded, in order."""
+    """A fake log that tracks each key's chain; ``events`` lists the recorded envelopes in order."""
 
     keys: Mapping[str, SigningKey]
     refuse: Callable[[str, Any], dict[str, Any] | None] = lambda _kid, _data: None
-    """What the judge says against an event's data; none to record it."""
+    """A hook that returns the refusal for an event's data, or ``None`` to record the event."""
     events: list[Any] = field(default_factory=list)
     _receipts: dict[str, Answer] = field(default_factory=dict)
     _heads: dict[str, ChainHead] = field(default_factory=dict)
     _ids: set[str] = field(default_factory=set)
 
     def answer(self, path: str, body: bytes) -> Answer:
-        """What the door answers on one of the routes that pages use."""
+        """Return the response for one of the door routes that pages use."""
         if path.endswith("/head"):
             head = self._heads.get(path.split("/", 3)[3].removesuffix("/head"), ChainHead())
-            told = {"seq": head.seq, "hash": head.hash if head.seq else None}
-            return 200, {"kid": "", "heads": dict.fromkeys(("units", "ballots", "pledges"), told)}
+            position = {"seq": head.seq, "hash": head.hash if head.seq else None}
+            return 200, {
+                "kid": "",
+                "heads": dict.fromkeys(("units", "ballots", "pledges"), position),
+            }
         if path == "/v1/events":
             return self.take(body)
         if path.startswith("/v1/receipts/"):
@@ -117,7 +120,7 @@ class Chains:
         return 404, problem(Code.NOT_FOUND, {"given": path})
 
     def take(self, token: bytes) -> Answer:
-        """Judge an event; the same again has the same receipt, and the key's next number is used once."""
+        """Judge an event; a resent event gets the same receipt, and each sequence number can be used once."""
         parsed = parse_jws(token)
         parsed.verify(self.keys[parsed.kid].verifying_key)
         if parsed.hash in self._receipts:
@@ -135,21 +138,21 @@ class Chains:
             refusal = problem(Code.DUPLICATE_ID, {"id": envelope.id})
         self._heads[parsed.kid] = ChainHead(envelope.seq, parsed.hash)
         position = len(self._receipts) + 1
-        told = {"hash": parsed.hash, "position": position}
+        receipt = {"hash": parsed.hash, "position": position}
         if refusal is not None:
-            self._receipts[parsed.hash] = 422, {**refusal, **told, "outcome": "refused"}
+            self._receipts[parsed.hash] = 422, {**refusal, **receipt, "outcome": "refused"}
             return self._receipts[parsed.hash]
         self._ids.add(envelope.id)
         self.events.append(envelope)
         tracker = getattr(envelope.data, "tracker", None)
         more = {} if tracker is None else {"tracker": tracker}
-        self._receipts[parsed.hash] = 200, {**told, **more, "outcome": "recorded"}
+        self._receipts[parsed.hash] = 200, {**receipt, **more, "outcome": "recorded"}
         return self._receipts[parsed.hash]
 
 
 @dataclass
 class Door(Served):
-    """The door alone, with a blank page at ``/`` and the *files* beside it; ``turn`` may answer in its stead."""
+    """A fake door that also serves a blank page at ``/`` and *files*; ``turn`` can intercept a request."""
 
     chains: Chains
     files: Mapping[str, bytes]
@@ -159,11 +162,11 @@ class Door(Served):
 
     @property
     def url(self) -> str:
-        """Where the blank page is."""
+        """The URL of the blank page."""
         return f"http://{LOOPBACK}:{self.port}/"
 
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
-        """A file, or what the door answers."""
+        """Serve the blank page, a file, or a door route."""
         path = scope["path"]
         if path == "/":
             await respond(send, 200, HTML, b"<!doctype html><link rel=icon href=data:,><p>.")
@@ -173,7 +176,7 @@ class Door(Served):
             body = await body_of(receive)
             if body:
                 self.bodies.append(body)
-            instead = self.turn(path, body) if self.turn else None
-            status, document = instead or self.chains.answer(path, body)
-            told = b"<html>" if document is None else json.dumps(document).encode()
-            await respond(send, status, PROBLEM if status >= 400 else "application/json", told)
+            intercepted = self.turn(path, body) if self.turn else None
+            status, document = intercepted or self.chains.answer(path, body)
+            content = b"<html>" if document is None else json.dumps(document).encode()
+            await respond(send, status, PROBLEM if status >= 400 else "application/json", content)

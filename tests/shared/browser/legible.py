@@ -1,4 +1,4 @@
-"""Whether a page can be used by everybody: what a screen reader, weak eyes and a thumb need of it."""
+"""Accessibility checks of a page for screen readers, low vision and touch input."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ SMALL: Final = """[...document.querySelectorAll('button, input, a[href]')].filte
 
 
 def legible(page: Page, picture: Path) -> None:
-    """Every control has a name, every text stands out, every target can be hit; a picture is kept to be looked at."""
+    """Assert that controls have names, text has enough contrast and targets are large enough; save a screenshot."""
     screenshot(page, picture)
     nodes = page.context.new_cdp_session(page).send("Accessibility.getFullAXTree")["nodes"]
     for node in nodes:

@@ -1,4 +1,4 @@
-"""A page's modules in Node.js, asked from Python line by line."""
+"""A page's JavaScript modules in Node.js, called from Python through JSON lines."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class ScriptFaultError(Exception):
-    """What the script refused, by the place it names."""
+    """The script rejected its input; ``path`` locates the error."""
 
     def __init__(self, fault: dict[str, str]) -> None:
         super().__init__(f"{fault['path']}: {fault['expected']}, given {fault['given']}")
@@ -24,7 +24,7 @@ class ScriptFaultError(Exception):
 
 
 class Script:
-    """One Node.js process with the modules in it that a page gets; *answering* is what asks them."""
+    """A Node.js process with a page's modules; *answering* is the driver script that calls them."""
 
     def __init__(self, answering: Path, files: Mapping[str, bytes]) -> None:
         self._folder = tempfile.TemporaryDirectory()
@@ -57,14 +57,14 @@ class Script:
         self._folder.cleanup()
 
     def ask(self, what: str, **given: Any) -> Any:
-        """What the script answers; raises ScriptFaultError for what it refuses."""
+        """Send a request to the driver script and return its response; raise ``ScriptFaultError`` if it is rejected."""
         assert self._node.stdin
         assert self._node.stdout
         self._node.stdin.write(json.dumps({"ask": what, **given}) + "\n")
         self._node.stdin.flush()
         line = self._node.stdout.readline()
         assert line, "the script ended"
-        told = json.loads(line)
-        if "fault" in told:
-            raise ScriptFaultError(told["fault"])
-        return told
+        response = json.loads(line)
+        if "fault" in response:
+            raise ScriptFaultError(response["fault"])
+        return response

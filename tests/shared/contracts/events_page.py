@@ -1,4 +1,4 @@
-"""Every event type on one page, out of contracts and words; ``python -m tests.shared.contracts.events_page`` writes it down."""
+"""The generator of docs/events.md from the contracts; run it with ``python -m tests.shared.contracts.events_page``."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PAGE: Final = Path(__file__).parents[3] / "docs" / "events.md"
 
 
 def events_page() -> str:
-    """The page as it is kept."""
+    """Return the page's Markdown text."""
     return "\n".join(_lines()) + "\n"
 
 
@@ -42,10 +42,10 @@ def _row(kind: type[EventData]) -> str:
     name = ".".join(kind.TYPE.split(".")[2:])
     since = "" if kind.SINCE == 1 else f" from judge version {kind.SINCE}"
     roles = "the service itself" if issubclass(kind, OwnEvent) else ", ".join(kind.ROLES)
-    says = " ".join(inspect.cleandoc(kind.__doc__ or "").split("\n\n")[0].split())
-    called = event_name(kind.TYPE, "vi")
+    summary = " ".join(inspect.cleandoc(kind.__doc__ or "").split("\n\n")[0].split())
+    vietnamese_name = event_name(kind.TYPE, "vi")
     example = f"../tests/shared/contracts/golden/{kind.TYPE}.json"
-    return f"| [`{name}`]({example}){since} | {called} | {kind.SCOPE} | {roles} | {says.replace('``', '`')} |"
+    return f"| [`{name}`]({example}){since} | {vietnamese_name} | {kind.SCOPE} | {roles} | {summary.replace('``', '`')} |"
 
 
 if __name__ == "__main__":

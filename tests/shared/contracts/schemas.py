@@ -1,4 +1,4 @@
-"""The shape of every contract as one JSON document; ``python -m tests.shared.contracts.schemas`` writes it down."""
+"""The generator of one JSON document with every contract's schema; run ``python -m tests.shared.contracts.schemas``."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ SCHEMAS = GOLDEN / "schemas.json"
 
 
 def contracts_document() -> dict[str, Any]:
-    """Per wire type who may publish it, its kind of subject and its data's schema; what they share under ``$defs``."""
-    asked = [(contract.data, "validation") for contract in CONTRACTS.values()]
-    named, shared = models_json_schema(asked)
+    """Return each wire type's roles, subject scope and data schema, with shared definitions under ``$defs``."""
+    models = [(contract.data, "validation") for contract in CONTRACTS.values()]
+    references, shared = models_json_schema(models)
     types = {
         wire_type: {
             "roles": list(contract.data.ROLES),
             "scope": contract.scope,
-            "schema": named[contract.data, "validation"],
+            "schema": references[contract.data, "validation"],
         }
         for wire_type, contract in CONTRACTS.items()
     }
@@ -30,12 +30,12 @@ def contracts_document() -> dict[str, Any]:
 
 
 def shape(schema: Any) -> Any:
-    """What a schema asks of data: without its titles and descriptions, which are words for readers."""
+    """Return *schema* without its titles and descriptions, which do not affect validation."""
     if isinstance(schema, list):
         return [shape(one) for one in schema]
     if not isinstance(schema, dict):
         return schema
-    # A member of an event may be called so too; then a schema stands there and no text.
+    # An event field may also be named title or description; its value is then a schema rather than a string.
     return {
         name: shape(value)
         for name, value in schema.items()
@@ -44,7 +44,7 @@ def shape(schema: Any) -> Any:
 
 
 def document_text() -> str:
-    """The document as it is kept."""
+    """Return the document as it is stored in the golden file."""
     return json.dumps(contracts_document(), ensure_ascii=False, indent=1) + "\n"
 
 

@@ -27,7 +27,7 @@ BACKUPS = 6
 
 @dataclass(frozen=True)
 class Played:
-    """A house whose year was played while backups were made; those backups in order, and the last with its keys."""
+    """A system whose year was played during backups: those backups in order, and a final one with its keys."""
 
     house: House
     during: list[Path]
@@ -38,7 +38,7 @@ class Played:
 
 @pytest.fixture(scope="session")
 def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
-    """A year up to its pledge, backed up again and again while it is written, and once more when all is at rest."""
+    """Provide a year played up to its pledge, backed up repeatedly while running and once more when idle."""
     folder = tmp_path_factory.mktemp("operators")
     (folder / "system").mkdir()
     with sandbox(until("thidua.pledges.pledge-signed.v1"), folder / "system") as box:
@@ -47,7 +47,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
         during = Backups(house, folder / "backups", len(box.scenario.lines))
         player = box.player(door, during.meet)
         during.make_while(player)
-        _a_file_stored(house, player, folder)
+        _store_evidence_file(house, player, folder)
         at_rest(door)
         last, keys = folder / "backups" / "last", folder / "keys"
         done = house.backup(last, "--keys", str(keys))
@@ -58,7 +58,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
 
 @dataclass
 class Backups:
-    """Backups made while a year of so many *lines* is played, each begun when the player has come further."""
+    """Backups taken at evenly spaced points while a scenario of *lines* lines is played."""
 
     house: House
     folder: Path
@@ -67,12 +67,12 @@ class Backups:
     _both: threading.Barrier = field(default_factory=lambda: threading.Barrier(2))
 
     def meet(self, done: int, _all: int, _what: str) -> None:
-        """The player waits at some lines for the next backup to begin, and goes on beside it."""
+        """Pause the player at certain lines until the next backup starts, then let both run concurrently."""
         if done in {self.lines * number // BACKUPS for number in range(1, BACKUPS)}:
             self._both.wait(PATIENCE)
 
     def make_while(self, player: Player) -> None:
-        """Play the year, and make the backups; the first before anything is said."""
+        """Play the year and take the backups, starting the first one together with the player."""
         with ThreadPoolExecutor(1) as thread:
             playing = thread.submit(player.play)
             playing.add_done_callback(lambda _: self._both.abort())
@@ -91,11 +91,11 @@ class Backups:
             playing.result()
 
 
-def _a_file_stored(house: House, player: Player, folder: Path) -> None:
+def _store_evidence_file(house: House, player: Player, folder: Path) -> None:
     member = player._publishers["SOA"]
     path = folder / "bao-cao.pdf"
     path.write_bytes(pdf(1000))
     url, origin = house.box.system.url("door"), house.box.founding.origin
     client = EvidenceClient(url, origin, member.kid, member.key)
-    told = client.put(path, unit="SOA", subject=CYCLE)
-    assert told["state"] == "recorded", told
+    result = client.put(path, unit="SOA", subject=CYCLE)
+    assert result["state"] == "recorded", result

@@ -1,4 +1,4 @@
-"""What an operator has: a running system, the folder it was founded from, and the commands."""
+"""An operator's environment for tests: a running system, its home folder, and the backup and restore commands."""
 
 from __future__ import annotations
 
@@ -41,14 +41,14 @@ REASON = "Diễn tập khôi phục"
 
 @dataclass(frozen=True)
 class House:
-    """A running system and its operator's folder."""
+    """A running system and its operator's home folder."""
 
     box: Sandbox
     home: Path
 
     @property
     def signer(self) -> NoteSigner:
-        """The log's voice under its checkpoints."""
+        """The signer of the log's checkpoints."""
         key = SigningKey.from_pem(
             (self.home / "keys" / CHECKPOINT_KEY).read_bytes(), Algorithm.EDDSA
         )
@@ -56,34 +56,36 @@ class House:
 
     @property
     def policy(self) -> Policy:
-        """What was got on paper."""
+        """The log's trust policy."""
         root = self.box.founding.root.verifying_key.spki
         return Policy(self.signer.public, root_spki=root)
 
     def words(self, folder: Path, *options: str) -> list[str]:
-        """What an operator types after ``thidua backup``."""
+        """Return the arguments of ``thidua backup`` for this system."""
         there = self.box.system.folder
-        where = {
+        locations = {
             "archive": there / "archive",
             "evidence": there / "evidence",
             "database-url": f"sqlite:///{there / 'reporting.sqlite3'}",
             "redis-url": self.box.system.redis_url,
             "home": self.home,
         }
-        given = [word for name, value in where.items() for word in (f"--{name}", str(value))]
-        return [str(folder), *given, *options]
+        arguments = [
+            word for name, value in locations.items() for word in (f"--{name}", str(value))
+        ]
+        return [str(folder), *arguments, *options]
 
     def backup(self, folder: Path, *options: str) -> Result:
-        """``thidua backup``."""
+        """Run ``thidua backup``."""
         return RUN.invoke(BACKUP, self.words(folder, *options))
 
     def check(self, folder: Path, *options: str) -> Result:
-        """``thidua backup --check``."""
+        """Run ``thidua backup --check``."""
         return RUN.invoke(BACKUP, [str(folder), "--check", "--home", str(self.home), *options])
 
 
 def house_of(box: Sandbox, home: Path) -> House:
-    """The operator's folder of a sandbox, with what founding leaves there."""
+    """Create a home folder for a sandbox, with the keys and genesis record that ``thidua init`` would write."""
     shutil.copytree(box.system.folder / "keys", home / "keys")
     house = House(box, home)
     record = {
@@ -95,8 +97,8 @@ def house_of(box: Sandbox, home: Path) -> House:
 
 
 def restored(folder: Path, place: Path, redis_url: str, *options: str) -> Result:
-    """``thidua restore`` into the folder of a system that has nothing yet."""
-    where = {
+    """Run ``thidua restore`` into the empty system at *place*."""
+    locations = {
         "archive": place / "archive",
         "evidence": place / "evidence",
         "database-url": f"sqlite:///{place / 'reporting.sqlite3'}",
@@ -104,13 +106,13 @@ def restored(folder: Path, place: Path, redis_url: str, *options: str) -> Result
         "home": place,
         "reason": REASON,
     }
-    given = [word for name, value in where.items() for word in (f"--{name}", str(value))]
-    return RUN.invoke(RESTORE, [str(folder), *given, *options])
+    arguments = [word for name, value in locations.items() for word in (f"--{name}", str(value))]
+    return RUN.invoke(RESTORE, [str(folder), *arguments, *options])
 
 
 @contextmanager
 def another(house: House, place: Path) -> Iterator[Sandbox]:
-    """The same log's system on another machine: an empty store, no process started yet."""
+    """Provide a second system for the same log, with an empty store and no processes started."""
     with own_redis() as valkey:
         environment = {
             "THIDUA_ORIGIN": house.box.founding.origin,
@@ -127,14 +129,14 @@ def another(house: House, place: Path) -> Iterator[Sandbox]:
 
 
 def prints(box: Sandbox) -> dict[str, str]:
-    """The fingerprints that a system serves."""
+    """Return the read-model fingerprints that a system serves."""
     served = httpx.get(f"{box.system.url('reporting')}/v1/fingerprints", timeout=60)
     found: dict[str, str] = served.raise_for_status().json()["fingerprints"]
     return found
 
 
 def at_rest(door: DoorClient) -> int:
-    """Return when everybody has followed to the end; where that is."""
+    """Wait until every process has read the whole log, and return the last position."""
     wait_until(lambda: door.status().get("quiet"), lambda: f"rest: {door.status()}")
     position: int = door.status()["position"]
     return position

@@ -1,4 +1,4 @@
-"""A cluster in which everybody does what it owes, as it is offered, and nothing else."""
+"""A simulated cluster in which every party performs exactly its required tasks, as the available actions propose them."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ if TYPE_CHECKING:
 SINCE: Final = date(2009, 2, 13)
 MINUTE: Final = timedelta(minutes=1)
 MOST: Final = 60
-"""So many days may pass until nobody owes anything any more."""
+"""The maximum number of days until no required task remains."""
 
 
 class Dutiful:
-    """The year of *units* from an empty registry on; ``done`` is who said what, in order."""
+    """A year of *units* that starts from an empty registry; ``done`` lists each publisher and event in order."""
 
     def __init__(self, units: Sequence[str], **regulation: Any) -> None:
         self.together, self.units = Together(), tuple(units)
@@ -35,10 +35,10 @@ class Dutiful:
             u.RegulationIssuedV3: dict(year.regulation(**regulation)),
             u.RulebookAdoptedV2: {**dict(year.rulebook()), "adopted_on": date(2020, 3, 1)},
         }
-        self._founded()
+        self._initialise()
 
     def run(self) -> None:
-        """Do all that is owed, day by day, until nothing is."""
+        """Perform all required tasks, day by day, until none remains."""
         for _ in range(MOST):
             busy = False
             while self.work():
@@ -51,11 +51,11 @@ class Dutiful:
         raise AssertionError(msg)
 
     def work(self) -> bool:
-        """Everybody does what it owes at the moment; whether there was anything."""
+        """Have each party perform one required task, and return whether any did."""
         before = len(self.done)
         for source in self.sources:
             for offer in self.owed_by(source):
-                data = self._answered(offer.data)
+                data = self._fill_in(offer.data)
                 self.together.accepts(self.now, source, data, offer.subject)
                 self.done.append((source, data))
                 self.now += MINUTE
@@ -72,7 +72,7 @@ class Dutiful:
                 yield source, offer
 
     def owed_by(self, source: str) -> Iterator[Offer]:
-        """What *source* owes now; a key's proof is nobody's to make here."""
+        """Yield the current required tasks of *source*, except key registrations, whose proofs cannot be made here."""
         for offer in self.offered(source):
             if offer.owed and not isinstance(offer.data, u.KeyRegistered):
                 yield offer
@@ -82,26 +82,26 @@ class Dutiful:
             for subject in (year.AUTHORITY, year.CYCLE):
                 yield from offers(story.judge, story.fold.view(), subject, source, self.now)
 
-    def _answered(self, data: EventData) -> EventData:
-        """*data* with what people say where they are asked."""
-        given = dict(self.answers.get(type(data), {}))
+    def _fill_in(self, data: EventData) -> EventData:
+        """Return *data* with the fields filled in that a user would have to supply."""
+        values = dict(self.answers.get(type(data), {}))
         match data:
             case b.VoteCast(marks=marks):
-                given["marks"] = dict.fromkeys(marks, "yes")
+                values["marks"] = dict.fromkeys(marks, "yes")
             case b.CouncilVoted(present=present, votes=votes):
-                given["votes"] = dict.fromkeys(votes, present)
+                values["votes"] = dict.fromkeys(votes, present)
             case b.BallotOpened(previous=None, nominees=nominees):
-                # Who stands for one title is barred from another.
-                given["nominees"] = nominees[:1]
+                # A unit nominated for one title is barred from another.
+                values["nominees"] = nominees[:1]
             case _:
                 pass
-        return data.model_copy(update=given)
+        return data.model_copy(update=values)
 
     def _open_ballots(self) -> bool:
         state = self.together.stories["ballots"].fold.cycle(year.CYCLE)
         return any(ballot.state == "open" for ballot in state.ballots.values())
 
-    def _founded(self) -> None:
+    def _initialise(self) -> None:
         opened = u.LogOpened(
             origin="sandbox/dutiful",
             format=1,

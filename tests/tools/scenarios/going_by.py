@@ -1,4 +1,4 @@
-"""A scenario's log going by: what each publisher is offered before it speaks."""
+"""A replay of a scenario's log that exposes the actions available to each publisher before each of its events."""
 
 from __future__ import annotations
 
@@ -35,18 +35,18 @@ NAMES: Final = {
     p.ExampleReported: "example",
     p.InspectionPlanned: "inspection",
 }
-"""What a new thing is called is its publisher's to choose."""
+"""The identifier field of each event that creates something; the publisher may choose its value."""
 
 
 class Year:
-    """The services' states as the log of a scenario goes by."""
+    """The services' states during the replay of a scenario's log."""
 
     def __init__(self, scenario: Path, folder: Path) -> None:
         self.folds: dict[str, Folded[Any]] = {one.service: Folded(one) for one in JUDGES}
         self.entries = [read_entry(*one) for one in played(scenario, folder)[1]]
 
     def said(self) -> Iterator[tuple[Entry, Event]]:
-        """Each entry that a person signed and its event, before it changes a state."""
+        """Yield each entry signed by a user, with its event, before applying it to the states."""
         for entry in self.entries:
             event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event
             service, _, _ = entry.by.partition("/")
@@ -57,7 +57,7 @@ class Year:
                     fold.apply(event)
 
     def offered(self, event: Event) -> tuple[Offer, ...]:
-        """What the publisher of *event* is offered by the service that judges it, under its subject and the registry."""
+        """Return the actions that the event's service offers its publisher, for the event's subject and the registry."""
         fold = self.folds[service_of(event.data.TYPE) or ""]
         return tuple(
             offer
@@ -66,7 +66,7 @@ class Year:
         )
 
     def owed(self, source: str, at: datetime) -> list[Offer]:
-        """All that *source* owes at a moment, by any service."""
+        """Return all required tasks of *source* at time *at*, from every service."""
         fold = self.folds["units"]
         return [
             offer
@@ -82,7 +82,7 @@ class Year:
 
 
 def is_it(offer: Offer, event: Event) -> bool:
-    """Whether *event* says what is offered, whatever it says where a person is asked."""
+    """Return whether *event* matches an available action, ignoring the fields that a user supplies."""
     data = upcast(offer.data)
     if type(data) is not type(event.data) or offer.subject != event.subject:
         return False
@@ -91,7 +91,7 @@ def is_it(offer: Offer, event: Event) -> bool:
 
 
 def same(one: object, other: object) -> bool:
-    """Lists of units say the same in any order."""
+    """Return whether two values are equal, ignoring the order of tuples."""
     if isinstance(one, tuple) and isinstance(other, tuple):
         return sorted(map(str, one)) == sorted(map(str, other))
     return one == other

@@ -69,7 +69,7 @@ class Served:
             kill(self._seen)
 
     def start(self, *options, **environment):
-        """Start it, wait until it reports that it is running, and return its output so far."""
+        """Start the command, wait until it reports that it is running, and return its output so far."""
         with (self.folder / "serve.out").open("w") as output:
             self.process = subprocess.Popen(
                 [THIDUA, "serve", "--data", self.data, "--port", str(self.port), *options],
