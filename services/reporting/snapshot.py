@@ -63,7 +63,7 @@ class ReadSnapshot:
         Results are cached for the life of the snapshot, because a page looks up the same names, terms and
         rules many times.
         """
-        if not self._has_table(table):
+        if not self.has_table(table):
             return []
         cache_key = (table.name, *equals.items())
         if cache_key not in self._cache:
@@ -77,7 +77,7 @@ class ReadSnapshot:
         self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
     ) -> list[Row]:
         """Return up to *most* rows in descending order of column *by*, optionally only those below *before*."""
-        if not self._has_table(table):
+        if not self.has_table(table):
             return []
         column = self.table(table).c[by]
         statement = self._select(table, equals).order_by(column.desc()).limit(most)
@@ -88,7 +88,7 @@ class ReadSnapshot:
 
     def count(self, table: Table, **equals: object) -> int:
         """Return the number of rows with the given column values."""
-        if not self._has_table(table):
+        if not self.has_table(table):
             return 0
         generation_table = self.table(table)
         statement = (
@@ -98,7 +98,7 @@ class ReadSnapshot:
         )
         return self.connection.execute(statement).scalar_one()
 
-    def _has_table(self, table: Table) -> bool:
+    def has_table(self, table: Table) -> bool:
         """Return whether this generation has *table*. A generation from an older release lacks newer tables."""
         return table.name in self._columns
 

@@ -19,6 +19,7 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
 from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import outcome
+from services.reporting.projections.corrections import Replacement, corrections_of
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.keys import RegisteredKey, all_keys
 from services.reporting.projections.officers import Officers, officers_by_year
@@ -143,6 +144,14 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
         with moments.reading() as read:
             data = require_found(find_timeline_entry(read, position=position), position)
             return _envelope(read, data, sandbox=sandbox)
+
+    @routes.get("/corrections", summary="Đính chính và rút lại / corrections and withdrawals")
+    def corrections(
+        subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
+    ) -> Answer[list[Replacement]]:
+        """List the corrections and withdrawals in a cycle or registry, with the entries that they replace."""
+        with moments.reading() as read:
+            return _envelope(read, corrections_of(read, subject), sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
     def entries() -> Answer[Counted]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
-from fastapi import APIRouter, Query
+from fastapi import APIRouter, Path, Query
 from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
@@ -17,9 +17,18 @@ from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
+from services.reporting.projections.corrections import corrections_of
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import refused_at
-from services.reporting.projections.timeline import entries_by_outcome, find_timeline_entry
+from services.reporting.projections.timeline import (
+    TimelineEntry,
+    entries_by_outcome,
+    find_timeline_entry,
+    timeline_entries,
+    timeline_entries_at,
+)
+from thidua.contracts import CONTRACTS
+from thidua.contracts.remedies import REMEDIES, Remedy
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
@@ -44,6 +53,7 @@ def audit_pages(
             payload = proven.payload if proven and record.outcome == "recorded" else None
             context: dict[str, Any] = {
                 "entry": record,
+                "desks": [] if read.is_earlier else _desks_with_remedy(record),
                 "refusal": refused_at(read, position),
                 "proven": proven,
                 "said": describe_event(payload, Formatter(language, read, record.subject)),
@@ -51,6 +61,24 @@ def audit_pages(
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
             return renderer.page("entry.html", language, path, read, source=source, **context)
+
+    @routes.get("/dinh-chinh/{subject:path}")
+    def corrections(subject: Annotated[str, Path(pattern=given.SUBJECT)]) -> HTMLResponse:
+        with moments.reading() as read:
+            require_found(
+                next(iter(timeline_entries(read, subject=subject, most=1)), None), subject
+            )
+            found = corrections_of(read, subject)
+            return renderer.page(
+                "corrections.html",
+                language,
+                f"/dinh-chinh/{subject}",
+                read,
+                source=f"/v1/corrections?subject={subject}",
+                subject=subject,
+                corrections=found,
+                originals=timeline_entries_at(read, [item.original for item in found]),
+            )
 
     @routes.get("/kiem-tra")
     def audit() -> HTMLResponse:
@@ -90,3 +118,16 @@ def audit_pages(
             )
 
     return routes
+
+
+def _desks_with_remedy(entry: TimelineEntry) -> list[str]:
+    """Return the publisher and the authority of an entry that is in force and whose type has a remedy."""
+    if entry.outcome != "recorded" or entry.replaced is not None:
+        return []
+    published = CONTRACTS[entry.type].data
+    if not any(
+        issubclass(kind, published) and isinstance(remedy, Remedy)
+        for kind, remedy in REMEDIES.items()
+    ):
+        return []
+    return list(dict.fromkeys((entry.source.rpartition("/")[2], entry.subject.partition("/")[0])))

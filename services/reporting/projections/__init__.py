@@ -9,6 +9,7 @@ from services.reporting.projections.classes import CLASSES
 from services.reporting.projections.cluster_rules import CLUSTER_RULES
 from services.reporting.projections.commendations import COMMENDATIONS
 from services.reporting.projections.conferences import CONFERENCES
+from services.reporting.projections.corrections import CORRECTIONS
 from services.reporting.projections.cycles import CYCLES
 from services.reporting.projections.dossiers import DOSSIERS
 from services.reporting.projections.eligibility import ELIGIBILITY
@@ -75,6 +76,7 @@ ALL: tuple[Projection, ...] = (
     PERIOD_REPORTS,
     PLEDGE_TERMS,
     UNIT_KINDS,
+    CORRECTIONS,
     PARKED,
 )
 """All projections, in the order in which they are applied to each log entry."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -34,6 +34,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballot_queries import ballot_names
+from services.reporting.projections.corrections import Replacement, replacements_at
 from services.reporting.projections.keys import keys
 from services.reporting.projections.organisations import shared_terms, terms_of
 from services.reporting.projections.parked import parked
@@ -168,6 +169,10 @@ class TimelineEntry:
     facts: dict[str, Any]
     vi: str
     en: str
+    replaced: Replacement | None = None
+    """The correction, withdrawal or later event that ended this event's validity."""
+    replaces: Replacement | None = None
+    """The replacement of an earlier event by this one."""
 
 
 def timeline_entries(
@@ -247,7 +252,16 @@ def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
 def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     display_names, default_names = names(read), _YearNames({}, {}, {}, shared_terms(read))
     years: dict[tuple[str, str], _YearNames] = {}
-    return [_describe_row(read, row, display_names, years, default_names) for row in rows]
+    found = replacements_at(read, [row["position"] for row in rows]) if rows else []
+    replaced, replaces = (
+        {item.original: item for item in found},
+        {item.position: item for item in found},
+    )
+    entries = (_describe_row(read, row, display_names, years, default_names) for row in rows)
+    return [
+        replace(entry, replaced=replaced.get(entry.position), replaces=replaces.get(entry.position))
+        for entry in entries
+    ]
 
 
 class _YearNames(NamedTuple):

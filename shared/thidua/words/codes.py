@@ -376,6 +376,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "split-from": ("Tách ra từ", "Split from"),
         "dissolved": ("Giải thể", "Dissolved"),
     },
+    "replaced": {
+        "corrected": ("đã đính chính tại", "corrected by"),
+        "withdrawn": ("đã rút lại tại", "withdrawn by"),
+        "superseded": ("đã thay bằng", "superseded by"),
+    },
+    "replaces": {
+        "corrected": ("đính chính", "corrects"),
+        "withdrawn": ("rút lại", "withdraws"),
+        "superseded": ("thay cho", "supersedes"),
+    },
     "outcome": {
         "recorded": ("✓ Đã ghi nhận", "✓ Recorded"),
         "refused": ("✗ Bị từ chối", "✗ Refused"),

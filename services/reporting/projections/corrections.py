@@ -1,0 +1,169 @@
+"""
+The read model of items: which event is in force for each, and which were corrected, withdrawn or superseded.
+
+The table is append-only and the history of an item is worked out in the query, so projecting reads no rows.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from itertools import groupby
+from typing import TYPE_CHECKING, Final, Literal
+
+from sqlalchemy import Index, select, tuple_
+
+from services.reporting.columns import code, flag, moment, position, read_model, text
+from services.reporting.projection import Projection
+from thidua.contracts.remedies import REMEDIES, Remedy, item_of, withdrawn
+from thidua.contracts.withdrawal import Withdrawal
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from sqlalchemy import ColumnElement
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Row, Rows
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+Action = Literal["published", "corrected", "withdrawn"]
+Change = Literal["corrected", "withdrawn", "superseded"]
+
+item_events = read_model(
+    "item_events",
+    "Các lần nộp, đính chính và rút lại của từng nội dung",
+    "Publications, corrections and withdrawals of each item",
+    position(key=True),
+    code("subject"),
+    code(
+        "item",
+        "nội dung: loại sự kiện và các trường xác định",
+        "item: its event type and key fields",
+    ),
+    code("action", "nộp, đính chính hoặc rút lại", "published, corrected or withdrawn"),
+    flag(
+        "supersedes",
+        "bản sau có thay bản trước không",
+        "whether a later publication replaces an earlier one",
+    ),
+    text("source"),
+    text("reason"),
+    moment("rx"),
+    appended=True,
+)
+Index("ix_item_events_item", item_events.c.subject, item_events.c.item)
+
+CORRECTIONS = Projection(
+    "corrections", "Đính chính và rút lại", "Corrections and withdrawals", 1, item_events
+)
+
+
+def is_self_superseding(kind: type[EventData]) -> bool:
+    """Return whether a later event of type *kind* replaces an earlier one with the same key."""
+    remedy = REMEDIES.get(kind)
+    return isinstance(remedy, Remedy) and kind in remedy.superseded_by
+
+
+TRACKED: Final = frozenset(
+    kind
+    for kind, remedy in REMEDIES.items()
+    if isinstance(remedy, Remedy)
+    and (remedy.correctable or remedy.withdrawn_by or is_self_superseding(kind))
+)
+"""The event types whose items can be replaced. Votes are not among them, so they add no rows."""
+
+
+def item_name(data: EventData) -> str:
+    """Return the text that identifies an item within its subject, such as ``unit-suspended unit=LCA``."""
+    return " ".join((data.word(), *(f"{name}={value}" for name, value in item_of(data).items())))
+
+
+@CORRECTIONS.on(*TRACKED, *Withdrawal.__subclasses__(), fills=False)
+def _on_item_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+    item, reason = data, entry.correction
+    action: Action = "published" if reason is None else "corrected"
+    if isinstance(data, Withdrawal):
+        item, action, reason = withdrawn(data) or data, "withdrawn", data.reason
+    rows.put(
+        item_events,
+        position=entry.position,
+        subject=entry.subject,
+        item=item_name(item),
+        action=action,
+        supersedes=is_self_superseding(type(item)),
+        source=entry.source,
+        reason=reason,
+        rx=entry.rx,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Replacement:
+    """
+    The end of an event's validity: the entry at ``position`` corrected, withdrew or superseded ``original``.
+
+    ``source`` and ``rx`` are that entry's publisher and arrival time. A supersession has no ``reason``.
+    """
+
+    change: Change
+    original: int
+    position: int
+    source: str
+    rx: str
+    reason: str | None
+
+
+def replacements_at(read: ReadSnapshot, positions: Collection[int]) -> list[Replacement]:
+    """Return all replacements in the histories of the items that the entries at *positions* concern."""
+    columns = read.table(item_events).alias().c
+    items = select(columns.subject, columns.item).where(columns.position.in_(positions))
+    outer = read.table(item_events).c
+    rows = _histories(read, tuple_(outer.subject, outer.item).in_(items))
+    return [replacement for history in rows for replacement in _replacements(history)]
+
+
+def corrections_of(read: ReadSnapshot, subject: str) -> list[Replacement]:
+    """Return the corrections and withdrawals in a cycle or registry, in log order."""
+    rows = _histories(read, read.table(item_events).c.subject == subject)
+    found = (replacement for history in rows for replacement in _replacements(history))
+    return sorted(
+        (item for item in found if item.change != "superseded"), key=lambda item: item.position
+    )
+
+
+def latest_items(read: ReadSnapshot, subject: str) -> list[Row]:
+    """Return the latest event of each item of a cycle or registry that is not withdrawn, newest first."""
+    latest = (
+        history[-1] for history in _histories(read, read.table(item_events).c.subject == subject)
+    )
+    return sorted(
+        (row for row in latest if row["action"] != "withdrawn"), key=lambda row: -row["position"]
+    )
+
+
+def _histories(read: ReadSnapshot, condition: ColumnElement[bool]) -> Iterator[Sequence[Row]]:
+    """Yield the matching rows of each item, in log order."""
+    # A generation built by an older release lacks the table.
+    if not read.has_table(item_events):
+        return
+    result = read.connection.execute(select(read.table(item_events)).where(condition))
+    rows = sorted(
+        map(dict, result.mappings()), key=lambda row: (row["subject"], row["item"], row["position"])
+    )
+    for _, history in groupby(rows, key=lambda row: (row["subject"], row["item"])):
+        yield list(history)
+
+
+def _replacements(history: Iterable[Row]) -> Iterator[Replacement]:
+    """Yield the replacements in one item's history; each ends the item's latest event that is still in force."""
+    in_force: list[int] = []
+    for row in history:
+        action = row["action"]
+        if in_force and (action != "published" or row["supersedes"]):
+            change = "superseded" if action == "published" else action
+            yield Replacement(
+                change, in_force.pop(), row["position"], row["source"], row["rx"], row["reason"]
+            )
+        if action != "withdrawn":
+            in_force.append(row["position"])
