@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.desk.remedies import remedy_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
@@ -290,6 +291,10 @@ class Names:
 
 def task_title(task: Task, names: Names) -> str:
     """Return a task's title: the action and its object."""
+    if task.original is not None:
+        entry = find_timeline_entry(names._read, position=task.original.position)
+        label = names._speech.t(*remedy_label(task))
+        return f"{label}: {entry.en if names._speech.english else entry.vi}" if entry else label
     language = "en" if names._speech.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)

@@ -35,16 +35,19 @@ def changed_fields(
     typed: FormInput,
     fields: Iterable[Field],
     display_names: Mapping[str, str],
+    original: FormInput | None = None,
 ) -> tuple[Change, ...]:
     """
     Return the fields of *shapes* that differ from the previous input submitted with the form.
 
-    *fields* supplies the labels, and *display_names* maps codes to names.
+    *fields* supplies the labels, and *display_names* maps codes to names. A correction is compared with its
+    *original* instead.
     """
     earlier: dict[str, tuple[str, ...]] = {}
     with suppress(ValidationError):
         for name, text in _PAIRS.validate_json("".join(typed.get(PREVIOUS_INPUT_FIELD, ()))):
             earlier[name] = (*earlier.get(name, ()), text)
+    earlier = dict(original or earlier)
     if not earlier:
         return ()
     # Normalise both inputs through the event data, so that a blank row does not count as a change.

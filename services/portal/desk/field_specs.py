@@ -13,6 +13,7 @@ from pydantic import AwareDatetime
 from typing_extensions import get_type_hints
 
 from thidua.contracts import base
+from thidua.contracts.envelope import EventHash
 from thidua.words.fields import FieldWords, field_words
 
 if TYPE_CHECKING:
@@ -27,6 +28,7 @@ Kind = Literal[
 """The input type of a field. ``secret`` fields need data that only a unit's own software has, and are not shown."""
 
 _MULTILINE_TYPES: Final = (base.Text, base.Reason)
+_INTERNAL_TYPES: Final = (base.Slug, EventHash)
 _KIND_BY_TYPE: Final[dict[object, Kind]] = {
     bool: "yes",
     int: "whole",
@@ -56,6 +58,8 @@ class FieldSpec:
     options: tuple[str, ...] = ()
     parts: tuple[FieldSpec, ...] = ()
     item: FieldSpec | None = None
+    is_internal: bool = False
+    """Whether the value is an identifier or an event hash that means nothing to the user."""
     ticked: bool = False
     """Whether a checkbox starts ticked, because the contract's default is true."""
     blank_is_empty: bool = False
@@ -103,6 +107,7 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
         return FieldSpec(name, "file", words, required=required)
     if hint in _MULTILINE_TYPES:
         return FieldSpec(name, "text", words, required=required)
+    is_internal = hint in _INTERNAL_TYPES and not words.known
     if get_origin(hint) is Annotated:
         hint = get_args(hint)[0]
     if get_origin(hint) is tuple:
@@ -126,7 +131,7 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
         )
     # A per-unit count stays a number: the unit names are its keys, not its choices.
     kind = "choice" if words.known and hint is str and not words.made else _KIND_BY_TYPE[hint]
-    return FieldSpec(name, kind, words, required=required)
+    return FieldSpec(name, kind, words, required=required, is_internal=is_internal)
 
 
 def _list_shape(

@@ -68,6 +68,8 @@ def initial_rules(
 
     With *template*, use that cluster template and ignore earlier years.
     """
+    if task.original is not None:
+        return None
     registry = ledger.registry(task.offer.subject.partition("/")[0])
     match upcast(task.offer.data):
         case u.CalendarPublishedV2(year=year):
@@ -166,7 +168,9 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 
 def templates_for(task: Task) -> Mapping[str, Word]:
     """Return the names of the cluster templates that apply to a task's form, by code."""
-    if not isinstance(upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised):
+    if task.original or not isinstance(
+        upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised
+    ):
         return {}
     return {
         code: Word(template.name_vi, template.name_en) for code, template in law.templates().items()

@@ -32,6 +32,10 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
     """Return the initial input of a task's form."""
+    if task.is_correction:
+        return to_form_input(
+            input_shapes(task), task.offer.data.model_dump(mode="json", exclude_none=True)
+        )
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )

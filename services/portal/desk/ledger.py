@@ -186,6 +186,15 @@ class LiveLedger:
             raise LogLoadingError
         return snapshot
 
+    def recorded_event(self, position: int) -> Event | None:
+        """Return the event at *position*, or ``None`` if it was refused or is not sealed yet."""
+        files = self._archive.files()
+        if not 1 <= position <= files.size:
+            return None
+        [sealed] = files.entries(position - 1, position)
+        entry = read_entry(*sealed)
+        return recorded_event(entry) if entry.is_recorded else None
+
     def _load_in_background(self) -> None:
         try:
             with self._lock:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
-from typing import TYPE_CHECKING, Annotated, Final
+from dataclasses import replace
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, FastAPI, Path, Query, Request, Response
 from fastapi.responses import HTMLResponse
@@ -20,7 +21,7 @@ from services.portal.desk.display_names import task_title
 from services.portal.desk.dossiers import SECTION_BY_EVENT
 from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD, changed_fields
-from services.portal.desk.field_specs import field_specs
+from services.portal.desk.field_specs import FieldSpec, field_specs
 from services.portal.desk.form_parsing import (
     FieldError,
     FormInput,
@@ -28,7 +29,12 @@ from services.portal.desk.form_parsing import (
     format_input,
     to_form_input,
 )
-from services.portal.desk.form_validation import field_of_refusal, input_shapes, validate_form
+from services.portal.desk.form_validation import (
+    CORRECTION,
+    field_of_refusal,
+    input_shapes,
+    validate_form,
+)
 from services.portal.desk.forms import FormBuilder, labels, selected_options
 from services.portal.desk.initial_rules import initial_rules, templates_for
 from services.portal.desk.initial_values import initial_input, with_unticked_rows
@@ -42,6 +48,8 @@ from services.portal.desk.protests import (
     score_sheet_total,
     unanswered_protests,
 )
+from services.portal.desk.remedies import find_remedy_task, has_remedies, obstacle
+from services.portal.desk.remedies_page import remedy_pages
 from services.portal.desk.request_context import (
     EDIT_FIELD,
     POLICY,
@@ -62,7 +70,8 @@ from services.portal.desk.secret_drafts import (
     with_reused_keys,
 )
 from services.portal.desk.signing_warnings import signing_warnings
-from services.portal.desk.tasks import Task, newly_available, tasks
+from services.portal.desk.tasks import Original, Task, newly_available, tasks
+from services.portal.desk.unfinished_work import unfinished_work
 from services.portal.desk.unit_files import unit_files
 from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.workbooks import rules_for
@@ -70,6 +79,10 @@ from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
 from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import format_instant, local_day
+from thidua.contracts import upcast
+from thidua.contracts.remedies import REMEDIES, Remedy, item_of
+from thidua.words.events import event_name
+from thidua.words.fields import FieldWords
 from thidua.words.mending import mending
 
 if TYPE_CHECKING:
@@ -103,6 +116,7 @@ def add_desk(
         batch_pages(moments, renderer, live),
         workbook_pages(moments, renderer, live),
         dossier_pages(moments, renderer, live),
+        remedy_pages(moments, renderer, live),
         routes,
     )
     for language, prefix in (("vi", ""), ("en", "/en")):
@@ -203,6 +217,8 @@ class _Pages(DeskPages):
             selected = self._find_task(visit, task)
             if selected is None:
                 return self._render_closed_task(visit, task)
+            if selected.original is not None:
+                return self._render_remedy_form(visit, selected)
             # A task without fields goes straight to the review page.
             if not input_shapes(selected):
                 return self._validate_and_render(visit, selected, {}, visit.now)
@@ -223,6 +239,18 @@ class _Pages(DeskPages):
                 **previous_voters(read, selected),
             }
             return self._render_form(visit, selected, typed)
+
+    def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
+        """Render a new correction or withdrawal, headed by what would block it at present."""
+        refused = obstacle(visit, task)
+        problem = refused and visit.speech.reason(
+            {"code": refused.code, "facts": refused.facts}, task.offer.subject
+        )
+        response = self._render_form(
+            visit, task, initial_input(visit.ledger, task), problem=problem
+        )
+        response.status_code = 200
+        return response
 
     async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
         """Handle a submitted form: show it again with errors, or show the review page."""
@@ -318,15 +346,15 @@ class _Pages(DeskPages):
             faults=errors,
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
-            mending=mending(task.event, english=english),
+            **_remedy_context(visit, task),
             clock=(SANDBOX_TIME, clock),
             before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
             if PREVIOUS_INPUT_FIELD in typed
             else None,
             context=names.context(task),
-            replaces=replaced_position(visit.read, task),
+            replaces=None if task.original else replaced_position(visit.read, task),
             drafting=draft_context(visit.read, task, typed),
-            workbook=rules_for(visit.read, task, visit.code) is not None,
+            workbook=not task.original and rules_for(visit.read, task, visit.code) is not None,
             kept=start.untouched(typed, errors) if start else (),
             kept_year=start.year if start else None,
             templates={code: word[english] for code, word in templates_for(task).items()},
@@ -343,24 +371,27 @@ class _Pages(DeskPages):
         if event is None or tried is None:
             return self._render_form(visit, task, typed)
         names = visit.names(task)
-        shapes = field_specs(type(task.offer.data))
+        shapes = _review_shapes(task)
+        signed = {**event.data, **({CORRECTION.name: event.correction} if event.correction else {})}
         writer = FormBuilder(
             visit.speech.english,
             names.of,
             names.word,
             names.heading,
-            to_form_input(shapes, event.data),
+            to_form_input(shapes, signed),
             idle=names.idle,
             spare=0,
             own=names.own,
         )
-        fields = [item for item in writer.fields(shapes) if item.name in event.data]
+        fields = [item for item in writer.fields(shapes) if item.name in signed]
         display_names = {**names.called(event.data, task.event), **dict(selected_options(fields))}
+        if task.original is not None:
+            display_names |= _original_names(visit, task, task.original)
         context = names.context(task)
         later_tasks = tasks(tried.ledger, visit.source, at)
         required = [item for item in later_tasks if item.offer.owed]
         new_tasks = newly_available(visit.tasks(at), required)
-        envelope = {"type": event.type, "subject": event.subject, "data": event.data}
+        envelope = event.envelope()
         if visit.ledger.is_sandbox:
             envelope["time"] = format_instant(at)
         return self.page(
@@ -378,7 +409,13 @@ class _Pages(DeskPages):
             typed=typed,
             called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
             persons=find_personal_data(fields),
-            changes=changed_fields(input_shapes(task), typed, fields, display_names),
+            changes=changed_fields(
+                [shape for shape in input_shapes(task) if shape is not CORRECTION],
+                typed,
+                fields,
+                display_names,
+                initial_input(visit.ledger, task) if task.is_correction else None,
+            ),
             next=[
                 (item, task_title(item, visit.names(item)))
                 for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
@@ -390,7 +427,7 @@ class _Pages(DeskPages):
             ranking=last_ranking(tried.follows) or context.get("ranking"),
             **_back_links(visit, task),
             late=task.is_late(at),
-            mending=mending(task.event, english=visit.speech.english),
+            **_remedy_context(visit, task),
             **cluster_of(task),
         )
 
@@ -408,8 +445,67 @@ class _Pages(DeskPages):
         return response
 
     def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
-        open_tasks = visit.tasks(visit.now)
-        return next((task for task in open_tasks if task.name == name), None)
+        remedy_task = find_remedy_task(visit, self.live, name)
+        return remedy_task or next(
+            (task for task in visit.tasks(visit.now) if task.name == name), None
+        )
+
+
+def _remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
+    """Return the template context on how the task's event can be put right, and on the work that it would end."""
+    data = task.original.data if task.original else upcast(task.offer.data)
+    remedy = REMEDIES.get(type(data))
+    note = mending(task.event, english=visit.speech.english)
+    if task.original is not None:
+        note = ""
+    elif remedy is not None and has_remedies(visit.ledger, type(data)):
+        t = visit.speech.t
+        note = (
+            f"{t('Thời hạn sửa', 'Mistakes can be put right')}: {t(*remedy.until)}"
+            if isinstance(remedy, Remedy)
+            else t(*remedy.reason)
+        )
+    return {"mending": note, "remedy": remedy, "unfinished": unfinished_work(visit, task)}
+
+
+def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
+    """Return the fields of the review page; a withdrawal shows its item with the labels of the original's form."""
+    shapes = field_specs(type(task.offer.data))
+    if task.original is None:
+        return shapes
+    if task.is_correction:
+        return (*shapes, CORRECTION)
+    key = item_of(task.original.data)
+    # A withdrawal gives every key value as text, whatever its type in the original.
+    parts = tuple(
+        shape if shape.kind == "choice" else replace(shape, kind="line")
+        for shape in field_specs(type(task.original.data))
+        if shape.name in key
+    )
+    item = (
+        (FieldSpec("item", "group", FieldWords("Nội dung rút lại", "Item"), parts=parts),)
+        if parts
+        else ()
+    )
+    return (
+        FieldSpec("event", "line", FieldWords("Việc được rút lại", "Withdrawn event")),
+        *item,
+        *input_shapes(task),
+    )
+
+
+def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[str, str]:
+    """Return display names for the event type and the codes that a remedy takes over from its *original*."""
+    data, speech = original.data, visit.speech
+    values = data.model_dump(mode="json", exclude_none=True)
+    same = f"{speech.t('như ở mục', 'as in entry')} {original.position}"
+    internal = {
+        values[shape.name]: same
+        for shape in field_specs(type(data))
+        if shape.is_internal and shape.name in values
+    }
+    action = speech.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
+    return {**internal, **visit.names(task).called(values), data.word(): action}
 
 
 def _back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:

@@ -28,7 +28,7 @@ KINDS = [
 ]
 PATTERN_SAMPLES = (
     "0", "12.5", "-3.25", "1250", "LCA", "SLA", "I", "II.4", "co-bo", "bang-khen", "unit", "2021-q1", "q1", "m03",
-    "/units/LCA", "BVHTTDL/BGPB/2020", "ab" * 32, "cd" * 32, "x" * 43, "ef" * 16,
+    "/units/LCA", "BVHTTDL/BGPB/2020", "ab" * 32, "cd" * 32, "x" * 43, "A" * 14,
 )  # fmt: skip
 TEXTS = ("Không", "false", "0", "no", 'Sở "Văn hóa" <b> & Du lịch')
 FORM = Environment(
@@ -50,7 +50,7 @@ class Values:
     def is_least(self):
         return self.random.random() < self.least
 
-    def of(self, schema, *, filled=False):  # noqa: PLR0911 - one line per type
+    def of(self, schema, *, filled=False):
         if "$ref" in schema:
             return self.of(self.definitions[schema["$ref"].rpartition("/")[2]])
         if "anyOf" in schema:

@@ -36,7 +36,7 @@ function parts(value, kind) {
 function show() {
   const places = new Map([...at.querySelectorAll("[data-at]")].map((one) => [one.dataset.at, one]));
   const list = at.querySelector("dl");
-  for (const [place, value] of leaves(event.data)) {
+  for (const [place, value] of leaves(event.correction ? { ...event.data, correction: event.correction } : event.data)) {
     // All items of a list share one element on the page.
     const shown = places.get(place) ?? places.get(place.replace(/\/\d+$/, ""));
     if (shown !== undefined) {

@@ -7,6 +7,8 @@ import { openStoredKey, watchKey } from "./keys.js";
 import { momentOf, sentences } from "./problems.js";
 
 const AGAIN_MS = 10_000;
+/** The names of corrections and withdrawals, which the desk does not list as tasks. */
+const REMEDY = /^(dinh-chinh|rut-lai)\./;
 const at = document.getElementById("to-sign");
 const { origin, root, source, code, desk, ended, over, replace, remove } = at.dataset;
 const list = at.querySelector("ul");
@@ -54,6 +56,8 @@ function line(signer, one) {
     // Point out the prepared draft, so that nobody starts the task again.
     duty.textContent = at.dataset.there;
     duty.hidden = false;
+  }
+  if (duty !== null || REMEDY.test(one.task)) {
     const see = node("button", { type: "button", className: "main", textContent: at.dataset[one.reason ? "mend" : "see"] });
     doing(see, () => open(signer, one));
     item.append(see);

@@ -1,0 +1,155 @@
+"""Tasks that correct or withdraw a recorded event, derived from the table of remedies."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.dry_run import try_event
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.tasks import NON_TASK_EVENTS, Original, Task
+from services.reporting.projections.corrections import item_name, latest_items
+from thidua.contracts import service_of
+from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, item_of
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding.offers import TEXT, Offer
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.ledger import Ledger, LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from thidua.contracts import Event, EventData
+    from thidua.deciding import Refused
+
+_CORRECT: Final = "dinh-chinh"
+_WITHDRAW: Final = "rut-lai"
+_CORRECTION_LABEL: Final = Bilingual("Đính chính", "Correct")
+_WITHDRAWAL_LABEL: Final = Bilingual("Rút lại", "Withdraw")
+FINAL_RESULTS: Final = {
+    "cycle-closed": Bilingual("Mở lại năm thi đua", "Reopen the year"),
+    "scoring-closed": Bilingual("Mở lại việc chấm điểm", "Reopen scoring"),
+    "ballot-opened": Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
+}
+"""The event types that lead to final results, with the usual name of their withdrawal."""
+_COMPUTED_FIELDS: Final = frozenset({"reward"})
+_WITHDRAWALS: Final = {
+    (service_of(kind.TYPE), kind.SCOPE): kind for kind in Withdrawal.__subclasses__()
+}
+
+
+def has_remedies(ledger: Ledger, kind: type[EventData]) -> bool:
+    """Return whether the judge in force for *kind* accepts corrections and withdrawals."""
+    return ledger.folds[service_of(kind.TYPE) or ""].view().version >= Withdrawal.SINCE
+
+
+def remedy_label(task: Task) -> Bilingual:
+    """Return the name of the action that a correcting or withdrawing task performs."""
+    data = task.offer.data
+    return (
+        FINAL_RESULTS.get(data.event, _WITHDRAWAL_LABEL)
+        if isinstance(data, Withdrawal)
+        else _CORRECTION_LABEL
+    )
+
+
+def find_remedy_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | None:
+    """Return the correcting or withdrawing task with this name, or ``None`` if its event is no longer in force."""
+    action, _, number = name.partition(".")
+    is_remedy = action in {_CORRECT, _WITHDRAW} and number.isdecimal()
+    event = live.recorded_event(int(number)) if is_remedy else None
+    if event is None:
+        return None
+    latest = {row["item"]: row["position"] for row in latest_items(visit.read, event.subject)}
+    # The read models may lag behind the archive, in which case the event is newer than all that they know.
+    if int(number) <= visit.read.position and latest.get(item_name(event.data)) != int(number):
+        return None
+    return next(
+        (task for task in _remedy_tasks(visit, int(number), event) if task.name == name), None
+    )
+
+
+def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
+    """Return the refusal that a remedy would get now, given any reason and otherwise unchanged values."""
+    offer, reason = task.offer, TEXT if task.is_correction else None
+    return try_event(
+        visit.ledger, task.source, offer.subject, offer.data, visit.now, correction=reason
+    ).refused
+
+
+@dataclass(frozen=True, slots=True)
+class Choice:
+    """A remedy that the visitor's roles allow, and the refusal that currently blocks it."""
+
+    task: Task
+    label: Bilingual
+    refused: Refused | None
+
+
+def choices(visit: DeskRequest, position: int, event: Event) -> list[Choice]:
+    """Return the correction and the withdrawal of an event in force, as far as the visitor may publish them."""
+    found = (
+        Choice(task, remedy_label(task), obstacle(visit, task))
+        for task in _remedy_tasks(visit, position, event)
+    )
+    return [
+        choice
+        for choice in found
+        if choice.refused is None or choice.refused.code is not Code.ROLE_REQUIRED
+    ]
+
+
+def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
+    """Return the visitor's ordinary tasks that put a mistake in *event* right."""
+    remedy = REMEDIES.get(type(event.data))
+    if not isinstance(remedy, Remedy):
+        return []
+    words, key = {kind.word() for kind in remedy.superseded_by}, item_of(event.data)
+    return [
+        task
+        for task in visit.tasks(visit.now)
+        if task.event in words
+        and task.offer.subject == event.subject
+        and all(
+            str(value) == key[name]
+            for name, value in task.offer.data
+            if name in key and name not in task.offer.asked
+        )
+    ]
+
+
+def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[Task]:
+    data, kind = event.data, type(event.data)
+    remedy = REMEDIES.get(kind)
+    if (
+        not isinstance(remedy, Remedy)
+        or data.word() in NON_TASK_EVENTS
+        or not has_remedies(visit.ledger, kind)
+    ):
+        return
+    original = Original(position, data)
+    if remedy.correctable:
+        asked = frozenset(
+            shape.name
+            for shape in field_specs(kind)
+            if shape.name not in remedy.key and _is_editable(shape)
+        )
+        yield Task(
+            f"{_CORRECT}.{position:08}",
+            visit.source,
+            Offer(data, event.subject, asked),
+            None,
+            original,
+        )
+    if remedy.withdrawn_by:
+        withdrawal = _WITHDRAWALS[service_of(kind.TYPE), kind.SCOPE](
+            event=data.word(), item=item_of(data), reason=TEXT
+        )
+        offer = Offer(withdrawal, event.subject, frozenset({"reason"}))
+        yield Task(f"{_WITHDRAW}.{position:08}", visit.source, offer, None, original)
+
+
+def _is_editable(shape: FieldSpec) -> bool:
+    return shape.kind != "secret" and not shape.is_internal and shape.name not in _COMPUTED_FIELDS

@@ -1,0 +1,163 @@
+"""The page that lists the submissions of one year, or of the registry, with the remedies for each."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Query, Response
+from fastapi.responses import HTMLResponse
+
+from services.portal.desk.display_names import task_title
+from services.portal.desk.remedies import FINAL_RESULTS, choices, has_remedies, superseding_tasks
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.reporting.projections.corrections import latest_items
+from services.reporting.projections.timeline import (
+    find_timeline_entry,
+    timeline_entries,
+    timeline_entries_at,
+)
+from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
+from thidua.deciding.duties import subjects_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.remedies import Choice
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.tasks import Task
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.timeline import TimelineEntry
+
+_PAGE_SIZE: Final = 20
+_Position = Annotated[int | None, Query(ge=1, le=2**53)]
+
+
+def remedy_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the list of submissions."""
+    routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        routes.add_api_route(
+            f"{prefix}{ROOT}/{{code}}/sua-sai", _Page(moments, renderer, live, language).show
+        )
+    return routes
+
+
+@dataclass(frozen=True, slots=True)
+class _Submission:
+    """A recorded entry with the visitor's ways to put it right; ``needs_activation`` if the judge has none yet."""
+
+    entry: TimelineEntry
+    remedy: Remedy | None = None
+    no_remedy: NoRemedy | None = None
+    choices: tuple[Choice, ...] = ()
+    superseding: tuple[tuple[Task, str], ...] = ()
+    needs_activation: bool = False
+
+
+class _Page(DeskPages):
+    """The list's handler for one language."""
+
+    def show(
+        self,
+        code: given.Code,
+        *,
+        nam: Annotated[str | None, Query(max_length=40)] = None,
+        khac: bool = False,
+        truoc: _Position = None,
+        muc: _Position = None,
+    ) -> Response:
+        """Render the visitor's submissions in the subject *nam* before position *truoc*, those of others, or entry *muc*."""
+        with self.moments.reading() as read:
+            visit = self.visit(code, read)
+            fold = next(iter(visit.ledger.folds.values()))
+            subjects = sorted(subjects_of(fold, visit.source, date.min), key=_newest_first)
+            single = require_found(find_timeline_entry(read, position=muc), muc) if muc else None
+            latest_own = timeline_entries(read, source=visit.source, most=1)
+            usual = next(
+                (entry.subject for entry in latest_own if entry.subject in subjects), subjects[0]
+            )
+            subject = (
+                single.subject
+                if single
+                else require_found(
+                    (nam or usual) if (nam or usual) in subjects else None, nam or ""
+                )
+            )
+            latest = {row["position"]: row for row in latest_items(read, subject)}
+            if single:
+                entries = [single]
+            elif khac:
+                others = [
+                    at
+                    for at, row in latest.items()
+                    if row["source"] != visit.source and (truoc is None or at < truoc)
+                ]
+                entries = list(timeline_entries_at(read, others[: _PAGE_SIZE + 1]).values())
+            else:
+                entries = timeline_entries(
+                    read, subject=subject, source=visit.source, most=_PAGE_SIZE + 1, before=truoc
+                )
+            is_authority = visit.source.startswith("/authorities/")
+            finals = [
+                at for at, row in latest.items() if row["item"].partition(" ")[0] in FINAL_RESULTS
+            ]
+            shows_finals = is_authority and not (single or khac or truoc)
+            return self.page(
+                "remedies.html",
+                f"{ROOT}/{code}/sua-sai",
+                read,
+                visit.ledger,
+                code=code,
+                subject=subject,
+                subjects=subjects,
+                is_single=single is not None,
+                of_others=khac,
+                submissions=self._submissions(visit, entries[:_PAGE_SIZE], latest),
+                finals=self._submissions(
+                    visit,
+                    timeline_entries_at(read, finals if shows_finals else ()).values(),
+                    latest,
+                ),
+                earlier=entries[_PAGE_SIZE - 1].position if len(entries) > _PAGE_SIZE else None,
+            )
+
+    def _submissions(
+        self, visit: DeskRequest, entries: Iterable[TimelineEntry], latest: Collection[int]
+    ) -> list[_Submission]:
+        return [
+            self._submission(visit, entry, latest)
+            for entry in entries
+            if entry.outcome == "recorded"
+        ]
+
+    def _submission(
+        self, visit: DeskRequest, entry: TimelineEntry, latest: Collection[int]
+    ) -> _Submission:
+        event = None if entry.replaced else self.live.recorded_event(entry.position)
+        remedy = None if event is None else REMEDIES.get(type(event.data))
+        if event is None or not isinstance(remedy, Remedy):
+            return _Submission(entry, no_remedy=remedy if isinstance(remedy, NoRemedy) else None)
+        is_replaceable = remedy.correctable or bool(remedy.withdrawn_by)
+        return _Submission(
+            entry,
+            remedy,
+            choices=tuple(choices(visit, entry.position, event))
+            if entry.position in latest
+            else (),
+            superseding=tuple(
+                (task, task_title(task, visit.names(task)))
+                for task in superseding_tasks(visit, event)
+            ),
+            needs_activation=is_replaceable and not has_remedies(visit.ledger, type(event.data)),
+        )
+
+
+def _newest_first(subject: str) -> tuple[int, str]:
+    """Return a sort key that puts the latest year first and the registry last."""
+    return (-int(subject.rpartition("/")[2]) if "/" in subject else 0), subject
