@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.remedies import remedy_label
+from services.portal.desk.remedies import FINAL_RESULTS, remedy_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
@@ -292,9 +292,11 @@ class Names:
 def task_title(task: Task, names: Names) -> str:
     """Return a task's title: the action and its object."""
     if task.original is not None:
-        entry = find_timeline_entry(names._read, position=task.original.position)
-        label = names._speech.t(*remedy_label(task))
-        return f"{label}: {entry.en if names._speech.english else entry.vi}" if entry else label
+        kind, t = task.original.data, names._speech.t
+        label = t(*remedy_label(task))
+        if not task.is_correction and kind.word() in FINAL_RESULTS:
+            return label
+        return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
     language = "en" if names._speech.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)

@@ -39,6 +39,10 @@ _TOO_LONG: Final = (
     "The event exceeds the log's size limit, and this is its longest field. Shorten it, or attach it as a file.",
 )
 _MISSING: Final = ("Cần điền mục này.", "This has to be filled in.")
+_UNCHANGED: Final = (
+    "Nội dung chưa khác bản gốc; hãy sửa chỗ ghi sai.",
+    "Nothing differs from the original; change the wrong value.",
+)
 CORRECTION: Final = FieldSpec(
     "correction",
     "text",
@@ -141,6 +145,8 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
     if (event := built.event) is None:
         return built
     data, parsed = dict(event.data), event.parsed()
+    if task.is_correction and parsed.model_dump() == task.offer.data.model_dump():
+        return FormResult(faults=(FieldError(input_shapes(task)[0].name, *_UNCHANGED),))
     tried = try_event(ledger, task.source, event.subject, parsed, at, correction=event.correction)
     if tried.refused is not None and tried.refused.code is Code.REWARD_MISMATCH:
         # The user does not enter the reward: it depends on the decision date, and the refusal reports the

@@ -77,7 +77,7 @@ from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.workbooks import rules_for
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
-from services.reporting.projections.timeline import timeline_entries
+from services.reporting.projections.timeline import find_timeline_entry, timeline_entries
 from thidua.clock import format_instant, local_day
 from thidua.contracts import upcast
 from thidua.contracts.remedies import REMEDIES, Remedy, item_of
@@ -465,7 +465,13 @@ def _remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
             if isinstance(remedy, Remedy)
             else t(*remedy.reason)
         )
-    return {"mending": note, "remedy": remedy, "unfinished": unfinished_work(visit, task)}
+    return {
+        "mending": note,
+        "remedy": remedy,
+        "original": task.original
+        and find_timeline_entry(visit.read, position=task.original.position),
+        "unfinished": unfinished_work(visit, task),
+    }
 
 
 def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:

@@ -74,9 +74,12 @@ def find_remedy_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | 
 def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
     """Return the refusal that a remedy would get now, given any reason and otherwise unchanged values."""
     offer, reason = task.offer, TEXT if task.is_correction else None
-    return try_event(
+    refused = try_event(
         visit.ledger, task.source, offer.subject, offer.data, visit.now, correction=reason
     ).refused
+    # Some judges refuse a correction that changes nothing, which the user is about to put right.
+    is_unchanged = task.is_correction and refused is not None and refused.code is Code.ALREADY_DONE
+    return None if is_unchanged else refused
 
 
 @dataclass(frozen=True, slots=True)

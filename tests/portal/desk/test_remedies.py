@@ -16,6 +16,7 @@ from tests.portal.pages.html import Page
 from thidua.clock import parse_instant
 from thidua.contracts import service_of
 from thidua.contracts import units as u
+from thidua.contracts.withdrawal import Withdrawal
 
 CYCLE = "BVHTTDL/BGPB/2020"
 REASON = "Ghi nhầm số điểm"
@@ -89,6 +90,8 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
     original, before = chair.latest(u.PointsAdjusted)["position"], desk.said(u.PointsAdjusted)[-1]
     form = chair.actions(original)["Đính chính"]
     assert "Lý do đính chính: Cần điền mục này." in chair.submit(form, points="0,5")
+    assert 'id="wrong"' not in chair.get(form)
+    assert "chưa khác bản gốc" in chair.submit(form, correction=REASON)
 
     review = chair.submit(form, points="0,5", correction=REASON, unit="XX", adjustment="other")
     assert "Thay đổi so với bản gốc" in review
@@ -121,6 +124,30 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
         f"/en/ban-lam-viec/{chair.code}/sua-sai?khac=1",
     ):
         assert Page.read(chair.get(path)).faults == []
+
+
+def test_an_earlier_judge_version_names_what_the_authority_must_do(scoring, monkeypatch):
+    _, chair = scoring
+    monkeypatch.setattr(Withdrawal, "SINCE", 99)
+    page = chair.get(f"/ban-lam-viec/{chair.code}/sua-sai")
+    assert "kích hoạt phiên bản 3" in page
+    assert "/rut-lai." not in page
+
+
+def test_the_list_is_paged_without_gaps(scoring):
+    _, chair = scoring
+    path, listed = "/ban-lam-viec/BVHTTDL/sua-sai?nam=BVHTTDL", []
+    while path:
+        page = html.fromstring(chair.get(path))
+        listed += [int(name.split("-")[1]) for name in page.xpath("//li/p/@id")]
+        path = "".join(page.xpath("//a[contains(@href, 'truoc=')]/@href"))
+    entries = json.loads(chair.get("/v1/timeline?subject=BVHTTDL"))["data"]
+    assert len(listed) > 20
+    assert listed == [
+        entry["position"]
+        for entry in entries
+        if entry["source"] == "/authorities/BVHTTDL" and entry["outcome"] == "recorded"
+    ]
 
 
 def test_a_member_is_offered_no_remedy_for_the_chairs_entry(scoring):
@@ -180,6 +207,7 @@ def test_every_remedy_of_the_seed_year_has_a_form_that_starts_from_its_original(
                     reason = "correction" if "/dinh-chinh." in path else "reason"
                     page = clerk.submit(path, **{reason: REASON})
                     assert "Cần điền mục này" not in page, entry["type"]
+                    assert reason == "reason" or "chưa khác bản gốc" in page, entry["type"]
                     assert Page.read(page).faults == [], entry["type"]
                     forms += 1
         assert forms > 20
