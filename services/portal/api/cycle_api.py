@@ -247,7 +247,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
 
     @routes.get(
         f"{YEAR}/commendations",
-        summary="Khen thưởng đột xuất, theo chuyên đề / sudden and thematic commendations",
+        summary="Khen thưởng đột xuất, theo chuyên đề / ad hoc and thematic commendations",
     )
     def commendations(cycle: given.Cycle) -> Answer[list[Commendation]]:
         """List the ad hoc and thematic commendations proposed, their decisions and how soon they were published."""

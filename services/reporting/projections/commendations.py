@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 commendations = read_model(
     "commendations",
     "Khen thưởng đột xuất, theo chuyên đề",
-    "Sudden and thematic commendations",
+    "Ad hoc and thematic commendations",
     code("cycle", key=True),
     code("commendation", "mã đề nghị", "proposal code", key=True),
     code("unit"),

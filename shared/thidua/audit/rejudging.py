@@ -218,7 +218,7 @@ class Rejudging:
             case Recorded(follows=follows):
                 if not entry.is_recorded:
                     raise NotFollowingError(
-                        entry.position, "the judge accepts it, the log says refused"
+                        entry.position, "the judge accepts it, but the log records a refusal"
                     )
                 if follows:
                     self._pending[judge.service] = _PendingEvents(

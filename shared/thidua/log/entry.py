@@ -137,7 +137,7 @@ def _read_refused(position: int, raw: bytes) -> Entry:
         or tuple(fields) not in (_REFUSED_FIELDS, _SAID_FIELDS)
         or fields["v"] != 1
     ):
-        raise EntryError(position, "other members than an entry's")
+        raise EntryError(position, "the entry has missing or unexpected fields")
     if _encode_json(fields) != raw:
         raise EntryError(position, "bytes that no log writes: a member twice, or blanks")
     refused, by, rx = fields["refused"], fields["by"], fields["rx"]
@@ -158,7 +158,7 @@ def _read_refused(position: int, raw: bytes) -> Entry:
         not isinstance(said, dict)
         or {name: type(value) for name, value in said.items()} != _SAID_FIELD_TYPES
     ):
-        raise EntryError(position, "other members than what was said has")
+        raise EntryError(position, "the `said` object has missing or unexpected fields")
     return Entry(
         position, parse_ms(rx), by, raw, None if jws is None else jws.encode(), refused, said
     )

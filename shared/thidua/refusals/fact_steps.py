@@ -185,7 +185,7 @@ class Fact(Phrase):
     CLASS_OF = "class of {unit}", "xếp loại của {unit}"
     CLASSES_OF_YEAR = "classes of {n}", "các mức xếp loại năm {n}"
 
-    COMMENDATION = "commendation in time", "đề nghị khen thưởng đột xuất, theo chuyên đề", "sudden or thematic commendation"
+    COMMENDATION = "commendation in time", "đề nghị khen thưởng đột xuất, theo chuyên đề", "ad hoc or thematic commendation"
 
     # Conferences.
     CONFERENCE = "conference", "hội nghị"

@@ -43,7 +43,7 @@ class NotStartedError(StopError):
                 "Máy đang chậm hoặc bận: đóng bớt chương trình rồi chạy lại. / "
                 "The machine is slow or busy: close other programs and run it again."
             )
-        return "Lý do ở cuối tệp nhật ký đó. / The end of that file says why."
+        return "Lý do ở cuối tệp nhật ký đó. / See the end of that file for the cause."
 
 
 class NoServerError(StopError):

@@ -229,7 +229,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "closed": ("đã bế mạc", "closed"),
     },
     "commendation kind": {
-        "sudden": ("Đột xuất", "Sudden"),
+        "sudden": ("Đột xuất", "Ad hoc"),
         "thematic": ("Theo chuyên đề", "Thematic"),
     },
     "award state": {

@@ -1,4 +1,4 @@
-"""The page of awards tells sudden and thematic commendations beside the yearly ones, and how soon each was published."""
+"""The page of awards tells ad hoc and thematic commendations beside the yearly ones, and how soon each was published."""
 
 from __future__ import annotations
 

@@ -71,8 +71,8 @@ DOCUMENT_KINDS: Final = {
         Kind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", subjects.units_with_returned_dossier, proposal.return_letter),
         Kind("thong-bao", "Thông báo kết quả", "Notice of results", subjects.year_if_decided, proposal.notice, is_list=True),
         Kind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", subjects.awarded_titles, proposal.decision, is_list=True),
-        Kind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of a sudden or thematic commendation", commendation.proposing_units, commendation.commendation_submission, is_list=True),
-        Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on a sudden or thematic commendation", commendation.proposing_units, commendation.commendation_decision),
+        Kind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposing_units, commendation.commendation_submission, is_list=True),
+        Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposing_units, commendation.commendation_decision),
     )
 }  # fmt: skip
 """The kinds of document by URL code, in the order of the year."""
