@@ -50,7 +50,7 @@ def judge_election_drafted(
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV2.word())
+        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV3.word())
     question = next((q for q in rulebook.voting.questions if q.about == data.about), None)
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
@@ -107,7 +107,7 @@ def fix_election_parameters(
     keys, draft = election.keys, election.draft
     rulebook = cycle.frame.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV2.word())
+        return state_fault(Fact.NO_RULEBOOK, u.RulebookAdoptedV3.word())
     question = next(q for q in rulebook.voting.questions if q.about == draft.about)
     try:
         trustees = verified_trustees(keys)

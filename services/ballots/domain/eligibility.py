@@ -31,7 +31,7 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
         u.UnitSuspended,
         u.SuspensionLifted,
         u.RankingConsolidatedV2,
-        u.RulebookAdoptedV2,
+        u.RulebookAdoptedV3,
         p.PledgeSigned,
         p.PledgeContinued,
         p.PledgeConcluded,
@@ -170,7 +170,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
             return replace(considered, signatures={}, pledge=None)
         case u.RankingConsolidatedV2():
             return replace(considered, ranking=_build_ranking(data, evidence), reopened=False)
-        case u.RulebookAdoptedV2():
+        case u.RulebookAdoptedV3():
             return considered
         case b.EligibilityDeterminedV2(version=version, rows=rows):
             last = considered.determined

@@ -22,6 +22,7 @@ from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
+from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CycleOpened, ScoreProtestedV3
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -44,6 +45,7 @@ NEW_CODE_FIELDS: Final = {
     "election-drafted": "ballot",
     "score-protested": "protest",
     "adjustment-protested": "protest",
+    "points-deducted": "deduction",
     "points-adjusted": "adjustment",
     "example-reported": "example",
     "inspection-planned": "inspection",
@@ -159,23 +161,32 @@ class Names:
     def idle(self) -> frozenset[str]:
         """The fields hidden from this cycle's forms: the measured value, if no criterion is scored by one."""
         rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
-        lines = rulebook.scoring.lines.values() if rulebook is not None else ()
+        lines = rulebook.scoring.criteria if rulebook is not None else ()
         return (
             frozenset()
-            if any(line.bands for line in lines)
+            if any(line.bands or line.target for line in lines)
             else frozenset({"marks/value", "findings/value"})
         )
 
     def heading(self, kind: str, code: str) -> str:
-        """Return the heading of a table row; a criterion's heading includes its maximum points."""
+        """Return the heading of a table row; a criterion's heading includes its maximum points and guidance."""
         name = self.of(kind).get(code, code)
         rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
-        line = rulebook.scoring.lines.get(code) if rulebook is not None else None
+        criteria = rulebook.scoring.criteria if rulebook is not None else ()
+        path = [item for item in criteria if item.code in (*parents(code), code)]
+        line = next((item for item in path if item.code == code), None)
         if line is None:
             return name
         t, most = self._speech.t, self._speech.points(str(line.maximum))
         shown = t("; cần ghi chú hoặc tệp", "; needs a note or a file") if line.evidence else ""
-        return f"{name} ({t('tối đa', 'at most')} {most}{shown})"
+        if line.target is not None:
+            target = self._speech.points(str(line.target))
+            shown += f"; {t('theo tỷ lệ số đo so với', 'in proportion to the measured value out of')} {target}"
+        sections = "".join(f"{item.section} – " for item in path if item.section)
+        guidance = "".join(f" {item.guidance}" for item in path if item.guidance)
+        return (
+            f"{sections}{name} ({t('tối đa', 'at most')} {most}{shown}){guidance and '.'}{guidance}"
+        )
 
     @cached_property
     def targets(self) -> Mapping[str, str]:

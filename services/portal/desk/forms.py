@@ -183,6 +183,9 @@ class FormBuilder:
 
     def _lacks_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
         """Return whether a table of criteria has rows for only some criteria, as in a cross-check."""
+        if at == "marks":
+            # A score sheet omits only the criteria that do not apply to the unit.
+            return False
         present = {
             " ".join(self.typed.get(f"{at}/{index}/{key_column.name}", ())) for index in places
         }

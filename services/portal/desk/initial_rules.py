@@ -98,7 +98,7 @@ def initial_rules(
                 (candidate for candidate in (year, year - 1) if candidate in registry.papers), None
             )
             return _initial_dossier_checklist(task, offered, before)
-        case u.RulebookAdoptedV2() as offered:
+        case u.RulebookAdoptedV3() as offered:
             return _initial_rulebook(ledger, task, offered)
         case _:
             return None
@@ -264,7 +264,7 @@ _BY_ARTICLE_84: Final = Word(
 )
 
 
-def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV2) -> InitialRules:
+def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3) -> InitialRules:
     frame = ledger.frame(task.offer.subject)
     rulebooks = {frame.year: frame.rulebook, frame.year - 1: ledger.frame(frame.before).rulebook}
     known = next((year for year, item in rulebooks.items() if item is not None), None)

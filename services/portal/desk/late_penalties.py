@@ -24,13 +24,13 @@ def late_penalties(
     The points come from the score sheet that the judge would propose among the tasks *after* the report.
     """
     data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
-    if not isinstance(data, u.ReportSubmittedV2) or rulebook is None:
+    if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:
         return ()
     lines = rulebook.scoring.lines
     return tuple(
         (line, mark.points)
         for later_task in after
-        if isinstance(later_task.offer.data, u.ScoreSheetSubmittedV2) and later_task.offer.owed
+        if isinstance(later_task.offer.data, u.ScoreSheetSubmittedV3) and later_task.offer.owed
         for mark in later_task.offer.data.marks
         if (line := lines[mark.criterion]).ladder is not None
         and line.ladder.report == data.kind

@@ -61,7 +61,11 @@ def point_adjustments(
 ) -> list[dict[str, Any]]:
     """Return the bonus and penalty points of *unit* in the cycles that *points* covers."""
     cycles = sorted({item.task.offer.subject for item in points})
-    return [item for cycle in cycles for item in scores(read, cycle, unit).adjustments]
+    scored = [scores(read, cycle, unit) for cycle in cycles]
+    return [
+        *(item for own in scored for item in own.adjustments),
+        *({**item, "kind": "minus"} for own in scored for item in own.deductions),
+    ]
 
 
 def score_sheet_total(data: Mapping[str, Any]) -> str | None:

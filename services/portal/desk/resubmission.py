@@ -8,7 +8,7 @@ from services.reporting.projections.ballot_queries import ballot_details
 from services.reporting.projections.ballots import votes
 from services.reporting.projections.scores import reports, sheets
 from thidua.contracts.ballots import HandsRecorded
-from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmittedV2
+from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
 
 if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FormInput
@@ -26,9 +26,9 @@ def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
     """Return the position of the entry that a task would replace, or ``None`` if there is none."""
     row: Any = None
     match task.offer.data:
-        case ScoreSheetSubmittedV2(unit=unit):
+        case ScoreSheetSubmittedV3(unit=unit):
             row = read.one(sheets, cycle=task.offer.subject, unit=unit)
-        case ReportSubmittedV2(unit=unit, kind=kind):
+        case ReportSubmittedV3(unit=unit, kind=kind):
             row = read.one(reports, cycle=task.offer.subject, unit=unit, kind=kind)
             row = row if row and row["state"] == "submitted" else None
         case HandsRecorded(ballot=ballot):

@@ -138,6 +138,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
             if version is not None:
                 require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
+            rules = rulebook(read, cycle, found_ranking.rulebook) if found_ranking else None
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
@@ -145,6 +146,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                     Figure(item.unit, item.total, item.self_score, False) for item in lines
                 ),
                 "versions": versions,
+                "table": rules.rules.scoring if rules else None,
                 "replaced": found_ranking and ranking(read, cycle, found_ranking.version - 1),
                 "classes": classes_of(read, cycle, version),
                 "eligibility": eligibility(read, cycle),
@@ -170,6 +172,7 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "classed": classes.of(code) if classes else None,
                 "scores": scores(read, cycle, code),
                 "criteria": {item.code: item for item in criteria},
+                "table": rules.rules.scoring if rules else None,
                 "reports": reports_of(read, cycle, code),
                 "examples": [
                     item

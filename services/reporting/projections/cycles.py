@@ -89,7 +89,7 @@ CYCLES = Projection(
 )
 
 MILESTONES: Final[dict[type[EventData], str]] = {
-    u.RulebookAdoptedV2: "rulebook",
+    u.RulebookAdoptedV3: "rulebook",
     p.PledgeOpened: "pledge-opened",
     p.PledgeContinued: "pledge-continued",
     p.PledgeConcluded: "pledge-concluded",
@@ -165,16 +165,16 @@ def _on_registration_withdrawn(
     rows.delete(steps, entry.subject, item.unit, "registration")
 
 
-@CYCLES.on_withdrawn(u.ScoreSheetSubmittedV2)
+@CYCLES.on_withdrawn(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV2, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: Rows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "self-score")
 
 
-@CYCLES.on_withdrawn(u.CrossCheckRecordedV2)
+@CYCLES.on_withdrawn(u.CrossCheckRecordedV3)
 def _on_cross_check_withdrawn(
-    entry: ProjectedEntry, item: u.CrossCheckRecordedV2, rows: Rows
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "cross-check")
 
@@ -268,8 +268,8 @@ def _on_pledge_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows:
     rows.delete(milestones, entry.subject, MILESTONES[type(item)])
 
 
-@CYCLES.on(u.ReportSubmittedV2)
-def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+@CYCLES.on(u.ReportSubmittedV3)
+def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
     _record_step(entry, rows, data.unit, _report_step_name(data.kind))
 
 
@@ -290,16 +290,16 @@ def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Ro
         rows.change(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
 
 
-@CYCLES.on(u.ScoreSheetSubmittedV2)
+@CYCLES.on(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_submitted(
-    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: Rows
 ) -> None:
     _record_step(entry, rows, data.unit, "self-score")
 
 
-@CYCLES.on(u.CrossCheckRecordedV2)
+@CYCLES.on(u.CrossCheckRecordedV3)
 def _on_cross_check_recorded(
-    entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
     _record_step(entry, rows, data.unit, "cross-check", {"team": data.team})
 

@@ -41,8 +41,8 @@ PERIOD_REPORTS = Projection(
 )
 
 
-@PERIOD_REPORTS.on(u.PeriodReported)
-def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Rows) -> None:
+@PERIOD_REPORTS.on(u.PeriodReportedV2)
+def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReportedV2, rows: Rows) -> None:
     original = rows.get(period_reports, entry.subject, data.unit, data.period)
     rows.put(
         period_reports,
@@ -57,8 +57,10 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReported, rows: Row
     )
 
 
-@PERIOD_REPORTS.on_withdrawn(u.PeriodReported)
-def _on_period_report_withdrawn(entry: ProjectedEntry, item: u.PeriodReported, rows: Rows) -> None:
+@PERIOD_REPORTS.on_withdrawn(u.PeriodReportedV2)
+def _on_period_report_withdrawn(
+    entry: ProjectedEntry, item: u.PeriodReportedV2, rows: Rows
+) -> None:
     rows.delete(period_reports, entry.subject, item.unit, item.period)
 
 

@@ -17,8 +17,9 @@ from services.reporting.columns import (
     text,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.scores import adjustments, findings
+from services.reporting.projections.scores import adjustments, deductions, findings
 from thidua.contracts import ballots as b
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
 
 rankings = read_model(
     "rankings",
@@ -64,6 +66,8 @@ standings = read_model(
 )
 
 RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
+_Decision = u.ScoreCorrectedV3 | s.ScoreReviewed | s.PointsDeducted
+_DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV3, s.ScoreReviewed, s.PointsDeducted)
 
 
 @RANKING.on(u.RankingConsolidatedV2)
@@ -102,9 +106,14 @@ def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Rows) 
     _note_change(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.rx)
 
 
-@RANKING.on(u.ScoreCorrectedV2, fills=False)
-def _on_points_changed(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
-    _note_change(entry, rows, data.reason)
+@RANKING.on(*_DECISIONS, fills=False)
+def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: Rows) -> None:
+    _note_change(entry, rows, entry.correction or data.reason)
+
+
+@RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
+def _on_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: Rows) -> None:
+    _note_change(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
 
 
 def _note_change(
@@ -221,7 +230,8 @@ def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:
 
 def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dict[str, Any]]]:
     reasons: dict[str, list[dict[str, Any]]] = {}
-    for row in read.rows(adjustments, cycle=cycle):
+    deducted = ({**row, "kind": "deduction"} for row in read.rows(deductions, cycle=cycle))
+    for row in (*read.rows(adjustments, cycle=cycle), *deducted):
         reasons.setdefault(row["unit"], []).append(
             {
                 "kind": row["kind"],

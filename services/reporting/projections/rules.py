@@ -210,15 +210,13 @@ def _on_regulation_withdrawn(entry: ProjectedEntry, item: u.RegulationIssuedV3, 
         rows.delete(regulations, entry.subject, item.year)
 
 
-@RULES.on(u.RulebookAdoptedV2)
-def _on_rulebook_adopted(entry: ProjectedEntry, data: u.RulebookAdoptedV2, rows: Rows) -> None:
+@RULES.on(u.RulebookAdoptedV3)
+def _on_rulebook_adopted(entry: ProjectedEntry, data: u.RulebookAdoptedV3, rows: Rows) -> None:
     rows.put(
         rulebooks,
         cycle=entry.subject,
         version=data.version,
-        # Omit ``by_hands`` when unset, so that the fingerprints that auditors have from earlier releases
-        # still match.
-        body=data.model_dump_json(exclude=None if data.by_hands else {"by_hands"}),
+        body=data.model_dump_json(),
         rx=entry.rx,
         hash=entry.hash,
         position=entry.position,
@@ -279,7 +277,7 @@ class Rulebook:
     """One version of a cluster's rulebook, with the time, hash and log position of its adoption."""
 
     version: int
-    rules: u.RulebookAdoptedV2
+    rules: u.RulebookAdoptedV3
     rx: str
     hash: str
     position: int
@@ -324,7 +322,7 @@ def rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rule
     if not versions:
         return None
     row = versions[-1]
-    rules = u.RulebookAdoptedV2.model_validate_json(row["body"])
+    rules = u.RulebookAdoptedV3.model_validate_json(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 

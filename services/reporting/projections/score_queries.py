@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.rules import rulebook
 from services.reporting.projections.scores import (
     adjustments,
+    deductions,
     evidence,
     findings,
     protests,
     reports,
     sheets,
 )
+from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
@@ -25,7 +27,8 @@ class ScoredCriterion:
     """
     A unit's self-assessed and current points for one criterion, with the reason for any change.
 
-    ``ground`` is the source of the current points: ``self``, ``cross-check``, ``protest`` or ``correction``.
+    ``ground`` is the source of the current points: ``self``, ``cross-check``, ``protest``, ``correction``
+    or ``review``. ``value`` is the measured value, if the points are based on one.
     """
 
     criterion: str
@@ -35,11 +38,16 @@ class ScoredCriterion:
     reason: str | None
     note: str | None
     position: int | None
+    value: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Scores:
-    """One unit's scores in a cycle: points by criterion, adjustments and protests."""
+    """
+    One unit's scores in a cycle: points by criterion, adjustments, protests and the authority's deductions.
+
+    ``exempt`` lists the criteria that do not apply to the unit, and ``maximum`` is the sum of the others.
+    """
 
     unit: str
     self_total: str | None
@@ -48,6 +56,9 @@ class Scores:
     criteria: list[ScoredCriterion]
     adjustments: list[dict[str, Any]]
     protests: list[dict[str, Any]]
+    deductions: list[dict[str, Any]] = field(default_factory=list)
+    exempt: list[str] = field(default_factory=list)
+    maximum: str | None = None
 
 
 def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
@@ -79,8 +90,11 @@ def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
                 finding["reason"] if finding else None,
                 mark["note"] if mark else None,
                 finding["position"] if finding else None,
+                (finding["value"] if finding else None) or (mark["value"] if mark else None),
             )
         )
+    table = rules.rules.scoring if rules else None
+    applicable = table.lines_of(unit) if table else {}
     return Scores(
         unit,
         sheet["total"] if sheet else None,
@@ -89,6 +103,9 @@ def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
         lines,
         [dict(row) for row in read.rows(adjustments, cycle=cycle, unit=unit)],
         [dict(row) for row in read.rows(protests, cycle=cycle, unit=unit)],
+        [dict(row) for row in read.rows(deductions, cycle=cycle, unit=unit)],
+        [code for code in table.lines if code not in applicable] if table else [],
+        format_points(table.maximum_of(unit)) if table else None,
     )
 
 

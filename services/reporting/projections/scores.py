@@ -112,8 +112,23 @@ adjustments = read_model(
     code("kind"),
     points("points"),
     points("given", "điểm trước khi trả lời kiến nghị", "points before any protest"),
+    code("by", "đơn vị ghi điểm", "unit that gave the points"),
+    position("approved_at", "mục duyệt điểm thưởng", "log position of the second approval"),
     text("reason"),
     document("evidence"),
+    moment("rx"),
+    position(),
+)
+deductions = read_model(
+    "deductions",
+    "Điểm trừ của cơ quan chủ trì",
+    "Deductions by the authority",
+    code("cycle", key=True),
+    code("unit", key=True),
+    code("deduction", "mã lần trừ điểm", "code of the deduction", key=True),
+    points("points"),
+    text("reason"),
+    text("basis"),
     moment("rx"),
     position(),
 )
@@ -163,17 +178,20 @@ SCORES = Projection(
     findings,
     point_changes,
     adjustments,
+    deductions,
     protests,
     teams,
 )
+_Protest = u.ScoreProtestedV3 | s.AdjustmentProtested
+_PROTESTS: tuple[type[_Protest], ...] = (u.ScoreProtestedV3, s.AdjustmentProtested)
 
 
 def _format_optional_points(points: Decimal | None) -> str | None:
     return None if points is None else format_points(points)
 
 
-@SCORES.on(u.ReportSubmittedV2)
-def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV2, rows: Rows) -> None:
+@SCORES.on(u.ReportSubmittedV3)
+def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
     _put_current_report(entry, rows, data.unit, data.kind)
 
 
@@ -223,9 +241,9 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
     )
 
 
-@SCORES.on(u.ScoreSheetSubmittedV2)
+@SCORES.on(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_submitted(
-    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV2, rows: Rows
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: Rows
 ) -> None:
     marks = {
         mark.criterion: {
@@ -249,9 +267,9 @@ def _on_score_sheet_submitted(
     )
 
 
-@SCORES.on_withdrawn(u.ScoreSheetSubmittedV2)
+@SCORES.on_withdrawn(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV2, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: Rows
 ) -> None:
     rows.delete(sheets, entry.subject, item.unit)
 
@@ -284,9 +302,9 @@ def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, ro
         )
 
 
-@SCORES.on(u.CrossCheckRecordedV2)
+@SCORES.on(u.CrossCheckRecordedV3)
 def _on_cross_check_recorded(
-    entry: ProjectedEntry, data: u.CrossCheckRecordedV2, rows: Rows
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
     if entry.correction:
         _delete_changes(entry, rows, data.unit, ground="cross-check")
@@ -298,9 +316,9 @@ def _on_cross_check_recorded(
         )
 
 
-@SCORES.on_withdrawn(u.CrossCheckRecordedV2)
+@SCORES.on_withdrawn(u.CrossCheckRecordedV3)
 def _on_cross_check_withdrawn(
-    entry: ProjectedEntry, item: u.CrossCheckRecordedV2, rows: Rows
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
     _delete_changes(entry, rows, item.unit, ground="cross-check")
 
@@ -315,6 +333,7 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
         kind=data.kind,
         points=format_points(data.points),
         given=format_points(data.points),
+        by=entry.unit,
         reason=data.reason,
         evidence=list(data.evidence),
         rx=entry.rx,
@@ -327,10 +346,42 @@ def _on_adjustment_withdrawn(entry: ProjectedEntry, item: u.PointsAdjusted, rows
     rows.delete(adjustments, entry.subject, item.unit, item.adjustment)
 
 
-@SCORES.on(u.ScoreProtestedV3, s.AdjustmentProtested)
-def _on_protested(
-    entry: ProjectedEntry, data: u.ScoreProtestedV3 | s.AdjustmentProtested, rows: Rows
-) -> None:
+@SCORES.on(s.BonusApproved)
+def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: Rows) -> None:
+    rows.change(adjustments, entry.subject, data.unit, data.adjustment, approved_at=entry.position)
+
+
+@SCORES.on_withdrawn(s.BonusApproved)
+def _on_approval_withdrawn(entry: ProjectedEntry, item: s.BonusApproved, rows: Rows) -> None:
+    rows.change(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
+
+
+@SCORES.on(s.PointsDeducted)
+def _on_points_deducted(entry: ProjectedEntry, data: s.PointsDeducted, rows: Rows) -> None:
+    fields = data.model_dump(mode="json")
+    rows.put(deductions, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+
+
+@SCORES.on_withdrawn(s.PointsDeducted)
+def _on_deduction_withdrawn(entry: ProjectedEntry, item: s.PointsDeducted, rows: Rows) -> None:
+    rows.delete(deductions, entry.subject, item.unit, item.deduction)
+
+
+@SCORES.on(s.ScoreReviewed)
+def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: Rows) -> None:
+    key = (data.unit, "review", data.criterion)
+    _put_change(
+        entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.basis
+    )
+
+
+@SCORES.on_withdrawn(s.ScoreReviewed)
+def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: Rows) -> None:
+    _delete_changes(entry, rows, item.unit, ground="review", name=item.criterion)
+
+
+@SCORES.on(*_PROTESTS)
+def _on_protested(entry: ProjectedEntry, data: _Protest, rows: Rows) -> None:
     # ``change`` keeps the answer to a protest that is being corrected.
     rows.change(
         protests,
@@ -347,10 +398,8 @@ def _on_protested(
     )
 
 
-@SCORES.on_withdrawn(u.ScoreProtestedV3, s.AdjustmentProtested)
-def _on_protest_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreProtestedV3 | s.AdjustmentProtested, rows: Rows
-) -> None:
+@SCORES.on_withdrawn(*_PROTESTS)
+def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: Rows) -> None:
     rows.delete(protests, entry.subject, item.unit, item.protest)
 
 
@@ -401,17 +450,17 @@ def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> 
         )
 
 
-@SCORES.on(u.ScoreCorrectedV2)
-def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV2, rows: Rows) -> None:
+@SCORES.on(u.ScoreCorrectedV3)
+def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: Rows) -> None:
     key = (data.unit, "correction", data.criterion)
     _put_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.reference
     )
 
 
-@SCORES.on_withdrawn(u.ScoreCorrectedV2)
+@SCORES.on_withdrawn(u.ScoreCorrectedV3)
 def _on_score_correction_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreCorrectedV2, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreCorrectedV3, rows: Rows
 ) -> None:
     _delete_changes(entry, rows, item.unit, ground="correction", name=item.criterion)
 

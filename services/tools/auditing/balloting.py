@@ -113,7 +113,7 @@ def _written_opinions(
     """Return, by unit, the written opinions that were received before the ballot box was opened."""
     box = earlier.last(b.BoxOpened, lambda data: data.ballot == opened.ballot)
     in_time = earlier if box is None else earlier.before(box.position)
-    rules = earlier.last(u.RulebookAdoptedV2)
+    rules = earlier.last(u.RulebookAdoptedV3)
     if rules is None or not rules.data.voting.written_opinions:
         return {}
     opinions: dict[str, b.Marks] = {}
@@ -130,7 +130,7 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
     The question's ``repeat`` setting selects among a unit's repeated votes. A vote that a unit signed itself
     overrides its recorded show of hands.
     """
-    rules = earlier.last(u.RulebookAdoptedV2)
+    rules = earlier.last(u.RulebookAdoptedV3)
     opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
     questions = rules.data.voting.questions if rules is not None else ()
     about = opened.data.about if opened is not None else ""
@@ -224,7 +224,7 @@ def _check_outcome(
     data = outcome.data
     chain.add(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
     add_cause(chain, outcome, facts.by_hash(outcome.event.cause))
-    rules = facts.last(u.RulebookAdoptedV2, lambda item: item.version == data.rulebook)
+    rules = facts.last(u.RulebookAdoptedV3, lambda item: item.version == data.rulebook)
     if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]
         if questions:

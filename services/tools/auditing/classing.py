@@ -21,12 +21,12 @@ def explain_classes(facts: CycleEvents, chain: Chain, rows: Iterable[u.Standing]
 
     The result is empty if the cycle defines no classes.
     """
-    adopted = facts.last(c.ClassesAdopted)
+    adopted = next(iter(facts.in_force(c.ClassesAdopted)), None)
     if adopted is None:
         return {}
     chain.add(adopted, "các mức xếp loại của năm", "the classes of the year")
     classes: dict[str, str] = {}
-    decisions = {event.data.unit: event for event in facts.all(c.UnitClassed)}
+    decisions = {event.data.unit: event for event in facts.in_force(c.UnitClassed)}
     for row in rows:
         decided = decisions.get(row.unit)
         reached = adopted.data.reached(row.total)

@@ -1,4 +1,4 @@
-"""Explanation of a unit's rank, recomputed from its score sheet, cross-check, protests, corrections and adjustments."""
+"""Explanation of a unit's rank, recomputed from its score sheet, cross-check, later decisions and adjustments."""
 
 from __future__ import annotations
 
@@ -7,10 +7,13 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.auditing.chain import BilingualText, Chain, add_cause, points
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.contracts.rulebook import proportional_points
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
+    from thidua.contracts.rulebook import ScoringTableV3
 
 ZERO: Final = Decimal(0)
 
@@ -36,7 +39,7 @@ def explain_ranking(
     )
     earlier = facts.before(ranking.position)
     add_cause(chain, ranking, facts.by_hash(ranking.event.cause))
-    rules = earlier.last(u.RulebookAdoptedV2, lambda data: data.version == ranking.data.rulebook)
+    rules = earlier.last(u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook)
     if not chain.require(
         rules,
         f"quy chế bản {ranking.data.rulebook}: bảng điểm và cách xếp khi bằng điểm",
@@ -48,6 +51,12 @@ def explain_ranking(
         if unit in (None, row.unit):
             _check_ranking_row(earlier, chain, ranking, rules.data, row)
     _check_order(chain, ranking)
+    for reopening in facts.all(
+        u.CycleEventWithdrawn, lambda data: data.event == u.ScoringClosed.word()
+    ):
+        chain.add(
+            reopening, "cơ quan chủ trì mở lại việc chấm điểm", "the authority reopened scoring"
+        )
     if unit is not None and unit not in {row.unit for row in ranking.data.rows}:
         chain.add_finding(
             ranking, f"{unit} không có trong bảng xếp hạng", f"{unit} is not in the ranking"
@@ -59,11 +68,12 @@ def _check_ranking_row(
     earlier: CycleEvents,
     chain: Chain,
     ranking: RecordedEvent[u.RankingConsolidatedV2],
-    rules: u.RulebookAdoptedV2,
+    rules: u.RulebookAdoptedV3,
     row: u.Standing,
 ) -> None:
     unit = row.unit
-    verified = _verified_points(earlier, chain, unit)
+    table = rules.scoring
+    verified = _verified_points(earlier, chain, table, unit)
     if verified is None:
         return
     self_score, marks = verified
@@ -73,7 +83,16 @@ def _check_ranking_row(
     bonus, minus = _sum_adjustments(earlier, chain, unit)
     cap = rules.scoring.bonus_cap
     counted = bonus if cap is None else min(bonus, cap)
-    base = sum(groups.values(), ZERO)
+    earned = sum(groups.values(), ZERO)
+    base, self_score = table.scaled(unit, earned), table.scaled(unit, self_score)
+    if (maximum := table.maximum_of(unit)) != table.total:
+        exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
+        vi, en = _formula(earned, table.total, maximum, base)
+        chain.add_figure(
+            ranking,
+            f"{unit}: không áp dụng {exempt}, quy đổi {vi}",
+            f"{unit}: exempt from {exempt}, scaled {en}",
+        )
     total = max(ZERO, base + counted - minus)
     for name, english, computed, recorded in (
         ("tự chấm", "self-score", self_score, row.self_score),
@@ -99,20 +118,37 @@ def _check_ranking_row(
     )
 
 
+def _formula(first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal) -> BilingualText:
+    """Return the text ``first × factor ÷ divisor → result`` in both number formats."""
+    vi, en = (
+        "{} × {} ÷ {} → {}".format(
+            *(points(number, english=english) for number in (first, factor, divisor, result))
+        )
+        for english in (False, True)
+    )
+    return BilingualText(vi, en)
+
+
+def _of_unit(earlier: CycleEvents, unit: str, *kinds: type[Any]) -> list[RecordedEvent[Any]]:
+    """Return the events of the given types about *unit* that are in force, in log order."""
+    events = (
+        event for kind in kinds for event in earlier.in_force(kind) if event.data.unit == unit
+    )
+    return sorted(events, key=lambda event: event.position)
+
+
 def _verified_points(
-    earlier: CycleEvents, chain: Chain, unit: str
+    earlier: CycleEvents, chain: Chain, table: ScoringTableV3, unit: str
 ) -> tuple[Decimal, dict[str, Decimal]] | None:
     """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
-    check = earlier.last(u.CrossCheckRecordedV2, lambda data: data.unit == unit)
+    check = next(iter(_of_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
     if not chain.require(check, f"chấm điểm chéo của {unit}", f"cross-check of {unit}"):
         return None
-    sheet = earlier.before(check.position).last(
-        u.ScoreSheetSubmittedV2, lambda data: data.unit == unit
-    )
-    marks: dict[str, Decimal] = {}
-    if sheet is not None:
+    scores: list[u.Mark | u.Finding] = []
+    for sheet in _of_unit(earlier, unit, u.ScoreSheetSubmittedV3):
         chain.add(sheet, f"tự chấm điểm của {unit}", f"self-score of {unit}")
-        marks = {mark.criterion: mark.points for mark in sheet.data.marks}
+        scores += sheet.data.marks
+    marks = {mark.criterion: mark.points for mark in scores}
     self_score = sum(marks.values(), ZERO)
     for finding in check.data.findings:
         before = marks.get(finding.criterion)
@@ -124,9 +160,29 @@ def _verified_points(
                 f"{finding.criterion}: {shown} → {points(finding.points, english=True)}",
             )
         marks[finding.criterion] = finding.points
-    for change in earlier.events:
-        if change.position > check.position:
-            _apply_score_change(earlier, chain, change, unit, marks)
+    scores += check.data.findings
+    values = {score.criterion: score.value for score in scores if score.value is not None}
+    for code, line in table.lines_of(unit).items():
+        if line.target is not None and code in values:
+            share = proportional_points(
+                line.maximum, line.target, values[code], table.step, table.rounding
+            )
+            vi, en = _formula(line.maximum, values[code], line.target, share)
+            chain.check_equal(
+                check,
+                BilingualText(f"{code}: {vi}; điểm", f"{code}: {en}; points"),
+                share,
+                marks[code],
+            )
+    for change in _of_unit(earlier, unit, u.ProtestResolved, u.ScoreCorrectedV3):
+        _apply_score_change(earlier, chain, change, unit, marks)
+    for review in _of_unit(earlier, unit, s.ScoreReviewed):
+        chain.add(
+            review,
+            f"cơ quan chủ trì thẩm định điểm của {unit}",
+            f"the authority's review of {unit}",
+        )
+        marks[review.data.criterion] = review.data.points
     return self_score, marks
 
 
@@ -138,28 +194,53 @@ def _apply_score_change(
     marks: dict[str, Decimal],
 ) -> None:
     data = change.data
-    if isinstance(data, u.ProtestResolved) and data.unit == unit:
-        protest = earlier.last(
-            u.ScoreProtestedV3, lambda event: (event.unit, event.protest) == (unit, data.protest)
-        )
-        if chain.require(
-            protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"
-        ):
-            chain.add(change, f"trả lời kiến nghị của {unit}", f"answer to the protest of {unit}")
-            if data.outcome == "upheld" and data.points is not None:
-                marks[protest.data.criterion] = data.points
-    elif isinstance(data, u.ScoreCorrectedV2) and data.unit == unit:
+    if isinstance(data, u.ScoreCorrectedV3):
         chain.add(change, f"đính chính điểm của {unit}", f"correction of {unit}")
         marks[data.criterion] = data.points
+        return
+    protest = _protest_answered_by(earlier, data)
+    if chain.require(protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"):
+        chain.add(change, f"trả lời kiến nghị của {unit}", f"answer to the protest of {unit}")
+        if data.points is not None and isinstance(protest.data, u.ScoreProtestedV3):
+            marks[protest.data.criterion] = data.points
+
+
+def _protest_answered_by(
+    earlier: CycleEvents, answer: u.ProtestResolved
+) -> RecordedEvent[Any] | None:
+    protests = _of_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
+    return next((protest for protest in protests if protest.data.protest == answer.protest), None)
 
 
 def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Decimal, Decimal]:
-    sums = {"bonus": ZERO, "minus": ZERO}
-    for adjustment in earlier.all(u.PointsAdjusted, lambda data: data.unit == unit):
+    """Return a unit's bonus and minus points, after upheld protests and with the authority's deductions."""
+    upheld: dict[str, Decimal] = {}
+    for answer in _of_unit(earlier, unit, u.ProtestResolved):
+        protest = _protest_answered_by(earlier, answer.data)
+        if (
+            protest
+            and isinstance(protest.data, s.AdjustmentProtested)
+            and answer.data.points is not None
+        ):
+            upheld[protest.data.adjustment] = answer.data.points
+    sums, given_at = {"bonus": ZERO, "minus": ZERO}, {}
+    for adjustment in _of_unit(earlier, unit, u.PointsAdjusted):
         chain.add(
             adjustment, f"điểm thưởng, điểm trừ của {unit}", f"bonus or minus points of {unit}"
         )
-        sums[adjustment.data.kind] += adjustment.data.points
+        name = adjustment.data.adjustment
+        sums[adjustment.data.kind] += upheld.get(name, adjustment.data.points)
+        given_at[name] = adjustment.position
+    for approval in _of_unit(earlier, unit, s.BonusApproved):
+        if approval.position > given_at.get(approval.data.adjustment, approval.position):
+            chain.add(approval, f"duyệt điểm thưởng của {unit}", f"approval of a bonus of {unit}")
+    for deduction in _of_unit(earlier, unit, s.PointsDeducted):
+        chain.add(
+            deduction,
+            f"cơ quan chủ trì trừ điểm của {unit}",
+            f"the authority's deduction for {unit}",
+        )
+        sums["minus"] += deduction.data.points
     return sums["bonus"], sums["minus"]
 
 

@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain.classes import class_offers
+from services.units.domain.reviews import approval_offers, review_offers
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Rule
 from thidua.deciding.offers import TEXT, Offer
@@ -36,6 +37,8 @@ def authority_offers(context: CycleContext) -> Iterator[Offer]:
         lifted = u.SuspensionLifted(unit=unit, reason=TEXT, basis=TEXT)
         yield Offer(lifted, subject, frozenset({"reason", "basis"}))
     yield from _extension_offers(context)
+    yield from approval_offers(context)
+    yield from review_offers(context)
     yield from class_offers(context, None)
 
 

@@ -17,6 +17,7 @@ from services.units.domain.score_checks import (
     check_not_own_unit,
     check_prescribed_points,
     check_scorable,
+    unscored_criterion,
 )
 from services.units.domain.scoring_table import check_points_range
 from thidua.contracts import units as u
@@ -76,7 +77,7 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     return None
 
 
-def cross_check_recorded(data: u.CrossCheckRecordedV2, context: CycleContext) -> Judgement:
+def cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
     """Validate cross-check findings: a member of the assigned team submits them once the check has started."""
     if (
         refusal := check_publisher(context, data, data.unit)
@@ -91,7 +92,7 @@ def cross_check_recorded(data: u.CrossCheckRecordedV2, context: CycleContext) ->
     return _check_findings(data, context) or Recorded()
 
 
-def _check_assignment(data: u.CrossCheckRecordedV2, context: CycleContext) -> Refused | None:
+def _check_assignment(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
     plan = context.cycle.plan
     teams = () if plan is None else plan.teams
     team = next((team for team in teams if team.team == data.team), None)
@@ -115,20 +116,20 @@ def _check_assignment(data: u.CrossCheckRecordedV2, context: CycleContext) -> Re
     return None
 
 
-def _check_findings(data: u.CrossCheckRecordedV2, context: CycleContext) -> Refused | None:
+def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
     rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(data.unit)
     if rulebook is None or sheet is None:
         needed = Fact.SCORE_SHEET_OF(data.unit)
         return state_fault(Fact.NO_SCORE_SHEET_OF(data.unit), needed)
     if twice := first_duplicate(tuple(finding.criterion for finding in data.findings)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_FINDING, "given": twice})
-    table = rulebook.scoring.lines
+    table = rulebook.scoring.lines_of(data.unit)
     points: dict[str, Decimal] = {code: mark.points for code, mark in sheet.items()}
     values: dict[str, Decimal | None] = {code: mark.value for code, mark in sheet.items()}
     for finding in data.findings:
         criterion = table.get(finding.criterion)
         if criterion is None:
-            return Refused(Code.CRITERION_UNKNOWN, {"criterion": finding.criterion})
+            return unscored_criterion(rulebook.scoring, data.unit, finding.criterion)
         if refusal := check_points_range(criterion, finding.points, rulebook.scoring.step):
             return refusal
         if finding.points != points.get(finding.criterion) and finding.reason is None:
@@ -143,6 +144,6 @@ def _check_findings(data: u.CrossCheckRecordedV2, context: CycleContext) -> Refu
             return Refused(Code.SCORES_INCOMPLETE, {"missing": [code]})
         if refusal := check_prescribed_points(
             context, data.unit, criterion, verified
-        ) or check_measured_points(criterion, verified, values.get(code)):
+        ) or check_measured_points(rulebook.scoring, criterion, verified, values.get(code)):
             return refusal
     return None

@@ -21,6 +21,7 @@ from services.units.domain import (
     regulation,
     remedies,
     reports,
+    reviews,
     rulebook,
     score_sheets,
     signed_documents,
@@ -171,7 +172,7 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return cycle_lifecycle.cycle_opened(context)
         case u.CycleClosed():
             return cycle_lifecycle.cycle_closed(context)
-        case u.RulebookAdoptedV2():
+        case u.RulebookAdoptedV3():
             return rulebook.rulebook_adopted(data, context)
         case u.DeadlineExtended():
             return regulation.deadline_extended(data, context)
@@ -183,19 +184,19 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return cycle_lifecycle.suspension_lifted(data, context)
         case u.ParticipationRegistered():
             return cycle_lifecycle.participation_registered(data, context)
-        case u.ReportSubmittedV2():
+        case u.ReportSubmittedV3():
             return reports.report_submitted(data, context)
         case u.ReportWithdrawn():
             return reports.report_withdrawn(data, context)
-        case u.PeriodReported():
+        case u.PeriodReportedV2():
             return periods.period_reported(data, context)
         case u.EvidenceStoredV2():
             return reports.evidence_stored(data, context)
-        case u.ScoreSheetSubmittedV2():
+        case u.ScoreSheetSubmittedV3():
             return score_sheets.score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():
             return crosscheck.cross_check_planned(data, context)
-        case u.CrossCheckRecordedV2():
+        case u.CrossCheckRecordedV3():
             return crosscheck.cross_check_recorded(data, context)
         case u.PointsAdjusted():
             return score_sheets.points_adjusted(data, context)
@@ -203,13 +204,19 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return protests.score_protested(data, context)
         case s.AdjustmentProtested():
             return protests.adjustment_protested(data, context)
+        case s.BonusApproved():
+            return reviews.bonus_approved(data, context)
+        case s.ScoreReviewed():
+            return reviews.score_reviewed(data, context, view)
+        case s.PointsDeducted():
+            return reviews.points_deducted(data, context, view)
         case u.ProtestResolved():
             return protests.protest_resolved(data, context)
         case u.ScoringClosed():
             return ranking.scoring_closed(data, context, view)
         case OwnEvent():
             return role_required(data.ROLES, frozenset())
-        case u.ScoreCorrectedV2():
+        case u.ScoreCorrectedV3():
             return ranking.score_corrected(data, context, view)
         case u.MidYearReviewHeld():
             return cycle_lifecycle.mid_year_review_held(data, context)
@@ -220,7 +227,7 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case c.UnitClassed():
             return classes.unit_classed(data, context)
         case u.CycleEventWithdrawn():
-            return remedies.event_withdrawn(data, context)
+            return remedies.event_withdrawn(data, context, view)
         case _:
             assert_never(data)
 

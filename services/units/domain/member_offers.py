@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.units.domain.event_context import CycleContext
-    from thidua.contracts.rulebook import Band, Criterion
+    from thidua.contracts.rulebook import Band, CriterionV3
 
-_REPORT_KINDS: Final = get_args(u.ReportSubmittedV2.model_fields["kind"].annotation)
+_REPORT_KINDS: Final = get_args(u.ReportSubmittedV3.model_fields["kind"].annotation)
 
 MAX_DOCUMENT_OFFERS: Final = 100
 """
@@ -64,7 +64,7 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
         deadline = report_deadline(context.registry, context.frame, kind)
         submitted = context.cycle.reported(unit, kind, context.version) is not None
         yield Offer(
-            u.ReportSubmittedV2(unit=unit, kind=kind),
+            u.ReportSubmittedV3(unit=unit, kind=kind),
             context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
             deadline,
@@ -81,7 +81,7 @@ def _period_report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     organised = context.registry.organised(context.frame.cluster, context.frame.year)
     for period in organised.periods:
         yield Offer(
-            u.PeriodReported(unit=unit, period=period.code),
+            u.PeriodReportedV2(unit=unit, period=period.code),
             context.frame.subject,
             frozenset({"summary", "figures", "evidence"}),
             organised.due(period, context.frame.year),
@@ -95,14 +95,14 @@ def _score_sheet_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     if rulebook is None:
         return
     current_sheet = context.cycle.sheets.get(unit)
-    lines = rulebook.scoring.lines.values()
+    lines = rulebook.scoring.lines_of(unit).values()
     marks = (
         (_initial_mark(context, unit, line) for line in lines)
         if current_sheet is None
-        else (u.MarkV2(**dict(mark)) for mark in current_sheet.values())
+        else (u.MarkV3(**dict(mark)) for mark in current_sheet.values())
     )
     yield Offer(
-        u.ScoreSheetSubmittedV2(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
+        u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
         context.frame.subject,
         frozenset({"marks"}),
         report_deadline(context.registry, context.frame, "yearly"),
@@ -115,10 +115,15 @@ def _year_has_begun(context: CycleContext) -> bool:
     return context.day.year >= context.frame.year
 
 
-def _initial_mark(context: CycleContext, unit: str, line: Criterion) -> u.MarkV2:
+def _initial_mark(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
     """Return a criterion's initial mark: zero, or the lateness ladder's points for the current report."""
     points = ZERO if line.ladder is None else ladder_points(context, unit, line.ladder)
-    return u.MarkV2(criterion=line.code, points=points, note=TEXT if line.evidence else None)
+    return u.MarkV3(
+        criterion=line.code,
+        points=points,
+        value=None if line.target is None else ZERO,
+        note=TEXT if line.evidence else None,
+    )
 
 
 def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
@@ -129,7 +134,7 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
         for checked in team.checks:
             findings = tuple(_suggested_findings(context, checked))
             yield Offer(
-                u.CrossCheckRecordedV2(unit=checked, team=team.team, findings=findings),
+                u.CrossCheckRecordedV3(unit=checked, team=team.team, findings=findings),
                 context.frame.subject,
                 frozenset({"findings"}),
                 Deadline(date=plan.ends, kind="at-latest"),
@@ -137,7 +142,7 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
             )
 
 
-def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV2]:
+def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV3]:
     """Yield a finding for each criterion whose ladder or bands give different points than the self-score."""
     rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     for code, line in () if rulebook is None else rulebook.scoring.lines.items():
@@ -157,7 +162,7 @@ def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV
                 value = _value_in_band(band)
             points = band.points
         if (points, value) != (mark.points, mark.value):
-            yield u.FindingV2(criterion=code, points=points, value=value, reason=TEXT)
+            yield u.FindingV3(criterion=code, points=points, value=value, reason=TEXT)
 
 
 def _value_in_band(band: Band) -> Decimal:

@@ -7,14 +7,15 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.classes import class_offers
 from services.units.domain.member_offers import signed_document_offers
+from services.units.domain.reviews import approval_offers
 from services.units.domain.scoring_table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import (
-    CriterionV2,
+    CriterionV3,
     Question,
     Requirements,
-    ScoringTableV2,
+    ScoringTableV3,
     VotingRules,
 )
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
@@ -30,10 +31,10 @@ _TOTAL_POINTS: Final = Decimal(100)
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_RULEBOOK: Final = {
     "basis": TEXT,
-    "scoring": ScoringTableV2(
+    "scoring": ScoringTableV3(
         total=_TOTAL_POINTS,
         step=Decimal("0.5"),
-        criteria=(CriterionV2(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
+        criteria=(CriterionV3(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
     ),
     "ties": (),
     "voting": VotingRules(
@@ -57,6 +58,7 @@ def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
     chair_offers = _chair_offers(context)
     yield from chair_offers if context.event.unit == chair else may_too(chair_offers)
     yield from _protest_resolution_offers(context, chair)
+    yield from approval_offers(context)
     yield from class_offers(context, chair)
     yield from signed_document_offers(context, None)
 
@@ -80,12 +82,12 @@ def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[
     current = context.frame.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
-    input_fields = frozenset(u.RulebookAdoptedV2.model_fields) - {"version"}
+    input_fields = frozenset(u.RulebookAdoptedV3.model_fields) - {"version"}
     for base in (current, context.before.rulebook):
         if base is not None:
             adopted = base.model_copy(update=new_fields)
             yield Offer(adopted, context.frame.subject, input_fields, until, owed=current is None)
-    minimal = u.RulebookAdoptedV2.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
+    minimal = u.RulebookAdoptedV3.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
     yield Offer(minimal, context.frame.subject, input_fields, until, owed=current is None)
 
 
@@ -156,17 +158,19 @@ def _correction_offers(context: CycleContext) -> Iterator[Offer]:
     rulebook = context.frame.rulebook
     if ranking is None or rulebook is None:
         return
+    unit = next((row.unit for row in ranking.rows if row.unit != context.event.unit), None)
     manually_scored = (
         criterion
-        for criterion in rulebook.scoring.lines.values()
-        if not criterion.ladder and not criterion.bands
+        for code, criterion in rulebook.scoring.lines_of(unit or "").items()
+        if not criterion.ladder
+        and not criterion.bands
+        and (unit, "review", code) not in context.cycle.changes
     )
-    others = (row.unit for row in ranking.rows if row.unit != context.event.unit)
-    line, unit = next(manually_scored, None), next(others, None)
+    line = next(manually_scored, None)
     if line is None or unit is None:
         return
     points = ZERO if context.cycle.verified_points(unit).get(line.code) else line.maximum
-    corrected = u.ScoreCorrectedV2(
+    corrected = u.ScoreCorrectedV3(
         unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
     )
-    yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV2.model_fields))
+    yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV3.model_fields))

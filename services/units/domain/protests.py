@@ -9,6 +9,7 @@ from services.units.domain.score_checks import (
     check_criterion_points,
     check_decided_points,
     check_not_own_unit,
+    check_not_reviewed,
     check_scorable,
 )
 from services.units.domain.score_sheets import check_adjusted_points
@@ -30,7 +31,8 @@ def score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgemen
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
     return (
         _check_name(context, data.unit, data.protest, Protest(criterion=data.criterion))
-        or check_criterion_points(rulebook.scoring, data.criterion, data.claimed)
+        or check_criterion_points(rulebook.scoring, data.unit, data.criterion, data.claimed)
+        or check_not_reviewed(context, data.unit, data.criterion)
         or _check_not_repeated(data, context, Protest(criterion=data.criterion))
         or Recorded()
     )

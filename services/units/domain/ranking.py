@@ -56,11 +56,10 @@ def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycl
     )
     if open_protests:
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
-    for unit in considered if context.has_remedies else ():
-        # A decision outlives the withdrawal of the cross-check, after which the table may have changed.
-        for code, points in context.cycle.verified_points(unit).items():
-            if refusal := check_criterion_points(rulebook.scoring, code, points):
-                return refusal
+    if context.has_remedies and (
+        refusal := _check_points_final(context.cycle, rulebook, considered)
+    ):
+        return refusal
     left_out = tuple(unit for unit in context.members if unit not in considered)
     return _record_with_ranking(
         compute_ranking(
@@ -74,6 +73,23 @@ def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycl
         ),
         context,
     )
+
+
+def _check_points_final(
+    cycle: Cycle, rulebook: u.RulebookAdoptedV3, units: tuple[str, ...]
+) -> Refused | None:
+    """Refuse to rank *units* while a bonus awaits its approval or a decision does not fit the scoring table."""
+    for unit, name in cycle.unapproved_bonuses():
+        if unit in units:
+            return state_fault(Fact.BONUS_AWAITS_APPROVAL(name, unit), Fact.BONUS_APPROVED_FIRST)
+    # The table may have been corrected since a decision set the points.
+    for (unit, ground, _), (code, points) in cycle.changes.items():
+        counts = (
+            unit in units and ground != "adjustment" and cycle.verified_points(unit)[code] == points
+        )
+        if counts and (refusal := check_criterion_points(rulebook.scoring, unit, code, points)):
+            return refusal
+    return None
 
 
 def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
@@ -93,7 +109,7 @@ def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
 
 
 def score_corrected(
-    data: u.ScoreCorrectedV2, context: CycleContext, view: View[Cycle]
+    data: u.ScoreCorrectedV3, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """
     Validate a correction of a ranked score; no unit corrects its own score.
@@ -144,7 +160,7 @@ def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
 
 
 def _last_chair_years(
-    context: CycleContext, rulebook: u.RulebookAdoptedV2, view: View[Cycle]
+    context: CycleContext, rulebook: u.RulebookAdoptedV3, view: View[Cycle]
 ) -> Mapping[str, int]:
     """Return the last year in which each unit was chair; read earlier years only if a tie-break rule needs them."""
     led: dict[str, int] = {}
@@ -164,7 +180,7 @@ def _record_with_ranking(ranking: u.RankingConsolidatedV2, context: CycleContext
 
 def compute_ranking(
     cycle: Cycle,
-    rulebook: u.RulebookAdoptedV2,
+    rulebook: u.RulebookAdoptedV3,
     units: Iterable[str],
     *,
     version: int,
@@ -200,9 +216,9 @@ def compute_ranking(
     )
 
 
-def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -> u.StandingV2:
+def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
     groups = group_sums(rulebook.scoring, cycle.verified_points(unit))
-    base = sum(groups.values(), ZERO)
+    base = rulebook.scoring.scaled(unit, sum(groups.values(), ZERO))
     bonus = cycle.adjusted_points(unit, "bonus")
     if rulebook.scoring.bonus_cap is not None:
         bonus = min(bonus, rulebook.scoring.bonus_cap)
@@ -211,7 +227,7 @@ def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV2, unit: str) -
     total = max(ZERO, base + bonus - minus)
     return u.StandingV2(
         unit=unit,
-        self_score=self_score,
+        self_score=rulebook.scoring.scaled(unit, self_score),
         base=base,
         bonus=bonus,
         minus=minus,

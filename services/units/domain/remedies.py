@@ -13,6 +13,7 @@ from services.units.domain.event_context import (
     check_unit_exists,
     publisher_roles,
 )
+from services.units.domain.ranking import record_and_rank_again
 from services.units.domain.score_checks import check_not_own_unit
 from services.units.domain.state import without
 from thidua.contracts import classes as c
@@ -20,7 +21,7 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.contracts.remedies import item_of, withdrawn
-from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding import Judgement, Recorded, Refused, View, role_required, state_fault
 from thidua.deciding.corrections import check_withdrawer, unknown_item
 from thidua.refusals.fact_steps import Fact
 
@@ -43,9 +44,9 @@ def correction_context(data: EventData, context: CycleContext) -> CycleContext |
 
 _REPLACING_EVENTS = (
     u.CycleOpened,
-    u.RulebookAdoptedV2,
+    u.RulebookAdoptedV3,
     u.ParticipationRegistered,
-    u.ReportSubmittedV2,
+    u.ReportSubmittedV3,
     u.PointsAdjusted,
     u.ScoreProtestedV3,
     s.AdjustmentProtested,
@@ -54,9 +55,12 @@ _REPLACING_EVENTS = (
 """The event types whose rule compares a correction with the item that it replaces."""
 
 
-def event_withdrawn(data: u.CycleEventWithdrawn, context: CycleContext) -> Judgement:
+def event_withdrawn(
+    data: u.CycleEventWithdrawn, context: CycleContext, view: View[Cycle]
+) -> Judgement:
     """Validate a withdrawal: the item must be in force, and nothing that is still in force may depend on it."""
     item, publisher = cast("EventData", withdrawn(data)), context.event.unit
+    changes_ranking = isinstance(item, s.ScoreReviewed | s.PointsDeducted)
     reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened
     return (
         (None if reopens_year else check_cycle_open(context))
@@ -64,7 +68,7 @@ def event_withdrawn(data: u.CycleEventWithdrawn, context: CycleContext) -> Judge
         or check_withdrawer(context.event, item, publisher_roles(context))
         or (None if _is_in_force(context.cycle, item) else unknown_item(item))
         or _check_withdrawable(item, context)
-        or Recorded()
+        or (record_and_rank_again(context, view) if changes_ranking else Recorded())
     )
 
 
@@ -75,7 +79,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911,
             return cycle.frame.opened
         case u.CycleClosed():
             return cycle.frame.closed
-        case u.RulebookAdoptedV2(version=version):
+        case u.RulebookAdoptedV3(version=version):
             return version == max(cycle.frame.rulebooks, default=0)
         case u.ExceptionGranted(unit=unit, rule=rule):
             return (unit, rule) in cycle.exceptions
@@ -85,17 +89,17 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911,
             return unit in cycle.lifted - cycle.suspended
         case u.ParticipationRegistered(unit=unit):
             return unit in cycle.participations
-        case u.ReportSubmittedV2(unit=unit, kind=kind):
+        case u.ReportSubmittedV3(unit=unit, kind=kind):
             return cycle.reports.get((unit, kind)) is not None
         case u.ReportWithdrawn(unit=unit, kind=kind):
             return (unit, kind) in cycle.restorable
-        case u.PeriodReported(unit=unit, period=period):
+        case u.PeriodReportedV2(unit=unit, period=period):
             return (unit, period) in cycle.periods
-        case u.ScoreSheetSubmittedV2(unit=unit):
+        case u.ScoreSheetSubmittedV3(unit=unit):
             return unit in cycle.sheets
         case u.CrossCheckPlanned():
             return cycle.plan is not None
-        case u.CrossCheckRecordedV2(unit=unit):
+        case u.CrossCheckRecordedV3(unit=unit):
             return unit in cycle.checks
         case u.PointsAdjusted(unit=unit, adjustment=name):
             return (unit, name) in cycle.adjustments
@@ -107,8 +111,14 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911,
             return (unit, name) in cycle.protests and not cycle.protests[unit, name].open
         case u.ScoringClosed():
             return cycle.scoring_closed
-        case u.ScoreCorrectedV2(unit=unit, criterion=criterion):
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
             return (unit, "correction", criterion) in cycle.changes
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return (unit, name) in cycle.adjustments and cycle.adjustments[unit, name].approved
+        case s.ScoreReviewed(unit=unit, criterion=criterion):
+            return (unit, "review", criterion) in cycle.changes
+        case s.PointsDeducted(unit=unit, deduction=name):
+            return (unit, name) in cycle.deductions
         case u.MidYearReviewHeld():
             return cycle.reviewed
         case u.PaperAttached(event=event, document=document):
@@ -136,12 +146,12 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             )
         case u.ReportWithdrawn(unit=unit):
             return reports.check_reports_open(context, unit)
-        case u.ScoreSheetSubmittedV2(unit=unit):
+        case u.ScoreSheetSubmittedV3(unit=unit):
             return check_scoring_open(context) or reports.check_not_cross_checked(context, unit)
         case u.CrossCheckPlanned():
             first = min(cycle.checks, default="")
             return check_scoring_open(context) or reports.check_not_cross_checked(context, first)
-        case u.CrossCheckRecordedV2(unit=unit):
+        case u.CrossCheckRecordedV3(unit=unit):
             return (
                 check_scoring_open(context)
                 or check_not_own_unit(context, unit)
@@ -157,7 +167,11 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             return check_scoring_open(context) or protests.check_unanswered(
                 context, item.unit, item.protest
             )
-        case u.ProtestResolved(unit=unit) | u.ScoreCorrectedV2(unit=unit):
+        case (
+            u.ProtestResolved(unit=unit)
+            | u.ScoreCorrectedV3(unit=unit)
+            | s.BonusApproved(unit=unit)
+        ):
             return check_scoring_open(context) or check_not_own_unit(context, unit)
         case u.PaperAttached(event=event) if context.event.unit is not None:
             return signed_documents.check_attacher(context, event)

@@ -26,7 +26,7 @@ EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
 
 
-def report_submitted(data: u.ReportSubmittedV2, context: CycleContext) -> Judgement:
+def report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a report; it replaces the previous one until the unit is cross-checked.
 

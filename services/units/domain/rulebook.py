@@ -13,17 +13,21 @@ from services.units.domain.event_context import (
     first_duplicate,
 )
 from services.units.domain.reports import report_deadline
-from services.units.domain.score_checks import check_decided_points, check_measured_points
+from services.units.domain.score_checks import (
+    check_criterion_points,
+    check_measured_points,
+    check_prescribed_points,
+)
 from services.units.domain.score_sheets import check_marks
 from services.units.domain.scoring_table import ZERO, is_same
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (
     Band,
-    Criterion,
+    CriterionV3,
     Ladder,
     Question,
-    ScoringTable,
+    ScoringTableV3,
     TieRule,
     parents,
 )
@@ -39,7 +43,7 @@ MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
-def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgement:
+def rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
     """Validate a rulebook: the next version or a correction of the current one, consistent with the scores so far."""
     if refusal := check_publisher(context, data):
         return refusal
@@ -61,6 +65,7 @@ def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgem
         return refusal
     error = (
         _find_table_error(data.scoring, context.version)
+        or _find_exemption_error(data.scoring, context)
         or _find_tie_break_error(data.ties, data.scoring)
         or _find_voting_error(data, context)
     )
@@ -70,7 +75,7 @@ def rulebook_adopted(data: u.RulebookAdoptedV2, context: CycleContext) -> Judgem
     return _check_scores_kept(data, context) or Recorded()
 
 
-def _check_scores_kept(data: u.RulebookAdoptedV2, context: CycleContext) -> Refused | None:
+def _check_scores_kept(data: u.RulebookAdoptedV3, context: CycleContext) -> Refused | None:
     """
     Refuse a change to the rules that the ranking or the score sheets are based on.
 
@@ -86,28 +91,33 @@ def _check_scores_kept(data: u.RulebookAdoptedV2, context: CycleContext) -> Refu
         return refusal
     if context.event.correction is None:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_TABLE_OR_CORRECTION)
+    if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
+        return state_fault(Fact.SCORE_SHEETS_STAND, Fact.APPROVAL_KEPT)
     if misfits := [unit for unit in sorted(cycle.sheets) if not _fits(context, data.scoring, unit)]:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(", ".join(misfits)))
     return None
 
 
-def _tie_steps(rulebook: u.RulebookAdoptedV2) -> list[tuple[str, str | None]]:
+def _tie_steps(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | None]]:
     return [(rule.by, rule.group) for rule in rulebook.ties]
 
 
-def _fits(context: CycleContext, table: ScoringTable, unit: str) -> bool:
+def _fits(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     checked = context.cycle.checks.get(unit)
-    if check_marks(table, context.cycle.sheets[unit].values()):
+    if check_marks(table, unit, context.cycle.sheets[unit].values()):
         return False
     return checked is None or not any(
-        check_decided_points(context, table, unit, code, points)
-        or check_measured_points(table.lines[code], points, checked.values.get(code))
+        check_criterion_points(table, unit, code, points)
+        or check_prescribed_points(context, unit, table.lines[code], points)
+        or check_measured_points(
+            table, table.lines_of(unit)[code], points, checked.values.get(code)
+        )
         for code, points in checked.points.items()
     )
 
 
-def _check_sums(table: ScoringTable) -> Refused | None:
+def _check_sums(table: ScoringTableV3) -> Refused | None:
     """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
     scored = table.lines
     for criterion in table.criteria:
@@ -124,7 +134,7 @@ def _wrong_sum_refusal(expected: Decimal, actual: Decimal, of: str) -> Refused:
     )
 
 
-def _find_table_error(table: ScoringTable, version: int) -> str | None:
+def _find_table_error(table: ScoringTableV3, version: int) -> str | None:
     """Return a description of the first error in the scoring table, or ``None``; sums are checked separately."""
     if table.step <= ZERO:
         return Fact.STEP_OUT_OF_RANGE
@@ -147,14 +157,16 @@ def _find_table_error(table: ScoringTable, version: int) -> str | None:
     return None
 
 
-def _find_criterion_error(criterion: Criterion, step: Decimal, *, heading: bool) -> str | None:
+def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: bool) -> str | None:
     fixed = (criterion.ladder is not None) + bool(criterion.bands)
     if criterion.maximum < ZERO or criterion.maximum % step:
         return Fact.MAXIMUM_OFF_STEP(criterion.maximum, step)
-    if heading and (fixed or criterion.evidence):
+    if heading and (fixed or criterion.evidence or criterion.target is not None):
         return Fact.HEADING_WITH_POINTS
     if fixed > 1:
         return Fact.LADDER_AND_BANDS_AT_ONCE
+    if criterion.target is not None and (fixed or criterion.target <= ZERO):
+        return Fact.TARGET_WITH_LADDER_OR_BANDS if fixed else Fact.TARGET_NOT_POSITIVE
     possible_points = [band.points for band in criterion.bands]
     if criterion.ladder is not None:
         possible_points += [
@@ -169,6 +181,16 @@ def _find_criterion_error(criterion: Criterion, step: Decimal, *, heading: bool)
         if criterion.ladder is not None
         else _find_bands_error(criterion.bands)
     )
+
+
+def _find_exemption_error(table: ScoringTableV3, context: CycleContext) -> str | None:
+    for criterion in table.criteria:
+        for unit in criterion.exempt:
+            if unit not in context.registry.units:
+                return Fact.CRITERION_FAULT(criterion.code, Fact.EXEMPT_UNIT_UNKNOWN(unit))
+            if not table.maximum_of(unit):
+                return Fact.NO_CRITERION_APPLIES(unit)
+    return None
 
 
 def _find_ladder_error(ladder: Ladder) -> str | None:
@@ -207,7 +229,7 @@ def _find_bands_error(bands: tuple[Band, ...]) -> str | None:
     return None
 
 
-def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTable) -> str | None:
+def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV3) -> str | None:
     """Return a description of the first error in the tie-break rules, or ``None``."""
     if twice := first_duplicate(tuple((rule.by, rule.group) for rule in ties)):
         return Fact.TIE_STEP_STANDS_TWICE(twice[0])
@@ -229,7 +251,7 @@ def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTable) -> str
     return None
 
 
-def _find_voting_error(data: u.RulebookAdoptedV2, context: CycleContext) -> str | None:
+def _find_voting_error(data: u.RulebookAdoptedV3, context: CycleContext) -> str | None:
     voting = data.voting
     if not _is_reachable(voting.quorum):
         return Fact.QUORUM_OUT_OF_RANGE
@@ -272,7 +294,7 @@ def _is_reachable(share: Share) -> bool:
     return 0 < share.num <= share.den
 
 
-def _find_deadline_error(table: ScoringTable, context: CycleContext) -> str | None:
+def _find_deadline_error(table: ScoringTableV3, context: CycleContext) -> str | None:
     for code, criterion in table.lines.items():
         ladder = criterion.ladder
         if (

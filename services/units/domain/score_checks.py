@@ -13,8 +13,8 @@ from services.units.domain.event_context import (
 from services.units.domain.reports import ladder_points
 from services.units.domain.scoring_table import check_points_range, find_band
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion, ScoringTable
-from thidua.deciding import Refused
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3, proportional_points
+from thidua.deciding import Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -33,20 +33,38 @@ def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
     return Refused(Code.SELF_SCORING, {"unit": unit}) if context.event.unit == unit else None
 
 
-def check_criterion_points(table: ScoringTable, code: str, points: Decimal) -> Refused | None:
-    """Refuse *points* if the criterion *code* is unknown or its range and step do not allow them."""
-    criterion = table.lines.get(code)
+def check_criterion_points(
+    table: ScoringTableV3, unit: str, code: str, points: Decimal
+) -> Refused | None:
+    """Refuse *points* if the criterion *code* does not apply to *unit* or its range and step do not allow them."""
+    criterion = table.lines_of(unit).get(code)
     if criterion is None:
-        return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
+        return unscored_criterion(table, unit, code)
     return check_points_range(criterion, points, table.step)
 
 
+def unscored_criterion(table: ScoringTableV3, unit: str, code: str) -> Refused:
+    """Return the refusal for points on a criterion that is not in the table or does not apply to *unit*."""
+    if code in table.lines:
+        return state_fault(Fact.CRITERION_EXEMPT(unit, code), Fact.CRITERION_LEFT_OUT)
+    return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
+
+
+def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused | None:
+    """Refuse to contest or change points that the authority has set."""
+    if (unit, "review", code) in context.cycle.changes:
+        return state_fault(Fact.REVIEW_OF(code, unit), Fact.REVIEW_WITHDRAWN_FIRST)
+    return None
+
+
 def check_decided_points(
-    context: CycleContext, table: ScoringTable, unit: str, code: str, points: Decimal
+    context: CycleContext, table: ScoringTableV3, unit: str, code: str, points: Decimal
 ) -> Refused | None:
-    """Refuse *points* that a decision after the cross-check may not give *unit* on the criterion *code*."""
-    return check_criterion_points(table, code, points) or check_prescribed_points(
-        context, unit, table.lines[code], points
+    """Refuse *points* that the cluster may not give *unit* on the criterion *code* after the cross-check."""
+    return (
+        check_criterion_points(table, unit, code, points)
+        or check_not_reviewed(context, unit, code)
+        or check_prescribed_points(context, unit, table.lines[code], points)
     )
 
 
@@ -67,13 +85,18 @@ def check_prescribed_points(
 
 
 def check_measured_points(
-    criterion: Criterion, points: Decimal, value: Decimal | None
+    table: ScoringTableV3, criterion: CriterionV3, points: Decimal, value: Decimal | None
 ) -> Refused | None:
-    """Refuse *points* that differ from those of the band containing the measured *value*."""
-    if not criterion.bands:
+    """Refuse *points* that differ from those that the criterion's target or bands give the measured *value*."""
+    if not criterion.bands and criterion.target is None:
         return None
     if value is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [Fact.MEASURED_VALUE(criterion.code)]})
+    if criterion.target is not None:
+        expected = proportional_points(
+            criterion.maximum, criterion.target, value, table.step, table.rounding
+        )
+        return None if points == expected else _mismatch_refusal(criterion, (expected,), points)
     band = find_band(criterion.bands, value)
     if band is None:
         low, high = min(b.low for b in criterion.bands), max(b.high for b in criterion.bands)

@@ -8,12 +8,17 @@ from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from services.units.domain.reports import check_not_cross_checked
-from services.units.domain.score_checks import check_not_own_unit, check_scorable
+from services.units.domain.score_checks import (
+    check_measured_points,
+    check_not_own_unit,
+    check_scorable,
+    unscored_criterion,
+)
 from services.units.domain.scoring_table import ZERO, check_points_range, is_same
 from services.units.domain.state import Adjustment, without
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion, ScoringTable
+from thidua.contracts.rulebook import Criterion, ScoringTableV3
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -21,7 +26,7 @@ from thidua.refusals.fact_steps import Fact
 _MAX_POINTS: Final = Decimal(10_000)
 
 
-def score_sheet_submitted(data: u.ScoreSheetSubmittedV2, context: CycleContext) -> Judgement:
+def score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a score sheet: it must score every criterion once and cite the required evidence.
 
@@ -36,7 +41,7 @@ def score_sheet_submitted(data: u.ScoreSheetSubmittedV2, context: CycleContext) 
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
-    return check_marks(rulebook.scoring, data.marks) or Recorded()
+    return check_marks(rulebook.scoring, data.unit, data.marks) or Recorded()
 
 
 def _has_current_table(context: CycleContext, version: int) -> bool:
@@ -49,18 +54,22 @@ def _has_current_table(context: CycleContext, version: int) -> bool:
     )
 
 
-def check_marks(scoring: ScoringTable, marks: Collection[u.Mark]) -> Refused | None:
-    """Refuse *marks* unless they score each criterion of the table once, within its range and with its evidence."""
+def check_marks(scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]) -> Refused | None:
+    """Refuse *marks* unless they score each criterion of *unit* once, within its range and with its evidence."""
     marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
-    table, step = scoring.lines, scoring.step
+    table, step = scoring.lines_of(unit), scoring.step
     for code, mark in zip(marked, marks, strict=True):
         criterion = table.get(code)
         if criterion is None:
-            return Refused(Code.CRITERION_UNKNOWN, {"criterion": code})
+            return unscored_criterion(scoring, unit, code)
         if refusal := check_points_range(criterion, mark.points, step) or _check_evidence(
             criterion, mark
+        ):
+            return refusal
+        if criterion.target is not None and (
+            refusal := check_measured_points(scoring, criterion, mark.points, mark.value)
         ):
             return refusal
     missing = sorted(table.keys() - marked)

@@ -32,10 +32,10 @@ TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
 _SIGNABLE_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.ParticipationRegistered,
-        u.ReportSubmittedV2,
-        u.ScoreSheetSubmittedV2,
+        u.ReportSubmittedV3,
+        u.ScoreSheetSubmittedV3,
         u.CrossCheckPlanned,
-        u.CrossCheckRecordedV2,
+        u.CrossCheckRecordedV3,
         u.RankingConsolidatedV2,
     }
 )
@@ -81,13 +81,14 @@ class CrossCheckResult:
 
 @dataclass(frozen=True)
 class Adjustment:
-    """Bonus or penalty points; *by* is the unit of the officer who gave them."""
+    """Bonus or penalty points; *by* is the unit of the officer who gave them, and *approved* marks a second approval."""
 
     kind: str
     points: Decimal
     reason: str
     evidence: tuple[str, ...]
     by: str | None
+    approved: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True)
@@ -99,8 +100,8 @@ class Protest:
     open: bool = True
 
 
-Ground = Literal["protest", "adjustment", "correction"]
-"""The kind of decision that changed points: an upheld protest on a criterion or an adjustment, or a score correction."""
+Ground = Literal["protest", "adjustment", "correction", "review"]
+"""The kind of decision that changed points: an upheld protest on a criterion or an adjustment, a score correction or a review."""
 
 
 @dataclass(frozen=True)
@@ -132,6 +133,7 @@ class Cycle:
     checks: Mapping[str, CrossCheckResult] = field(default_factory=dict)
     changes: Mapping[tuple[str, Ground, str], tuple[str, Decimal]] = field(default_factory=dict)
     adjustments: Mapping[tuple[str, str], Adjustment] = field(default_factory=dict)
+    deductions: Mapping[tuple[str, str], Decimal] = field(default_factory=dict)
     protests: Mapping[tuple[str, str], Protest] = field(default_factory=dict)
     scoring_closed: bool = False
     ranking: u.RankingConsolidatedV2 | None = None
@@ -167,7 +169,7 @@ class Cycle:
         return {**checked.points, **dict(later)}
 
     def adjusted_points(self, unit: str, kind: str) -> Decimal:
-        """Return the sum of a unit's bonus or penalty points, according to *kind*, after upheld protests."""
+        """Return the sum of a unit's bonus or penalty points, according to *kind*, after protests and deductions."""
         points = {
             name: adjustment.points
             for (owner, name), adjustment in self.adjustments.items()
@@ -176,7 +178,23 @@ class Cycle:
         for (owner, ground, _), (name, upheld) in self.changes.items():
             if (owner, ground) == (unit, "adjustment") and name in points:
                 points[name] = upheld
-        return sum(points.values(), Decimal(0))
+        deducted = (
+            value
+            for (owner, _), value in self.deductions.items()
+            if (owner, kind) == (unit, "minus")
+        )
+        return sum((*points.values(), *deducted), Decimal(0))
+
+    def unapproved_bonuses(self) -> dict[tuple[str, str], Adjustment]:
+        """Return the bonuses that officers gave their own units and that still need the rulebook's second approval."""
+        rulebook = self.frame.rulebook
+        if rulebook is None or not rulebook.scoring.own_bonus_approval:
+            return {}
+        return {
+            (unit, name): adjustment
+            for (unit, name), adjustment in self.adjustments.items()
+            if adjustment.kind == "bonus" and adjustment.by == unit and not adjustment.approved
+        }
 
     def signable(self) -> Mapping[str, str | None]:
         """Return the events that have a document to sign, oldest first, as a map from event hash to publishing unit."""
@@ -228,7 +246,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             original = cycle.participations.get(unit)
             participation = Participation(women, event.rx if original is None else original.rx)
             return replace(cycle, participations={**cycle.participations, unit: participation})
-        case u.ReportSubmittedV2(unit=unit, kind=kind) if event.correction is None:
+        case u.ReportSubmittedV3(unit=unit, kind=kind) if event.correction is None:
             sent = Report(event.rx, cycle.reports.get((unit, kind)))
             return _with_report(cycle, (unit, kind), sent)
         case u.ReportWithdrawn(unit=unit, kind=kind):
@@ -239,16 +257,16 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
                 withdrawn=cycle.withdrawn | {(unit, kind)},
                 restorable={**cycle.restorable, (unit, kind): report},
             )
-        case u.PeriodReported(unit=unit, period=period):
+        case u.PeriodReportedV2(unit=unit, period=period):
             return replace(cycle, periods=cycle.periods | {(unit, period)})
         case u.EvidenceStoredV2(unit=unit, evidence=evidence):
             return replace(cycle, evidence=cycle.evidence | {(unit, evidence.sha256)})
-        case u.ScoreSheetSubmittedV2(unit=unit, marks=marks):
+        case u.ScoreSheetSubmittedV3(unit=unit, marks=marks):
             sheet = {mark.criterion: mark for mark in marks}
             return replace(cycle, sheets={**cycle.sheets, unit: sheet})
         case u.CrossCheckPlanned() as plan:
             return replace(cycle, plan=plan)
-        case u.CrossCheckRecordedV2() as record:
+        case u.CrossCheckRecordedV3() as record:
             return _apply_cross_check(cycle, record)
         case u.PointsAdjusted(unit=unit, adjustment=name) as data:
             adjustment = Adjustment(data.kind, data.points, data.reason, data.evidence, event.unit)
@@ -263,8 +281,14 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return replace(cycle, scoring_closed=True)
         case u.RankingConsolidatedV2() as ranking:
             return replace(cycle, ranking=ranking)
-        case u.ScoreCorrectedV2(unit=unit, criterion=criterion, points=points):
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
             return _with_change(cycle, (unit, "correction", criterion), criterion, points)
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return _with_approval(cycle, (unit, name), approved=True)
+        case s.ScoreReviewed(unit=unit, criterion=criterion, points=points):
+            return _with_change(cycle, (unit, "review", criterion), criterion, points)
+        case s.PointsDeducted(unit=unit, deduction=name, points=points):
+            return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
         case u.CycleEventWithdrawn() as withdrawal:
             return without(cycle, withdrawn(withdrawal))
         case u.MidYearReviewHeld():
@@ -309,13 +333,13 @@ def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR09
             return replace(cycle, participations=omit(cycle.participations, unit))
         case u.ReportWithdrawn(unit=unit, kind=kind):
             return _with_report(cycle, (unit, kind), cycle.restorable.get((unit, kind)))
-        case u.PeriodReported(unit=unit, period=period):
+        case u.PeriodReportedV2(unit=unit, period=period):
             return replace(cycle, periods=cycle.periods - {(unit, period)})
-        case u.ScoreSheetSubmittedV2(unit=unit):
+        case u.ScoreSheetSubmittedV3(unit=unit):
             return replace(cycle, sheets=omit(cycle.sheets, unit))
         case u.CrossCheckPlanned():
             return replace(cycle, plan=None)
-        case u.CrossCheckRecordedV2(unit=unit):
+        case u.CrossCheckRecordedV3(unit=unit):
             return replace(cycle, checks=omit(cycle.checks, unit))
         case u.PointsAdjusted(unit=unit, adjustment=name):
             return replace(cycle, adjustments=omit(cycle.adjustments, (unit, name)))
@@ -325,8 +349,14 @@ def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR09
             return _without_answer(cycle, unit, name, is_open=True)
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=False)
-        case u.ScoreCorrectedV2(unit=unit, criterion=criterion):
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
             return replace(cycle, changes=omit(cycle.changes, (unit, "correction", criterion)))
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return _with_approval(cycle, (unit, name), approved=False)
+        case s.ScoreReviewed(unit=unit, criterion=criterion):
+            return replace(cycle, changes=omit(cycle.changes, (unit, "review", criterion)))
+        case s.PointsDeducted(unit=unit, deduction=name):
+            return replace(cycle, deductions=omit(cycle.deductions, (unit, name)))
         case u.MidYearReviewHeld():
             return replace(cycle, reviewed=False)
         case u.PaperAttached(event=paper, document=document):
@@ -348,7 +378,7 @@ def _with_report(cycle: Cycle, key: tuple[str, str], report: Report | None) -> C
     )
 
 
-def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
+def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV3) -> Cycle:
     scores: tuple[u.Mark | u.Finding, ...] = (
         *cycle.sheets.get(record.unit, {}).values(),
         *record.findings,
@@ -358,6 +388,11 @@ def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV2) -> Cycle:
         record.team, {score.criterion: score.points for score in scores}, values
     )
     return replace(cycle, checks={**cycle.checks, record.unit: checked})
+
+
+def _with_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cycle:
+    adjustment = replace(cycle.adjustments[key], approved=approved)
+    return replace(cycle, adjustments={**cycle.adjustments, key: adjustment})
 
 
 def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle:

@@ -249,6 +249,12 @@ class EvidenceV2(Evidence):
     criterion: CriterionNumber | None = None
 
 
+class EvidenceV3(EvidenceV2):
+    """A reference to an evidence file stored outside the log; the criterion code may contain *đ*."""
+
+    criterion: CriterionLabel | None = None
+
+
 class EventData(Value):
     """
     Base class for the ``data`` of an event type; a subclass declares its wire type, roles and scope.
@@ -297,6 +303,10 @@ class EventData(Value):
             for item in values[member]
         )
         return cls.model_construct(set(data.model_fields_set), **values)
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert this data to the earlier version *kind* of its event type, dropping the fields added since."""
+        return kind.model_validate({name: getattr(self, name) for name in kind.model_fields})
 
     def touches(self, subject: str) -> tuple[str, ...]:  # noqa: ARG002 - most events touch their own subject alone
         """Return the subjects other than *subject* whose state this event changes."""

@@ -144,7 +144,7 @@ def taken_by(data: EventData, version: int) -> EventData:
     kind = next(cls for cls in reversed(_versions(type(data))) if version >= cls.SINCE)
     if kind is type(data):
         return data
-    return kind.model_validate({name: getattr(data, name) for name in kind.model_fields})
+    return data.to_former(kind)
 
 
 class Event(NamedTuple):

@@ -7,20 +7,27 @@ two events, ``regulation-issued`` and ``rulebook-adopted``.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
+from decimal import Decimal
+from fractions import Fraction
 from functools import cached_property
 from typing import Annotated, Literal
 
 from pydantic import Field, SerializeAsAny
 
 from thidua.contracts.base import (
+    Code,
     CriterionCode,
+    CriterionLabel,
     CriterionNumber,
     Deadline,
+    Figure,
     Name,
     Points,
     Share,
     Slug,
+    Text,
     Value,
 )
 
@@ -187,6 +194,77 @@ class ScoringTableV2(ScoringTable):
     criteria: Annotated[tuple[SerializeAsAny[CriterionV2], ...], Field(min_length=1)]
 
 
+class CriterionV3(CriterionV2):
+    """
+    A criterion of the scoring table, whose code may contain *đ*, such as ``I.5.đ``.
+
+    ``section`` is the title of a part of the table that begins with this criterion, and ``guidance`` explains
+    how to score it. With a ``target``, the points are the maximum times the share of the target that the
+    measured value achieves, up to the maximum. ``exempt`` lists the units to which the criterion, and any
+    criterion below it, does not apply.
+    """
+
+    code: CriterionLabel
+    section: Name | None = None
+    guidance: Text | None = None
+    target: Figure | None = None
+    exempt: tuple[Code, ...] = ()
+
+
+Rounding = Literal["half-up", "down", "up"]
+
+
+class ScoringTableV3(ScoringTableV2):
+    """
+    A scoring table with sections, guidance, proportional points and criteria that do not apply to every unit.
+
+    ``rounding`` applies to proportional points, which are rounded to ``step``, and to the points of a unit
+    with exempt criteria, which are scaled to ``total`` and rounded to 0.01. With ``own_bonus_approval``, a
+    bonus that an officer gives its own unit needs ``bonus-approved`` before scoring can be closed.
+    """
+
+    criteria: Annotated[tuple[SerializeAsAny[CriterionV3], ...], Field(min_length=1)]
+    rounding: Rounding = "half-up"
+    own_bonus_approval: bool = False
+
+    def lines_of(self, unit: str) -> Mapping[str, CriterionV3]:
+        """Return the criteria on which *unit* is scored, by code in table order."""
+        exempt = {criterion.code for criterion in self.criteria if unit in criterion.exempt}
+        return {
+            line.code: line
+            for line in self.criteria
+            if line.code in self.lines
+            and not (exempt and exempt.intersection((line.code, *parents(line.code))))
+        }
+
+    def maximum_of(self, unit: str) -> Decimal:
+        """Return the sum of the maximum points of the criteria that apply to *unit*."""
+        return sum((line.maximum for line in self.lines_of(unit).values()), Decimal(0))
+
+    def scaled(self, unit: str, points: Decimal) -> Decimal:
+        """Return a sum of *points* × the table's total ÷ the maximum that applies to *unit*, so that units compare."""
+        maximum = self.maximum_of(unit)
+        if maximum == self.total or not maximum:
+            return points
+        exact = Fraction(points) * Fraction(self.total) / Fraction(maximum)
+        return _round(exact, Decimal("0.01"), self.rounding)
+
+
+def proportional_points(
+    maximum: Decimal, target: Decimal, value: Decimal, step: Decimal, rounding: Rounding
+) -> Decimal:
+    """Return *maximum* × *value* ÷ *target*, between 0 and *maximum* and rounded to a multiple of *step*."""
+    share = min(max(Fraction(value) / Fraction(target), Fraction(0)), Fraction(1))
+    return _round(Fraction(maximum) * share, step, rounding)
+
+
+def _round(exact: Fraction, step: Decimal, rounding: Rounding) -> Decimal:
+    steps = exact / Fraction(step)
+    if rounding == "up":
+        return math.ceil(steps) * step
+    return math.floor(steps + Fraction(1, 2) if rounding == "half-up" else steps) * step
+
+
 def parents(code: str) -> tuple[str, ...]:
     """Return the ancestor codes of a criterion, such as ``I`` and ``I.4`` for ``I.4.2``."""
     parts = code.split(".")
@@ -230,6 +308,12 @@ class TieRuleV2(TieRule):
 
     by: TieStepV2  # type: ignore[assignment]  # a later version knows more steps
     group: CriterionNumber | None = None
+
+
+class TieRuleV3(TieRuleV2):
+    """One tie-break rule, applied to the ranking and to ballots; a criterion's code may contain *đ*."""
+
+    group: CriterionLabel | None = None
 
 
 class Question(Value):

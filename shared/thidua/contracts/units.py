@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Literal, TypeVar, cast
 
 from pydantic import Field, SerializeAsAny
 
@@ -18,6 +18,7 @@ from thidua.contracts.base import (
     EventData,
     Evidence,
     EvidenceV2,
+    EvidenceV3,
     Figure,
     Kid,
     LegalBasis,
@@ -38,14 +39,18 @@ from thidua.contracts.classes import ClassesEvent
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import (
     Council,
+    CriterionV2,
+    CriterionV3,
     DeadlineName,
     Deadlines,
     Requirements,
     Rule,
     ScoringTable,
     ScoringTableV2,
+    ScoringTableV3,
     TieRule,
     TieRuleV2,
+    TieRuleV3,
     TieStepV2,
     Title,
     TitleV2,
@@ -605,6 +610,48 @@ class DeadlineExtended(EventData):
     basis: LegalBasis | None = None
 
 
+class RulebookAdoptedV3(RulebookAdoptedV2):
+    """
+    The cluster's rules and scoring table for the year, with the further options of a version 3 table.
+
+    After the first score sheet, a later version must keep the scoring table; only a correction changes it.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v3"
+    SINCE: ClassVar[int] = 3
+    scoring: SerializeAsAny[ScoringTableV3]
+    ties: tuple[SerializeAsAny[TieRuleV3], ...]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier rulebook, including its scoring table, to this version."""
+        scoring = _convert_table(dict(data)["scoring"], ScoringTableV3, CriterionV3)
+        return super().from_former(data).model_copy(update={"scoring": scoring})
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert this rulebook, including its scoring table, to the earlier version *kind*."""
+        values = {name: getattr(self, name) for name in kind.model_fields}
+        scoring = _convert_table(self.scoring, ScoringTableV2, CriterionV2)
+        ties = tuple(_convert(rule, TieRuleV2) for rule in self.ties)
+        return kind.model_validate({**values, "scoring": scoring, "ties": ties})
+
+
+_V = TypeVar("_V", bound=Value)
+
+
+def _convert(value: Value, kind: type[_V]) -> _V:
+    """Return *value* as another version of its class, without validation; fields that it lacks get their defaults."""
+    shared = {
+        name: getattr(value, name) for name in kind.model_fields if name in type(value).model_fields
+    }
+    return cast("_V", kind.model_construct(value.model_fields_set & shared.keys(), **shared))
+
+
+def _convert_table(table: ScoringTable, kind: type[_V], line_kind: type[Value]) -> _V:
+    criteria = tuple(_convert(criterion, line_kind) for criterion in table.criteria)
+    return _convert(table, kind).model_copy(update={"criteria": criteria})
+
+
 class ExceptionGranted(EventData):
     """The authority exempts one unit from one eligibility rule and gives the reason."""
 
@@ -676,6 +723,14 @@ class ReportSubmittedV2(ReportSubmitted):
     evidence: tuple[SerializeAsAny[EvidenceV2], ...] = ()
 
 
+class ReportSubmittedV3(ReportSubmittedV2):
+    """A unit's half-year or yearly report; the criterion code of an evidence file may contain *đ*."""
+
+    TYPE: ClassVar[str] = "thidua.units.report-submitted.v3"
+    SINCE: ClassVar[int] = 3
+    evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
+
+
 class ReportWithdrawn(EventData):
     """A unit withdraws its latest report before the cross-check; the report that it replaced, if any, is current again."""
 
@@ -697,6 +752,14 @@ class PeriodReported(EventData):
     summary: Text | None = None
     figures: dict[Slug, Figure] = {}
     evidence: tuple[EvidenceV2, ...] = ()
+
+
+class PeriodReportedV2(PeriodReported):
+    """A unit's report on a reporting period of its cluster; the criterion code of an evidence file may contain *đ*."""
+
+    TYPE: ClassVar[str] = "thidua.units.period-reported.v2"
+    SINCE: ClassVar[int] = 3
+    evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
 
 
 class EvidenceStored(EventData):
@@ -765,6 +828,21 @@ class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
     marks: Annotated[tuple[SerializeAsAny[MarkV2], ...], Field(min_length=1)]
 
 
+class MarkV3(MarkV2):
+    """A unit's self-score on one criterion; *value* is the measured value if bands or a target determine the points."""
+
+    criterion: CriterionLabel
+    value: Figure | None = None
+
+
+class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
+    """A unit's self-score on every criterion that applies to it; criterion codes may contain *đ*."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v3"
+    SINCE: ClassVar[int] = 3
+    marks: Annotated[tuple[SerializeAsAny[MarkV3], ...], Field(min_length=1)]
+
+
 class Team(Value):
     """A cross-check team: its lead, its member units and the other units whose scores it verifies."""
 
@@ -820,6 +898,21 @@ class CrossCheckRecordedV2(CrossCheckRecorded):
     TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v2"
     SINCE: ClassVar[int] = 2
     findings: tuple[SerializeAsAny[FindingV2], ...]
+
+
+class FindingV3(FindingV2):
+    """Verified points on one criterion, whose code may contain *đ*; the measured *value* has up to 15 digits."""
+
+    criterion: CriterionLabel
+    value: Figure | None = None
+
+
+class CrossCheckRecordedV3(CrossCheckRecordedV2):
+    """A team's verified points for one unit; criterion codes may contain *đ*."""
+
+    TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v3"
+    SINCE: ClassVar[int] = 3
+    findings: tuple[SerializeAsAny[FindingV3], ...]
 
 
 class PointsAdjusted(EventData):
@@ -951,6 +1044,14 @@ class ScoreCorrectedV2(ScoreCorrected):
     criterion: CriterionNumber
 
 
+class ScoreCorrectedV3(ScoreCorrectedV2):
+    """A unit's verified points on one criterion are corrected after the authority has reopened scoring."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-corrected.v3"
+    SINCE: ClassVar[int] = 3
+    criterion: CriterionLabel
+
+
 class MidYearReviewHeld(EventData):
     """The half-year review conference was held."""
 
@@ -1031,25 +1132,25 @@ UnitsRegistryEvent = (
 UnitsCycleEvent = (
     CycleOpened
     | CycleClosed
-    | RulebookAdoptedV2
+    | RulebookAdoptedV3
     | DeadlineExtended
     | ExceptionGranted
     | UnitSuspended
     | SuspensionLifted
     | ParticipationRegistered
-    | ReportSubmittedV2
+    | ReportSubmittedV3
     | ReportWithdrawn
-    | PeriodReported
+    | PeriodReportedV2
     | EvidenceStoredV2
-    | ScoreSheetSubmittedV2
+    | ScoreSheetSubmittedV3
     | CrossCheckPlanned
-    | CrossCheckRecordedV2
+    | CrossCheckRecordedV3
     | PointsAdjusted
     | ScoreProtestedV3
     | ProtestResolved
     | ScoringClosed
     | RankingConsolidatedV2
-    | ScoreCorrectedV2
+    | ScoreCorrectedV3
     | MidYearReviewHeld
     | PaperAttached
     | ClassesEvent

@@ -24,7 +24,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         u.CycleClosed,
         u.CycleEventWithdrawn,
         u.DeadlineExtended,
-        u.RulebookAdoptedV2,
+        u.RulebookAdoptedV3,
         b.OfficerCarriedOver,
         b.ChairElected,
         b.DeputyElected,
@@ -58,7 +58,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             return replace(frame, opened=False)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleClosed.word():
             return replace(frame, closed_on=None)
-        case u.RulebookAdoptedV2() as rulebook:
+        case u.RulebookAdoptedV3() as rulebook:
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )

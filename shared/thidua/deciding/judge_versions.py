@@ -211,6 +211,18 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "After the first score sheet, voting rules can still change, classes by points can be added and the scoring table can be corrected.",
         ),
         Change(
+            "Quy chế có thể yêu cầu duyệt lần hai đối với điểm thưởng mà Cụm trưởng, Cụm phó ghi cho đơn vị mình.",
+            "A rulebook can require a second approval for a bonus that an officer gives its own unit.",
+        ),
+        Change(
+            "Bảng điểm có phần, hướng dẫn chấm, mã như I.5.đ, điểm theo tỷ lệ hoàn thành và tiêu chí không áp dụng cho một số đơn vị.",
+            "A scoring table can have sections, guidance, codes such as I.5.đ, proportional points and criteria that do not apply to a unit.",
+        ),
+        Change(
+            "Cơ quan chủ trì thẩm định điểm và trừ điểm; nếu đã xếp hạng thì có ngay bảng xếp hạng mới.",
+            "The authority can review points and deduct them; after the ranking, this gives its next version at once.",
+        ),
+        Change(
             "Chỉ cơ quan chủ trì hủy được kết quả bỏ phiếu, phân định hoặc thống nhất; đề nghị và kết quả bầu theo đó hết hiệu lực.",
             "Only the authority annuls a counted ballot, a decided tie or a consent; its proposals or elected officers lapse.",
         ),

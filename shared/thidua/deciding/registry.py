@@ -224,8 +224,8 @@ class Frame:
     subject: str
     opened: bool = False
     closed_on: date | None = None
-    rulebook: u.RulebookAdoptedV2 | None = None
-    rulebooks: Mapping[int, u.RulebookAdoptedV2] = field(default_factory=dict)
+    rulebook: u.RulebookAdoptedV3 | None = None
+    rulebooks: Mapping[int, u.RulebookAdoptedV3] = field(default_factory=dict)
     chair: Officer | None = None
     deputy: Officer | None = None
     further: tuple[Officer, ...] = ()

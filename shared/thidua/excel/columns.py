@@ -191,7 +191,7 @@ def in_measure(column: Column, rules: Rules, values: Mapping[str, Any], raw: Raw
 
 
 def _is_well_formed(choice: Choice, code: str) -> bool:
-    adapter = {"unit": _CODE, "criterion": TypeAdapter(base.CriterionNumber)}.get(choice, _SLUG)
+    adapter = {"unit": _CODE, "criterion": TypeAdapter(base.CriterionLabel)}.get(choice, _SLUG)
     try:
         adapter.validate_python(code)
     except ValidationError:

@@ -55,6 +55,8 @@ class SheetCode(StrEnum):
     TARGET_UNKNOWN = "TARGET_UNKNOWN"
     CRITERION_OUT_OF_RANGE = "CRITERION_OUT_OF_RANGE"
     SCORE_STEP_WRONG = "SCORE_STEP_WRONG"
+    CRITERION_EXEMPT = "CRITERION_EXEMPT"
+    POINTS_NOT_PROPORTIONAL = "POINTS_NOT_PROPORTIONAL"
     SCORES_INCOMPLETE = "SCORES_INCOMPLETE"
     EVIDENCE_MISSING = "EVIDENCE_MISSING"
     OVERLAP = "OVERLAP"
@@ -301,6 +303,18 @@ _MESSAGES: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
         "Làm tròn điểm theo bước chấm của bảng điểm.",
         "The points are not a multiple of the scoring step",
         "Round the points to the table's step.",
+    ),
+    SheetCode.CRITERION_EXEMPT: (
+        "Tiêu chí không áp dụng cho đơn vị",
+        "Xóa dòng này, hoặc dùng tệp mẫu mới nhất.",
+        "The criterion does not apply to the unit",
+        "Delete the row, or use the latest template.",
+    ),
+    SheetCode.POINTS_NOT_PROPORTIONAL: (
+        "Điểm không đúng tỷ lệ hoàn thành",
+        "Ghi số đo; điểm bằng điểm tối đa nhân số đo chia chỉ tiêu, làm tròn theo bảng điểm.",
+        "The points are not in proportion to the result",
+        "Enter the measured value; the points are the maximum times the value divided by the target, rounded as the table says.",
     ),
     SheetCode.SCORES_INCOMPLETE: (
         "Thiếu tiêu chí",

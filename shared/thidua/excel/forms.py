@@ -66,6 +66,12 @@ def _in_percent(_rules: Rules, _values: Mapping[str, Any]) -> str:
     return "%"
 
 
+def _criterion_measure(rules: Rules, values: Mapping[str, Any]) -> str:
+    """Return the unit of a criterion's measured value: percent, unless its target is an absolute figure."""
+    line = next((item for item in rules.criteria if item.code == values.get("criterion")), None)
+    return "%" if line is None or line.target in {None, 100} else "đơn vị tính của chỉ tiêu"
+
+
 def _only_unit(rules: Rules) -> str | None:
     return rules.units[0].code if len(rules.units) == 1 else None
 
@@ -98,7 +104,7 @@ FORMS: Final[dict[Kind, Form]] = {
             lambda data: (data.unit,),
         ),
         Form(
-            "bao-cao", "Số liệu báo cáo", "Số liệu báo cáo sáu tháng, năm", u.ReportSubmittedV2.TYPE,
+            "bao-cao", "Số liệu báo cáo", "Số liệu báo cáo sáu tháng, năm", u.ReportSubmittedV3.TYPE,
             (
                 _UNIT,
                 Column("report", "Kỳ báo cáo", c.name, "Chọn kỳ báo cáo ở mỗi dòng có số liệu.", choice="report", needed=True, width=20),
@@ -115,14 +121,14 @@ FORMS: Final[dict[Kind, Form]] = {
             lambda data: (data.unit, data.kind),
         ),
         Form(
-            "tu-cham", "Tự chấm điểm", "Phiếu tự chấm điểm", u.ScoreSheetSubmittedV2.TYPE,
+            "tu-cham", "Tự chấm điểm", "Phiếu tự chấm điểm", u.ScoreSheetSubmittedV3.TYPE,
             (
                 _UNIT,
                 Column("rulebook", "Bảng điểm số", c.whole, "Phiên bản quy chế; không sửa.", frame=True, fixed=True, shared=True, hidden=True),
                 Column("criterion", "Tiêu chí", c.name, "Không sửa.", choice="criterion", needed=True, frame=True, fixed=True, width=50),
                 Column("maximum", "Điểm tối đa", c.shown, "Không sửa.", frame=True, fixed=True, width=12),
                 Column("points", "Điểm tự chấm", c.points, "Từ 0 đến điểm tối đa, đúng bước chấm.", needed=True, width=14),
-                Column("value", "Số đo", c.points, "Số liệu đo được, nếu tiêu chí chấm theo khung tỷ lệ.", width=12, measure=_in_percent),
+                Column("value", "Số đo", c.figure, "Số liệu đo được, nếu tiêu chí chấm theo khung tỷ lệ hoặc theo chỉ tiêu.", width=12, measure=_criterion_measure),
                 _NOTE,
                 _EVIDENCE,
             ),

@@ -9,6 +9,7 @@ from typing import Any, Final, TypeAlias
 
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.rulebook import proportional_points
 from thidua.excel.faults import SheetCode
 from thidua.excel.rules import Rules
 from thidua.text import display_date, display_number
@@ -155,7 +156,7 @@ def report_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
                     yield Wrong(row, key, SheetCode.VALUE_MISSING, "đủ tên tệp, số byte, mã băm")
 
 
-def report_spread(data: u.ReportSubmittedV2) -> list[Values]:
+def report_spread(data: u.ReportSubmittedV3) -> list[Values]:
     """Convert a report event to rows, with figures and evidence files in parallel columns."""
     rows: list[Values] = [{} for _ in range(max(len(data.figures), len(data.evidence)))]
     for row, (figure, value) in zip(rows, data.figures.items(), strict=False):
@@ -185,9 +186,13 @@ def scores(rules: Rules, rows: list[Row]) -> Values:
 def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
     """Yield errors unless every criterion is scored once, within its range and step, with any required evidence or note."""
     yield from _duplicate_errors(rows, "criterion")
-    lines = {line.code: line for line in rules.criteria}
+    unit = rows[0].values["unit"]
+    lines = {line.code: line for line in rules.criteria if unit not in line.exempt}
+    exempt = {line.code for line in rules.criteria} - lines.keys()
     for row in rows:
         line, points = lines.get(row.values.get("criterion", "")), row.values.get("points")
+        if row.values.get("criterion") in exempt:
+            yield Wrong(row, "criterion", SheetCode.CRITERION_EXEMPT, "", row.values["criterion"])
         if line is None or points is None:
             continue
         if not 0 <= points <= line.maximum:
@@ -197,6 +202,17 @@ def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
         elif rules.step and points % rules.step:
             step = f"bội số của {number_in_words(rules.step)}"
             yield Wrong(row, "points", SheetCode.SCORE_STEP_WRONG, step, number_in_words(points))
+        elif line.target is not None and rules.step:
+            value = row.values.get("value")
+            if value is None:
+                yield Wrong(row, "value", SheetCode.POINTS_NOT_PROPORTIONAL, "số đo")
+            elif points != (
+                expected := proportional_points(
+                    line.maximum, line.target, value, rules.step, rules.rounding
+                )
+            ):
+                numbers = number_in_words(expected), number_in_words(points)
+                yield Wrong(row, "points", SheetCode.POINTS_NOT_PROPORTIONAL, *numbers)
         if line.evidence and not {"note", "evidence"} & row.values.keys():
             yield Wrong(row, "note", SheetCode.EVIDENCE_MISSING)
     missing = [code for code in lines if code not in {row.values.get("criterion") for row in rows}]
@@ -204,7 +220,7 @@ def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
         yield Wrong(rows[0], "criterion", SheetCode.SCORES_INCOMPLETE, ", ".join(missing))
 
 
-def scores_spread(data: u.ScoreSheetSubmittedV2) -> list[Values]:
+def scores_spread(data: u.ScoreSheetSubmittedV3) -> list[Values]:
     """Convert a score sheet event to rows, one per criterion."""
     rows = [
         {
@@ -220,11 +236,12 @@ def scores_spread(data: u.ScoreSheetSubmittedV2) -> list[Values]:
 
 
 def scores_listed(rules: Rules) -> list[Values]:
-    """Return the prefilled rows of a score sheet template, one per unit and criterion."""
+    """Return the prefilled rows of a score sheet template, one per unit and criterion that applies to it."""
     return [
         {"unit": unit.code, "criterion": line.code, "rulebook": rules.rulebook}
         for unit in rules.units
         for line in rules.criteria
+        if unit.code not in line.exempt
     ]
 
 

@@ -6,7 +6,7 @@ import json
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from decimal import Decimal
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from pydantic import ValidationError
 
@@ -16,12 +16,13 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
 from thidua.contracts.envelope import CYCLE_SUBJECT
 from thidua.contracts.remedies import withdrawn
+from thidua.contracts.rulebook import Rounding, ScoringTableV3, parents
 from thidua.errors import RejectError, ThiduaError
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
     from thidua.contracts import EventData
 
@@ -64,12 +65,16 @@ class Named(Value):
 
 
 class Line(Value):
-    """One criterion of the scoring table."""
+    """One criterion of the scoring table; ``exempt`` lists the units to which it does not apply."""
 
     code: str
     name: str
     maximum: Points
     evidence: bool
+    section: str | None = None
+    guidance: str | None = None
+    target: Figure | None = None
+    exempt: tuple[str, ...] = ()
 
 
 class Goal(Value):
@@ -104,6 +109,7 @@ class Rules(Value):
     targets: tuple[Goal, ...] = ()
     draft: int = 0
     units: tuple[Named, ...] = ()
+    rounding: Rounding = "half-up"
 
 
 class Told(Value):
@@ -219,7 +225,7 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         (event.subject, data) for event in events if (data := event.parsed()) is not None
     ]
     of_cycle = [data for where, data in parsed_events if where == subject]
-    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV2)]
+    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV3)]
     drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV2)]
     revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
     return rules_of(
@@ -231,6 +237,28 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         revised=revised,
         units=_member_units(parsed_events, subject),
     )
+
+
+def _lines(table: ScoringTableV3) -> Iterator[Line]:
+    """Yield the scored criteria; each takes over the section, guidance and exemptions of the headings above it."""
+    by_code, section = {criterion.code: criterion for criterion in table.criteria}, None
+    for criterion in table.criteria:
+        section = criterion.section or section
+        if criterion.code not in table.lines:
+            continue
+        path = [
+            by_code[code] for code in (*parents(criterion.code), criterion.code) if code in by_code
+        ]
+        yield Line(
+            code=criterion.code,
+            name=criterion.name_vi,
+            maximum=criterion.maximum,
+            evidence=criterion.evidence,
+            section=section,
+            guidance="\n".join(item.guidance for item in path if item.guidance) or None,
+            target=criterion.target,
+            exempt=tuple(sorted({unit for item in path for unit in item.exempt})),
+        )
 
 
 def rules_of(
@@ -250,7 +278,7 @@ def rules_of(
         raise RulesMissingError("danh mục danh hiệu / regulation-issued")
     if kind == "ket-qua" and pledge is None:
         raise RulesMissingError("giao ước / pledge-drafted")
-    lines = tuple(rulebook.scoring.lines.values()) if rulebook else ()
+    table = cast("u.RulebookAdoptedV3", upcast(rulebook)).scoring if rulebook else None
     titles = regulation.titles if regulation else ()
     targets = pledge.targets if pledge else ()
     return Rules(
@@ -258,9 +286,8 @@ def rules_of(
         subject=subject,
         rulebook=rulebook.version if rulebook else None,
         step=rulebook.scoring.step if rulebook else None,
-        criteria=tuple(
-            Line(code=c.code, name=c.name_vi, maximum=c.maximum, evidence=c.evidence) for c in lines
-        ),
+        criteria=tuple(_lines(table)) if table else (),
+        rounding=table.rounding if table else "half-up",
         titles=tuple(Named(code=t.code, name=t.name_vi) for t in titles),
         targets=tuple(
             Goal(
@@ -279,7 +306,7 @@ def rules_of(
 
 
 def _only_cycle(events: tuple[Told, ...]) -> str:
-    rule_types = wire_names(u.RulebookAdoptedV2, p.PledgeDraftedV2)
+    rule_types = wire_names(u.RulebookAdoptedV3, p.PledgeDraftedV2)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year
         which = (

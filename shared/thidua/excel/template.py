@@ -24,12 +24,12 @@ from thidua.excel.forms import (
     looked_at,
     title_in,
 )
-from thidua.excel.records import Values
+from thidua.excel.records import Values, number_in_words
 from thidua.excel.rules import Rules
 from thidua.text import display_date
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
 LISTS_SHEET: Final = "_danh_muc"
 _CREATED_AT: Final = datetime(2020, 1, 1)  # noqa: DTZ001 - a constant file property, not a real time
@@ -243,11 +243,25 @@ def _write_guide_sheet(builder: _WorkbookBuilder, sheet: Any) -> None:
         ],
     )  # fmt: skip
     if rules.kind == "tu-cham":
-        _write_table(
-            builder, sheet, row + 1, ("Mã tiêu chí", "Tiêu chí", "Điểm tối đa"),
-            [(line.code, line.name + (" (cần minh chứng)" if line.evidence else ""), format_points(line.maximum)) for line in rules.criteria],
-        )  # fmt: skip
+        head = ("Mã tiêu chí", "Tiêu chí", "Điểm tối đa")
+        _write_table(builder, sheet, row + 1, head, list(_criterion_rows(rules)))
     sheet.protect()
+
+
+def _criterion_rows(rules: Rules) -> Iterator[tuple[str, ...]]:
+    """Yield the rows of the scoring table on the guide sheet, with sections and scoring guidance."""
+    section = None
+    for line in rules.criteria:
+        if line.section != section:
+            section = line.section
+            yield "", section or "", ""
+        notes = (
+            line.name + (" (cần minh chứng)" if line.evidence else ""),
+            line.guidance,
+            line.target and f"Điểm theo tỷ lệ so với chỉ tiêu {number_in_words(line.target)}.",
+            line.exempt and f"Không áp dụng cho: {', '.join(line.exempt)}.",
+        )
+        yield line.code, "\n".join(note for note in notes if note), format_points(line.maximum)
 
 
 def _write_table(

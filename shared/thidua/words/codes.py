@@ -296,8 +296,15 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "cross-check": ("chấm điểm chéo", "cross-check"),
         "protest": ("giải quyết kiến nghị", "protest"),
         "correction": ("đính chính", "correction"),
+        "review": ("cơ quan chủ trì thẩm định", "review by the authority"),
+        "deduction": ("điểm trừ của cơ quan chủ trì", "deduction by the authority"),
         "bonus": ("điểm thưởng", "bonus", "", "bonus points"),
         "minus": ("điểm trừ", "minus", "", "minus points"),
+    },
+    "rounding": {
+        "half-up": ("làm tròn đến mức gần nhất, từ một nửa thì lên", "to the nearest, halves up"),
+        "down": ("làm tròn xuống", "down"),
+        "up": ("làm tròn lên", "up"),
     },
     "protest outcome": {
         "upheld": ("chấp nhận", "upheld"),

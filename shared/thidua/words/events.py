@@ -261,6 +261,21 @@ _ROWS: Final = {
         "{unit} kiến nghị về điểm tiêu chí {criterion}: {reason}",
         "{unit} protested against its points on {criterion}: {reason}",
     ),
+    "units.bonus-approved": (
+        "duyệt điểm thưởng",
+        "{who} duyệt {points} điểm thưởng của {unit}",
+        "{who} approved a bonus of {points} for {unit}",
+    ),
+    "units.score-reviewed": (
+        "thẩm định điểm",
+        "{who} thẩm định, chấm tiêu chí {criterion} của {unit} {points} điểm: {reason}",
+        "{who} reviewed the points of {unit} on {criterion} and set {points}: {reason}",
+    ),
+    "units.points-deducted": (
+        "trừ điểm khi thẩm định",
+        "{who} trừ {points} điểm của {unit}: {reason}",
+        "{who} deducted {points} from the points of {unit}: {reason}",
+    ),
     "units.adjustment-protested": (
         "kiến nghị về điểm thưởng, điểm trừ",
         "{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",

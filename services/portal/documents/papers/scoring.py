@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.rows import Row
+    from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
 
 
 def self_score_sheet(facts: DocumentData) -> Paper | None:
@@ -34,17 +35,19 @@ def self_score_sheet(facts: DocumentData) -> Paper | None:
         return None
     own = scores(facts.read, facts.cycle, facts.about)
     by_criterion = {line.criterion: line for line in own.criteria}
-    rows = []
+    rows: list[tuple[str, ...]] = []
     for criterion in rules.rules.scoring.criteria:
+        if criterion.section:
+            rows.append(("", criterion.section, "", "", ""))
         most = facts.formatter.points(str(criterion.maximum))
         line = by_criterion.get(criterion.code)
-        scored = criterion.code in rules.rules.scoring.lines
+        exempt = criterion.code in own.exempt
+        scored = criterion.code in rules.rules.scoring.lines and not exempt
         points = facts.formatter.points(line.self_points) if line else SHORT_BLANK if scored else ""
-        rows.append((criterion.code, criterion.name_vi, most, points, (line and line.note) or ""))
+        note = "Không áp dụng" if exempt else (line and line.note) or ""
+        rows.append((criterion.code, _describe_criterion(facts, criterion), most, points, note))
     total = facts.formatter.points(own.self_total) if own.self_total else SHORT_BLANK
-    rows.append(
-        ("", "Tổng cộng", facts.formatter.points(str(rules.rules.scoring.total)), total, "")
-    )
+    rows.append(("", "Tổng cộng", facts.formatter.points(own.maximum), total, ""))
     columns = (
         Column("Mục", 14),
         Column("Tiêu chí", 66),
@@ -57,9 +60,28 @@ def self_score_sheet(facts: DocumentData) -> Paper | None:
         f"Bảng tự chấm điểm của {facts.about}",
         *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
         Table("Điểm từng tiêu chí", columns, tuple(rows)),
+        *_scaling_note(facts, rules.rules.scoring, facts.about),
         Line(f"Trên đây là kết quả tự chấm điểm của đơn vị. {sent}".rstrip()),
         *signature_block(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
     )  # fmt: skip
+
+
+def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
+    """Return a criterion's name, followed by its guidance and target."""
+    target = criterion.target and facts.formatter.points(str(criterion.target))
+    notes = (criterion.guidance, target and f"theo tỷ lệ so với chỉ tiêu {target}")
+    details = "; ".join(note for note in notes if note)
+    return f"{criterion.name_vi} ({details})" if details else criterion.name_vi
+
+
+def _scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Line]:
+    """Return the line that says how the points of *unit* are scaled, if some criteria do not apply to it."""
+    exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
+    own, total = (
+        facts.formatter.points(str(each)) for each in (table.maximum_of(unit), table.total)
+    )
+    text = f"{facts.unit(unit)} không áp dụng tiêu chí {exempt}; khi xếp hạng, điểm được quy đổi từ thang {own} sang thang {total}."
+    return [Line(text)] if exempt else []
 
 
 def cross_check_plan(facts: DocumentData) -> Paper | None:
@@ -134,6 +156,7 @@ def cross_check_minutes(facts: DocumentData) -> Paper | None:
         Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
         Heading("II. Kết quả chấm chéo"),
         Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows)),
+        *_scaling_note(facts, rules.rules.scoring, facts.about),
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
         Line(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
@@ -177,13 +200,32 @@ def consolidated_ranking(facts: DocumentData) -> Paper | None:
         for each in line.reasons
         if each["criterion"] is None
     )
-    out = ranked.left_out
+    out, rules = ranked.left_out, facts.rulebook
+    notes = [
+        note
+        for line in ranked.rows
+        if rules
+        for note in _scaling_note(facts, rules.rules.scoring, line.unit)
+    ]
+    if (
+        replaced := ranking(facts.read, facts.cycle, ranked.version - 1)
+    ) and replaced.change_reason:
+        notes.append(
+            Line(f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}")
+        )
+    if ranked.reopened:
+        notes.append(
+            Line(
+                f"Việc chấm điểm đã được mở lại {format_date(ranked.reopened)}. Lý do: {ranked.change_reason}"
+            )
+        )
     return facts.paper(
         "Bảng tổng hợp điểm, xếp hạng",
         *facts.by_cluster(
             "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_named}"
         ),
         Table("Điểm và xếp hạng", columns, rows),
+        *notes,
         *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
         *list_with_lead(Heading("Điểm thưởng, điểm trừ"), reasons),
         Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),

@@ -27,6 +27,10 @@ _NOTHING_DEPENDS: Final = Bilingual("Không ảnh hưởng đến kết quả n�
 _NEXT_RANKING: Final = Bilingual(
     "Bảng xếp hạng lần sau tính theo điểm mới.", "The next ranking uses the new points."
 )
+_RANKED_AGAIN: Final = Bilingual(
+    "Nếu đã chốt chấm điểm thì bảng xếp hạng có ngay phiên bản mới.",
+    "If scoring is closed, the next version of the ranking follows at once.",
+)
 _ELIGIBILITY: Final = Bilingual(
     "Điều kiện xét được xác định lại; kết quả bỏ phiếu và khen thưởng đã có không tự thay đổi.",
     "Eligibility is determined again; counted ballots and awards do not change by themselves.",
@@ -66,10 +70,10 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "The year is open again, with its results unchanged.",
         ),
     ),
-    u.RulebookAdoptedV2: Remedy(
+    u.RulebookAdoptedV3: Remedy(
         key=("version",),
         correctable=True,
-        superseded_by=(u.RulebookAdoptedV2,),
+        superseded_by=(u.RulebookAdoptedV3,),
         until=Bilingual(
             "Đính chính bản đang áp dụng. Bảng điểm và cách phân định khi bằng điểm chỉ sửa được khi việc chấm điểm đang mở.",
             "While the version is current. The scoring table and tie-breaks change only while scoring is open.",
@@ -125,10 +129,10 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "A correction keeps the original date. A unit whose registration is withdrawn is not ranked.",
         ),
     ),
-    u.ReportSubmittedV2: Remedy(
+    u.ReportSubmittedV3: Remedy(
         key=("unit", "kind"),
         correctable=True,
-        superseded_by=(u.ReportWithdrawn, u.ReportSubmittedV2),
+        superseded_by=(u.ReportWithdrawn, u.ReportSubmittedV3),
         until=Bilingual(
             "Đính chính khi năm thi đua chưa kết thúc; rút hoặc nộp lại khi đơn vị chưa được chấm điểm chéo.",
             "Corrected while the year is open; withdrawn or submitted again until the unit is cross-checked.",
@@ -150,7 +154,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "The report is current again, with its original date.",
         ),
     ),
-    u.PeriodReported: Remedy(
+    u.PeriodReportedV2: Remedy(
         key=("unit", "period"),
         correctable=True,
         withdrawn_by=(Role.MEMBER,),
@@ -163,11 +167,11 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "The evidence store publishes it. To replace a wrong file, correct the event that cites it.",
         )
     ),
-    u.ScoreSheetSubmittedV2: Remedy(
+    u.ScoreSheetSubmittedV3: Remedy(
         key=("unit",),
         correctable=True,
         withdrawn_by=(Role.MEMBER, *_OFFICERS),
-        superseded_by=(u.ScoreSheetSubmittedV2,),
+        superseded_by=(u.ScoreSheetSubmittedV3,),
         until=Bilingual(
             "Khi đơn vị chưa được chấm điểm chéo, hoặc sau khi kết quả chấm điểm chéo được rút lại.",
             "Until the unit is cross-checked, or after its cross-check is withdrawn.",
@@ -186,7 +190,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "A unit that was checked keeps its team, unless its cross-check is withdrawn first.",
         ),
     ),
-    u.CrossCheckRecordedV2: Remedy(
+    u.CrossCheckRecordedV3: Remedy(
         key=("unit",),
         correctable=True,
         withdrawn_by=(Role.TEAM, *_OFFICERS),
@@ -203,6 +207,29 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         superseded_by=(u.PointsAdjusted,),
         until=_SCORING_OPEN,
         effect=_NEXT_RANKING,
+    ),
+    s.BonusApproved: Remedy(
+        key=("unit", "adjustment"),
+        withdrawn_by=_OFFICERS,
+        until=_SCORING_OPEN,
+        effect=Bilingual(
+            "Điểm thưởng phải được duyệt lại hoặc rút lại trước khi chốt chấm điểm.",
+            "The bonus must be approved again or withdrawn before scoring is closed.",
+        ),
+    ),
+    s.ScoreReviewed: Remedy(
+        key=("unit", "criterion"),
+        correctable=True,
+        withdrawn_by=_AUTHORITY,
+        until=_YEAR_OPEN,
+        effect=_RANKED_AGAIN,
+    ),
+    s.PointsDeducted: Remedy(
+        key=("unit", "deduction"),
+        correctable=True,
+        withdrawn_by=_AUTHORITY,
+        until=_YEAR_OPEN,
+        effect=_RANKED_AGAIN,
     ),
     u.ScoreProtestedV3: _PROTEST,
     s.AdjustmentProtested: _PROTEST,
@@ -224,7 +251,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Scoring is open again. Closing it gives the next version of the ranking, which needs a new approval.",
         ),
     ),
-    u.ScoreCorrectedV2: Remedy(
+    u.ScoreCorrectedV3: Remedy(
         key=("unit", "criterion"),
         correctable=True,
         withdrawn_by=_OFFICERS,

@@ -1,0 +1,129 @@
+"""Rules for a second look at points: the authority's review and deductions, and the approval of an officer's own bonus."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.units.domain.event_context import (
+    CycleContext,
+    check_membership,
+    check_participation,
+    check_publisher,
+)
+from services.units.domain.ranking import record_and_rank_again
+from services.units.domain.score_checks import (
+    check_criterion_points,
+    check_not_own_unit,
+    check_prescribed_points,
+    check_scorable,
+)
+from services.units.domain.score_sheets import check_adjusted_points
+from thidua.contracts import scoring as s
+from thidua.contracts.base import format_points
+from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.units.domain.state import Cycle
+
+
+def bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
+    """Validate the second approval of an officer's own bonus, by another officer or the authority."""
+    if (
+        refusal := check_publisher(context, data, data.unit)
+        or check_scorable(context, data.unit)
+        or check_not_own_unit(context, data.unit)
+    ):
+        return refusal
+    bonus = context.cycle.unapproved_bonuses().get((data.unit, data.adjustment))
+    if bonus is None or bonus.points != data.points:
+        what = Fact.UNAPPROVED_BONUS(format_points(data.points))
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": data.adjustment})
+    return Recorded()
+
+
+def score_reviewed(data: s.ScoreReviewed, context: CycleContext, view: View[Cycle]) -> Judgement:
+    """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
+    if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
+        context, data.unit
+    ):
+        return refusal
+    rulebook = context.frame.rulebook
+    if rulebook is None or data.unit not in context.cycle.checks:
+        return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
+    if context.cycle.changes.get((data.unit, "review", data.criterion)) == (
+        data.criterion,
+        data.points,
+    ):
+        return Refused(Code.ALREADY_DONE, {"what": Fact.REVIEW_OF(data.criterion, data.unit)})
+    table = rulebook.scoring
+    return (
+        check_criterion_points(table, data.unit, data.criterion, data.points)
+        or check_prescribed_points(context, data.unit, table.lines[data.criterion], data.points)
+        or record_and_rank_again(context, view)
+    )
+
+
+def points_deducted(data: s.PointsDeducted, context: CycleContext, view: View[Cycle]) -> Judgement:
+    """Validate a deduction by the authority: a multiple of the scoring step, under a name that is new for the unit."""
+    if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
+        context, data.unit
+    ):
+        return refusal
+    if context.frame.rulebook is None:
+        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+    if (data.unit, data.deduction) in context.cycle.deductions:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.DEDUCTION_OF(data.deduction, data.unit)})
+    step, others = (
+        context.frame.rulebook.scoring.step,
+        context.cycle.adjusted_points(data.unit, "minus"),
+    )
+    return check_adjusted_points(
+        "minus", data.points, step, least=step, others=others
+    ) or record_and_rank_again(context, view)
+
+
+def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
+    """Refuse a unit that does not take part in scoring or, once scoring is closed, is not ranked."""
+    ranking = context.cycle.ranking
+    if ranking is None or not context.cycle.scoring_closed:
+        return check_membership(context, unit) or check_participation(context, unit)
+    if any(row.unit == unit for row in ranking.rows):
+        return None
+    return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": unit})
+
+
+def approval_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield an action to approve each bonus that needs it; it is a task for the other officers."""
+    for (unit, name), bonus in context.cycle.unapproved_bonuses().items():
+        approved = s.BonusApproved(unit=unit, adjustment=name, points=bonus.points)
+        yield Offer(
+            approved, context.frame.subject, frozenset(), owed=context.event.unit is not None
+        )
+
+
+def review_offers(context: CycleContext) -> Iterator[Offer]:
+    """Yield the authority's actions to review a criterion and to deduct points; the user chooses the unit."""
+    cycle, rulebook, subject = context.cycle, context.frame.rulebook, context.frame.subject
+    if rulebook is None:
+        return
+    unreviewed = (
+        s.ScoreReviewed(unit=unit, criterion=code, points=points, reason=TEXT, basis=TEXT)
+        for unit in context.considered
+        for code, points in cycle.verified_points(unit).items()
+        if (unit, "review", code) not in cycle.changes
+    )
+    if reviewed := next(unreviewed, None):
+        yield Offer(reviewed, subject, frozenset(s.ScoreReviewed.model_fields))
+    name = free_name("tham-dinh", {name for _, name in cycle.deductions})
+    if unit := next(
+        (unit for unit in context.considered if not _check_scored_unit(context, unit)), None
+    ):
+        deducted = s.PointsDeducted(
+            unit=unit, deduction=name, points=rulebook.scoring.step, reason=TEXT, basis=TEXT
+        )
+        yield Offer(deducted, subject, frozenset({"unit", "points", "reason", "basis"}))
