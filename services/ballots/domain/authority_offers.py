@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards import reward_amount
 from services.ballots.domain.commendations import title_for_recipient
+from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -42,10 +43,10 @@ def _officer_offers(context: EventContext) -> Iterator[Offer]:
     subject, today = context.frame.subject, context.day
     by_vote = context.organisation.leadership == "vote"
     further = {holder.unit: holder for holder in context.frame.further}
-    deputies = more_deputies(context.registry, context.frame, today)
+    deputies = more_deputies(context.registry, context.frame, today, context.version)
     officers = {holder.unit for holder in (context.frame.chair, context.frame.deputy) if holder}
     officers.update(deputies)
-    members = context.registry.members(context.frame.cluster, today)
+    members = context.members
     free = [unit for unit in members if unit not in officers]
     for office in OFFICES:
         officer = context.frame.chair if office == "chair" else context.frame.deputy
@@ -69,7 +70,7 @@ def _officer_offers(context: EventContext) -> Iterator[Offer]:
 
 def _title_offers(context: EventContext) -> Iterator[Offer]:
     subject = context.frame.subject
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members
     for title in context.titles.values():
         if title.state_level:
             for unit in [unit for unit in members if not context.decisions.held(unit)][:1]:
@@ -123,14 +124,14 @@ def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
     regulation, decisions = context.regulation, context.decisions
     if regulation is None:
         return
-    proposed = context.cycle.proposed
+    proposed = set(context.standing_proposals)
     present = regulation.council.quorum.needed(regulation.council.members)
     qualified = [
         unit for unit, dossier in decisions.dossiers.items() if dossier.result == "qualified"
     ]
     for title in context.titles:
         units = [unit for unit in qualified if (unit, title) in proposed] or qualified
-        if not units:
+        if not units or not context.needs_council(title):
             continue
         voted = b.CouncilVoted(
             title=title, held_on=context.day, present=present, votes=dict.fromkeys(units, 0)
@@ -141,16 +142,20 @@ def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
 
 
 def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
-    """Yield actions to confer the awards that the council voted on, and to refuse any proposal."""
+    """Yield actions to confer the awards that the council voted on or need not vote on, and to refuse any proposal."""
     subject, today, decisions = context.frame.subject, context.day, context.decisions
-    for (unit, code), vote in decisions.council.items():
+    held_on: dict[UnitTitle, date | None] = {
+        **{pair: None for pair in sorted(cycle.proposed) if not context.needs_council(pair[1])},
+        **{pair: vote.held_on for pair, vote in decisions.council.items()},
+    }
+    for (unit, code), voted_on in held_on.items():
         title = context.titles.get(code)
         if title is None or (money := _reward_today(context, title)) is None:
             continue
         decided = b.AwardDecided(
             unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
         )
-        until = _working_day_deadline(context, "decide_within", vote.held_on)
+        until = _working_day_deadline(context, "decide_within", voted_on)
         refused = (unit, code) in decisions.refused
         yield Offer(decided, subject, _DECISION_FIELDS, until, owed=not refused)
     for proposal in cycle.proposals:

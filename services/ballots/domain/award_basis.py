@@ -31,9 +31,10 @@ def _violations(context: EventContext) -> Iterator[tuple[tuple[str, ...], Refuse
     for unit, dossier in decisions.dossiers.items():
         if dossier.result == "qualified" and check_submitted_in_time(dossier, context):
             yield ("late", unit), undo_first_refusal(b.DossierAppraised)
-    for (unit, code), decided_on in decisions.awards.items():
-        if check_prerequisites(context, (unit, code), decided_on):
-            yield ("unfounded", unit), undo_first_refusal(b.AwardDecided)
+    for unit, code in decisions.awards:
+        original, decided_on = decisions.original_award((unit, code))
+        if check_prerequisites(context, original, decided_on):
+            yield ("unfounded", *original), undo_first_refusal(b.AwardDecided)
         others = tuple(held for held in decisions.held(unit) if held != code)
         title = context.titles.get(code)
         if title and (refusal := check_exclusive_titles(context, unit, title, others)):

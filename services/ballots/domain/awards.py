@@ -15,6 +15,7 @@ from services.ballots.domain.council import council_approved, quota_exceeded_ref
 from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.event_context import (
     EventContext,
+    check_holder,
     check_membership,
     check_past_date,
     find_title,
@@ -63,7 +64,7 @@ def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgemen
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
     The cluster must have proposed the unit for some title, not necessarily this one. The council must have
-    approved the title that is conferred.
+    approved the title that is conferred, unless the regulation requires no council vote for it.
     """
     title = find_title(context, data.award)
     if isinstance(title, Refused):
@@ -74,8 +75,10 @@ def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgemen
     return (
         check_past_date(context, data.decided_on)
         or check_prerequisites(context, award, data.decided_on)
+        or check_holder(title, "unit")
+        or check_not_suspended(context, data.unit)
         or check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
-        or _check_quota(context, title)
+        or check_quota(context, title)
         or check_reward_amount(context, title, data.decided_on, data.reward)
         or Recorded()
     )
@@ -118,7 +121,8 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
     kept = tuple(held for held in context.decisions.held(data.unit) if held != data.award)
     return (
         check_exclusive_titles(context, data.unit, lesser, kept)
-        or _check_quota(context, lesser)
+        or check_holder(lesser, "unit")
+        or check_quota(context, lesser)
         or check_reward_amount(context, lesser, data.decided_on, data.reward)
         or Recorded()
     )
@@ -154,7 +158,7 @@ def check_prerequisites(
     agreed = (
         vote is not None and regulation is not None and council_approved(vote, regulation.council)
     )
-    if not agreed:
+    if not agreed and context.needs_council(title):
         missing.append(b.CouncilVoted.word())
     if missing:
         return missing_prerequisites_refusal(unit, title, *missing)
@@ -178,14 +182,31 @@ def check_exclusive_titles(
     return None
 
 
-def _check_quota(context: EventContext, title: Title) -> Refused | None:
-    quota = context.decisions.quotas.get(title.code, title.quota)
-    award_count = context.awarded(title.code) + 1
-    return (
-        None
-        if quota is None or award_count <= quota
-        else quota_exceeded_refusal(title.code, quota, award_count)
-    )
+def check_quota(context: EventContext, title: Title) -> Refused | None:
+    """Refuse one more award of *title* if the quota in force is used up."""
+    quota, award_count = context.quota(title.code), context.awarded(title.code) + 1
+    if quota is None or award_count <= quota:
+        return None
+    return quota_exceeded_refusal(title.code, quota, award_count)
+
+
+def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
+    """
+    From judge version 3, refuse a new award to a suspended unit (NĐ 152/2025 Art 4(4)).
+
+    The regulation or an exception may allow it. Correcting an earlier decision confers nothing new.
+    """
+    suspension, regulation = context.considered.suspended.get(unit), context.regulation
+    if (
+        not context.is_version_3
+        or suspension is None
+        or context.event.correction is not None
+        or (regulation is not None and regulation.suspended != "not-considered")
+        or (unit, "not-suspended") in context.considered.exceptions
+    ):
+        return None
+    facts = {"nominee": unit, "rule": "not-suspended", "fact": Fact.SUSPENDED(unit)}
+    return Refused(Code.NOT_ELIGIBLE, facts)
 
 
 def check_reward_amount(

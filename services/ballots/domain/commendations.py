@@ -1,17 +1,18 @@
 """
 Rules for ad hoc and thematic commendations (*khen thưởng đột xuất, theo chuyên đề*).
 
-A unit proposes a commendation and the authority decides it directly. Commendations do not count towards
-quotas, and they neither bar nor support a yearly title (Nghị định 152/2025/NĐ-CP Điều 4).
+A unit proposes a commendation and the authority decides it directly. Commendations neither bar nor support a
+yearly title (Nghị định 152/2025/NĐ-CP Điều 4). From judge version 3, they count towards their title's quota.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.awards import check_reward_amount
+from services.ballots.domain.awards import check_not_suspended, check_quota, check_reward_amount
 from services.ballots.domain.event_context import (
     EventContext,
+    check_holder,
     check_membership,
     check_past_date,
     find_title,
@@ -40,11 +41,20 @@ def judge_commendation_proposed(data: c.CommendationProposed, context: EventCont
         return Refused(Code.OVERLAP, {"what": Fact.COMMENDATION})
     if commendation is not None and commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
-    return check_membership(context, data.unit) or Recorded()
+    return (
+        check_membership(context, data.unit)
+        or check_holder(title, data.who)
+        or _check_quota(context, title)
+        or Recorded()
+    )
 
 
 def judge_commendation_decided(data: c.CommendationDecided, context: EventContext) -> Judgement:
-    """Validate the granting of a commendation: only once, dated between the proposal and today, with the exact reward."""
+    """
+    Validate the granting of a commendation: only once, not dated in the future, with the exact reward.
+
+    From judge version 3, the decision may predate the proposal's entry in the log.
+    """
     commendation = _find_undecided(data, context)
     if isinstance(commendation, Refused):
         return commendation
@@ -54,11 +64,14 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
     title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
-    if data.decided_on < commendation.since:
+    if data.decided_on < commendation.since and not context.is_version_3:
         expected = Fact.DAY_OR_LATER(commendation.since)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
         check_past_date(context, data.decided_on)
+        or check_holder(title, commendation.proposed.who)
+        or check_not_suspended(context, data.unit)
+        or _check_quota(context, title)
         or check_reward_amount(
             context, title_for_recipient(title, commendation), data.decided_on, data.reward
         )
@@ -94,6 +107,18 @@ def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContex
     return check_past_date(context, data.decided_on) or Recorded()
 
 
+def available_titles(context: EventContext, commendation: str) -> frozenset[str]:
+    """Return the titles that have a free place and, if *commendation* is already proposed, suit its recipient."""
+    proposal = context.decisions.commendations.get(commendation)
+    return frozenset(
+        title.code
+        for title in context.titles.values()
+        if not title.state_level
+        and not _check_quota(context, title)
+        and (proposal is None or title.may_be_held_by(proposal.proposed.who))
+    )
+
+
 def title_for_recipient(title: Title, commendation: Commendation) -> Title:
     """Return *title* adjusted for the recipient: the reward factor for collectives does not apply to an individual."""
     return (
@@ -101,6 +126,10 @@ def title_for_recipient(title: Title, commendation: Commendation) -> Title:
         if commendation.proposed.who == "individual"
         else title
     )
+
+
+def _check_quota(context: EventContext, title: Title) -> Refused | None:
+    return check_quota(context, title) if context.is_version_3 else None
 
 
 def _find_undecided(

@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import EventContext, check_membership
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_membership,
+    check_scoring_closed,
+)
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -87,7 +91,9 @@ def judge_ranking_approved(
 
 
 def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
-    """Refuse a ranking version that is not the current one."""
+    """Refuse a ranking version that is not the current one, and any version while scoring is reopened."""
+    if refusal := check_scoring_closed(cycle):
+        return refusal
     ranking = cycle.considered.ranking
     current = ranking.version if ranking is not None else 0
     if version == current:
@@ -151,7 +157,7 @@ def _judge_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judg
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
         return Refused(Code.OVERLAP, {"what": Fact.ATTENDANCE})
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members
     for unit in listed:
         if refusal := check_membership(context, unit):
             return refusal

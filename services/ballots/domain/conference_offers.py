@@ -73,7 +73,7 @@ def _presiding_offers(conference: Conference, context: EventContext) -> Iterator
 def _agenda_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield the presiding unit's actions during a conference, in agenda order."""
     name, subject, ranking = conference.name, context.frame.subject, context.considered.ranking
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members
     attending = b.AttendanceRecorded(conference=name, present=members)
     lists = frozenset({"present", "remote", "absent"})
     yield Offer(attending, subject, lists, owed=not conference.attending)

@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 from services.ballots.domain.conference import check_current_ranking
-from services.ballots.domain.council import quota_exceeded_refusal
-from services.ballots.domain.event_context import EventContext, check_membership, find_title
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_candidate,
+    check_holder,
+    find_title,
+)
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import check_no_exclusive_title, voter_roll
 from services.ballots.domain.outcome import current_ranks
+from services.ballots.domain.places import check_not_repeated, check_quota_has_room
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import ballots as b
-from thidua.contracts.rulebook import Title
+from thidua.contracts.rulebook import TitleV3
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -31,7 +36,7 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
         return title
     roll = voter_roll(context, cycle)
     refusal = _check_conference(data, context, cycle, conference, roll) or _check_units(
-        data, title, context, cycle
+        data, title, context
     )
     if refusal is not None:
         return refusal
@@ -74,6 +79,7 @@ def _check_conference(
     used_names = {
         *cycle.ballots,
         *cycle.elections,
+        *cycle.consents,
         *(proposal.ballot for proposal in cycle.proposals),
     }
     if data.ballot in used_names:
@@ -86,29 +92,17 @@ def _check_conference(
     return check_current_ranking(conference.accepted or 0, cycle)
 
 
-def _check_units(
-    data: b.TitleAgreed, title: Title, context: EventContext, cycle: Cycle
-) -> Refused | None:
+def _check_units(data: b.TitleAgreed, title: TitleV3, context: EventContext) -> Refused | None:
     """Check that the units are distinct, eligible members, fit the quota and are not in line for a conflicting title."""
     if len(set(data.units)) != len(data.units):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
     for unit in data.units:
         refusal = (
-            check_membership(context, unit)
+            check_candidate(context, unit, data.title)
             or check_eligibility(unit, data.title, context)
-            or check_no_exclusive_title(unit, title, context, cycle)
+            or check_no_exclusive_title(unit, title, context)
+            or check_not_repeated(unit, data.title, context)
         )
         if refusal is not None:
             return refusal
-        if (unit, data.title) in cycle.proposed:
-            what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), data.title, unit)
-            return Refused(Code.ALREADY_DONE, {"what": what})
-    quota = context.decisions.quotas.get(data.title, title.quota)
-    proposal_count = len(data.units) + sum(
-        proposal.title == data.title for proposal in cycle.proposals
-    )
-    return (
-        None
-        if quota is None or proposal_count <= quota
-        else quota_exceeded_refusal(data.title, quota, proposal_count)
-    )
+    return check_holder(title, "unit") or check_quota_has_room(data.title, len(data.units), context)

@@ -81,7 +81,7 @@ def _without_award_decision(
     lesser = item.to if isinstance(item, b.AwardDowngraded) else None
     match item:
         case b.AwardDecided() if ended or (
-            award in decisions.awards and not _results_from_downgrade(decisions, *award)
+            award in decisions.awards and decisions.original_award(award)[0] == award
         ):
             earlier = replace(decisions, awards=omit(decisions.awards, award))
         case b.AwardRefused() if award in decisions.refused:
@@ -94,12 +94,6 @@ def _without_award_decision(
     if any(code == unit for code, _ in (*earlier.awards, *earlier.refused, *earlier.ended)):
         return earlier
     return replace(earlier, decided=earlier.decided - {unit})
-
-
-def _results_from_downgrade(decisions: Decisions, unit: str, title: str) -> bool:
-    return any(
-        (code, ended.replaced_by) == (unit, title) for (code, _), ended in decisions.ended.items()
-    )
 
 
 def _without_commendation_step(

@@ -109,6 +109,19 @@ class Decisions:
     notices: Mapping[date, frozenset[str]] = field(default_factory=dict)
     revisions: Mapping[str, int] = field(default_factory=dict)
 
+    def original_award(self, award: UnitTitle) -> tuple[UnitTitle, date]:
+        """Return the award in force and its date or, if it results from downgrades, the award first conferred."""
+        decided_on, seen = self.awards[award], {award}
+        while replaced := [
+            pair
+            for pair, ended in self.ended.items()
+            if (pair[0], ended.replaced_by) == award and pair not in seen
+        ]:
+            award = replaced[0]
+            decided_on = self.ended[award].decided_on
+            seen.add(award)
+        return award, decided_on
+
     def held(self, unit: str) -> tuple[str, ...]:
         """Return the titles awarded to *unit* and the State-level titles for which it is proposed."""
         pairs = sorted({*self.awards, *self.state_titles})

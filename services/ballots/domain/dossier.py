@@ -8,6 +8,7 @@ from services.ballots.domain.decisions import Dossier
 from services.ballots.domain.event_context import (
     EventContext,
     check_past_date,
+    check_scoring_closed,
     missing_prerequisites_refusal,
 )
 from thidua.contracts import ballots as b
@@ -126,7 +127,9 @@ def judge_cluster_report_submitted(
 
     Only the first report must meet the deadline. A report on a corrected ranking may replace it at any time.
     """
-    current = context.considered.ranking.version if context.considered.ranking is not None else None
+    if refusal := check_scoring_closed(context.cycle):
+        return refusal
+    current = context.considered.ranking_version
     if current is None or context.cycle.approved is None:
         open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
         state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)

@@ -40,6 +40,8 @@ ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(
     }
 )
 """The event types of other services on which eligibility depends."""
+VERSION_3: Final = 3
+"""The judge version that introduced remedies, members of the year and repeated ballots on a title."""
 OFFICES: Final = get_args(b.Office)
 """The elected offices; every other ballot is about a title."""
 NOT_RANKED: Final = Fact.NOT_RANKED

@@ -1,8 +1,8 @@
 """
 Determination of which units are eligible for each title (*xét danh hiệu*), with the evidence for each finding.
 
-The result does not depend on the current date: membership is taken on the ranking's date, and a unit's age in
-months is counted to the end of the year.
+The result does not depend on the current date: the year's members are taken as of the ranking's date, and a
+unit's age in months is counted to the end of the cluster's year.
 """
 
 from __future__ import annotations
@@ -12,14 +12,20 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import NOT_RANKED, OFFICES, EligibilityFacts, Ranking
+from services.ballots.domain.eligibility import (
+    NOT_RANKED,
+    OFFICES,
+    VERSION_3,
+    EligibilityFacts,
+    Ranking,
+)
 from thidua.contracts import EventData, taken_by
 from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
 from thidua.deciding.own_events import fits_an_entry
-from thidua.deciding.registry import Frame, Registry, regulation_of
+from thidua.deciding.registry import Frame, Registry, regulation_of, year_members, year_period
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
@@ -70,7 +76,7 @@ def _new_eligibility_events(
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
-    members = registry.members(frame.cluster, ranking.day)
+    members = year_members(registry, frame, ranking.day, judge)
     findings = {
         unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
     }
@@ -159,7 +165,7 @@ def _evaluate_rules(
             considered, unit, _minimum_total_finding(considered, unit, required.minimum_total)
         )
     if required.minimum_months is not None:
-        findings = _minimum_age_finding(registry, frame.year, unit, required.minimum_months)
+        findings = _minimum_age_finding(registry, frame, unit, required.minimum_months, version)
         yield _apply_exception(considered, unit, findings)
 
 
@@ -230,9 +236,15 @@ def _minimum_total_finding(considered: EligibilityFacts, unit: str, minimum: Dec
     return b.Finding(rule="minimum-total", holds=total >= minimum, fact=fact, event=ranking.event)
 
 
-def _minimum_age_finding(registry: Registry, year: int, unit: str, minimum: int) -> b.Finding:
+def _minimum_age_finding(
+    registry: Registry, frame: Frame, unit: str, minimum: int, version: int
+) -> b.Finding:
+    # Before judge version 3, every year ended on 31 December, including school years.
+    last = year_period(registry, frame)[1] if version >= VERSION_3 else date(frame.year, 12, 31)
     since = registry.units[unit].valid_from
-    whole_months = (year + 1 - since.year) * 12 + 1 - since.month - (1 if since.day > 1 else 0)
+    whole_months = (
+        (last.year - since.year) * 12 + last.month + 1 - since.month - (1 if since.day > 1 else 0)
+    )
     fact = Fact.TOO_FEW_MONTHS(max(whole_months, 0), minimum)
     return b.Finding(rule="minimum-months", holds=whole_months >= minimum, fact=fact)
 

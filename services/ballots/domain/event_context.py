@@ -5,29 +5,39 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime
+from typing import Final
 
-from services.ballots.domain.decisions import Decisions
-from services.ballots.domain.eligibility import EligibilityFacts
+from services.ballots.domain.decisions import Decisions, UnitTitle
+from services.ballots.domain.eligibility import OFFICES, VERSION_3, EligibilityFacts
 from services.ballots.domain.state import Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts.base import next_year
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
-from thidua.contracts.rulebook import TitleV3
+from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import (
     Frame,
     Registry,
     acting_chair,
+    active_members,
     heirs,
     local_day,
     more_deputies,
     regulation_of,
+    year_members,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+_NOT_FOR: Final = {
+    "unit": Fact.NOT_FOR_A_UNIT,
+    "division": Fact.NOT_FOR_A_DIVISION,
+    "individual": Fact.NOT_FOR_AN_INDIVIDUAL,
+}
 
 
 @dataclass(frozen=True)
@@ -80,6 +90,35 @@ class EventContext:
         regulation = self.regulation
         return {title.code: title for title in regulation.titles} if regulation is not None else {}
 
+    @property
+    def is_version_3(self) -> bool:
+        """Whether the rules introduced by judge version 3 apply."""
+        return self.version >= VERSION_3
+
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The units that can take part today; from judge version 3, the members of the cycle's year."""
+        return active_members(self.registry, self.frame, self.day, self.version)
+
+    def members_of(self, year: int | None) -> tuple[str, ...]:
+        """Return the next year's members if *year* is the next year, otherwise this year's."""
+        if year != self.frame.year + 1:
+            return self.members
+        frame = Frame(next_year(self.frame.subject, self.frame.year + 1))
+        return active_members(self.registry, frame, self.day, self.version)
+
+    @property
+    def standing_proposals(self) -> list[UnitTitle]:
+        """The proposals that hold a place; from judge version 3, one that the authority turned down does not."""
+        proposals = [(proposal.unit, proposal.title) for proposal in self.cycle.proposals]
+        released = self.decisions.refused | self.decisions.ended.keys()
+        return [pair for pair in proposals if not (self.is_version_3 and pair in released)]
+
+    def standing_for(self, title: str) -> frozenset[str]:
+        """Return the units whose proposal for *title* holds a place, or that are still competing for it."""
+        proposed = {unit for unit, code in self.standing_proposals if code == title}
+        return self.cycle.competing_for(title) | proposed
+
     def papers(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
         """Return the documents that the authority requires in a dossier for *titles*; empty if it has set no list."""
         requirements = self.registry.papers.get(self.frame.year)
@@ -95,9 +134,18 @@ class EventContext:
         definition = self.titles.get(title)
         return self.decisions.quotas.get(title, None if definition is None else definition.quota)
 
+    def needs_council(self, title: str) -> bool:
+        """Return whether the council must approve each award of *title*."""
+        return title not in self.titles or self.titles[title].council
+
     def awarded(self, title: str) -> int:
-        """Return the number of awards of *title* that are in force."""
-        return sum(held == title for _, held in self.decisions.awards)
+        """Return the number of awards and commendations in force that count towards the quota of *title*."""
+        return sum(held == title for _, held in self.decisions.awards) + self.commended(title)
+
+    def commended(self, title: str) -> int:
+        """Return the number of commendations with *title* that count towards its quota; none before judge version 3."""
+        granted = self.decisions.commendations.values() if self.is_version_3 else ()
+        return sum((item.answer, item.award) == ("decided", title) for item in granted)
 
 
 def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventContext:
@@ -106,12 +154,12 @@ def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventC
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
     if view.version > 1:
-        cycle = _with_current_leadership(day, cycle, registry, acting)
+        cycle = _with_current_leadership(day, cycle, registry, acting, view.version)
     return EventContext(event, day, registry, cycle, before, acting, view.version)
 
 
 def _with_current_leadership(
-    day: date, cycle: Cycle, registry: Registry, acting: str | None
+    day: date, cycle: Cycle, registry: Registry, acting: str | None, version: int
 ) -> Cycle:
     """
     Return *cycle* with its conferences adjusted for membership changes up to *day*.
@@ -119,7 +167,7 @@ def _with_current_leadership(
     The *acting* chair replaces a presiding unit that is no longer a member. A counting board member whose
     unit has merged publishes through the successor unit.
     """
-    members = registry.members(cycle.frame.cluster, day)
+    members = active_members(registry, cycle.frame, day, version)
     conferences = {
         name: _replace_departed_units(conference, registry, members, acting, day)
         for name, conference in cycle.conferences.items()
@@ -166,7 +214,9 @@ class OfficeOccupancy:
         return self.held[0] if self.held and self.free < places else None
 
 
-def office_occupancy(about: str, year: Frame, registry: Registry, day: date) -> OfficeOccupancy:
+def office_occupancy(
+    about: str, year: Frame, registry: Registry, day: date, version: int
+) -> OfficeOccupancy:
     """
     Return the occupancy of the office *about* in the given year.
 
@@ -176,9 +226,9 @@ def office_occupancy(about: str, year: Frame, registry: Registry, day: date) -> 
         (officer.unit,) if officer is not None and officer.status != "refused" else ()
         for officer in (year.chair, year.deputy)
     )
-    deputies = (*deputy, *more_deputies(registry, year, day))
+    deputies = (*deputy, *more_deputies(registry, year, day, version))
     holders, other_holders = (chair, deputies) if about == "chair" else (deputies, chair)
-    members = registry.members(year.cluster, day)
+    members = active_members(registry, year, day, version)
     seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
     return OfficeOccupancy(
         tuple(unit for unit in holders if unit in members), frozenset(other_holders), seats
@@ -203,17 +253,49 @@ def check_past_date(context: EventContext, day: date) -> Refused | None:
     )
 
 
-def check_membership(context: EventContext, unit: str) -> Refused | None:
-    """Refuse a unit that does not exist or is not currently a member of the cluster."""
+def check_candidate(
+    context: EventContext, unit: str, about: str, for_year: int | None = None
+) -> Refused | None:
+    """
+    Refuse a unit that cannot stand for the title or office *about*, because it is not a member.
+
+    From judge version 3, an officer must be a member in its year of office, and a unit that merged after the
+    year ended may still stand for a title, which its successor receives.
+    """
+    if not context.is_version_3:
+        return check_membership(context, unit)
+    if about in OFFICES:
+        return check_membership(context, unit, for_year)
+    ranked = year_members(context.registry, context.frame, context.day, context.version)
+    if unit in ranked and heirs(context.registry, unit, context.day):
+        return None
+    return check_membership(context, unit)
+
+
+def check_holder(title: TitleV3, holder: Holder) -> Refused | None:
+    """Refuse a kind of recipient that the regulation does not allow for *title*."""
+    if title.may_be_held_by(holder):
+        return None
+    return state_fault(_NOT_FOR[holder](title.code), Fact.TITLE_FOR_THE_RECIPIENT)
+
+
+def check_scoring_closed(cycle: Cycle) -> Refused | None:
+    """Refuse to rely on the ranking while the authority has reopened scoring."""
+    reopened = cycle.considered.reopened
+    return state_fault(Fact.SCORING_REOPENED, Fact.SCORING_CLOSED) if reopened else None
+
+
+def check_membership(context: EventContext, unit: str, year: int | None = None) -> Refused | None:
+    """Refuse a unit that does not exist or is not a member in *year*, by default the cycle's year."""
     registered = context.registry.units.get(unit)
     if registered is None or context.day < registered.valid_from:
         return Refused(Code.UNIT_UNKNOWN, {"given": unit, "date": str(context.day)})
     if not registered.exists(context.day) and registered.into:
         facts = {"given": unit, "into": ", ".join(registered.into), "date": str(registered.ended)}
         return Refused(Code.UNIT_MERGED, facts)
-    if unit in context.registry.members(context.frame.cluster, context.day):
+    if unit in context.members_of(year):
         return None
-    facts = {"unit": unit, "cycle": context.frame.subject, "year": str(context.frame.year)}
+    facts = {"unit": unit, "cycle": context.frame.subject, "year": str(year or context.frame.year)}
     return Refused(Code.NOT_MEMBER, facts)
 
 

@@ -327,7 +327,7 @@ def _office_occupancy(
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
         return OfficeOccupancy()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
-    return office_occupancy(ballot.about, year, view.registry(subject), day)
+    return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
 
 
 def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:

@@ -33,7 +33,7 @@ def member_offers(
         if title.state_level:
             proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
             yield Offer(proposed, context.frame.subject, frozenset({"basis"}))
-    yield from _dossier_offers(context, cycle, unit)
+    yield from _dossier_offers(context, unit)
     yield from _commendation_offers(context, unit)
 
 
@@ -47,7 +47,7 @@ def _nomination_offers(
     without one.
     """
     subject, input_fields = context.frame.subject, frozenset({"nominee", "reason"})
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members
     nominations = context.decisions.nominations
     units = sorted(members, key=lambda code: (code != unit, code))
     determined = context.considered.determined
@@ -66,7 +66,7 @@ def _nomination_offers(
     presides = by_vote and presided_conference(context, cycle) is not None
     for frame in years:
         for office in OFFICES:
-            seat = office_occupancy(office, frame, context.registry, context.day)
+            seat = office_occupancy(office, frame, context.registry, context.day, context.version)
             if seat.taken() is not None:
                 continue
             # A unit cannot be elected to both offices.
@@ -75,9 +75,10 @@ def _nomination_offers(
                 for about, candidate, for_year in nominations
                 if about != office and for_year == frame.year
             }
+            possible = sorted(context.members_of(frame.year), key=lambda code: (code != unit, code))
             candidates = (
                 candidate
-                for candidate in sorted(units, key=nominated_elsewhere.__contains__)
+                for candidate in sorted(possible, key=nominated_elsewhere.__contains__)
                 if candidate not in context.cycle.boards
                 and candidate not in seat.barred | {*seat.held}
             )
@@ -107,25 +108,26 @@ def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
     preferred_titles = sorted(
         context.titles.values(), key=lambda title: title.kind != "commendation"
     )
+    # These candidates differ only in input fields, so the first one that the judge accepts is offered.
     for title in (item for item in preferred_titles if not item.state_level):
+        who = "division" if title.may_be_held_by("division") else title.holders[0]
         new = c.CommendationProposed(
             unit=unit, commendation=free_name(f"kt-{unit.lower()}", commendations), kind="sudden",
-            award=title.code, who="division", name_vi=TEXT, reason=TEXT,
+            award=title.code, who=who, name_vi=TEXT, reason=TEXT,
         )  # fmt: skip
         yield Offer(new, subject, input_fields)
-        break
     for item in commendations.values():
         if item.proposed.unit == unit:
             yield Offer(item.proposed, subject, input_fields)
 
 
-def _dossier_offers(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Offer]:
+def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
     """Yield actions to submit or complete the dossier of *unit* or of a proposed unit that merged into it."""
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}
-    for proposal in cycle.proposals:
-        titles.setdefault(proposal.unit, []).append(proposal.title)
+    for proposed_unit, title in context.standing_proposals:
+        titles.setdefault(proposed_unit, []).append(title)
     for proposed_unit, proposed in titles.items():
         if unit != proposed_unit and unit not in heirs(
             context.registry, proposed_unit, context.day

@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from services.ballots.domain.decisions import nomination_key
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import EventContext, check_membership, find_title
+from services.ballots.domain.event_context import (
+    EventContext,
+    check_candidate,
+    check_holder,
+    find_title,
+)
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
@@ -13,7 +18,7 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContext) -> Judgement:
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
-    if refusal := check_membership(context, data.nominee):
+    if refusal := check_candidate(context, data.nominee, data.about, data.for_year):
         return refusal
     if nomination_key(data, context.frame.year) in context.decisions.nominations:
         return Refused(
@@ -43,7 +48,7 @@ def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) 
     year = context.frame.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
-    return check_eligibility(data.nominee, data.about, context)
+    return check_holder(title, "unit") or check_eligibility(data.nominee, data.about, context)
 
 
 def _check_office_nomination(data: b.NominationSubmitted, context: EventContext) -> Refused | None:

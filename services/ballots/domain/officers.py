@@ -23,7 +23,9 @@ def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext
     refused and there is no acting chair to call a new election.
     """
     officer = _office_holder(data.office, context)
-    seat = office_occupancy(data.office, context.frame, context.registry, context.day)
+    seat = office_occupancy(
+        data.office, context.frame, context.registry, context.day, context.version
+    )
     joins = bool(seat.held) and seat.free > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated(officer, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
@@ -73,13 +75,15 @@ def _has_vacated(officer: Officer, context: EventContext) -> bool:
         return False
     if officer.status == "refused":
         return context.acting is None
-    return officer.unit not in context.registry.members(context.frame.cluster, context.day)
+    return officer.unit not in context.members
 
 
 def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer | Refused:
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
     officer = _office_holder(office, context)
-    if office == "deputy" and unit in more_deputies(context.registry, context.frame, context.day):
+    if office == "deputy" and unit in more_deputies(
+        context.registry, context.frame, context.day, context.version
+    ):
         officer = next(deputy for deputy in context.frame.further if deputy.unit == unit)
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
@@ -96,7 +100,9 @@ def _check_not_in_other_office(
     other: b.Office = "deputy" if office == "chair" else "chair"
     holder = _office_holder(other, context)
     further = (
-        more_deputies(context.registry, context.frame, context.day) if other == "deputy" else ()
+        more_deputies(context.registry, context.frame, context.day, context.version)
+        if other == "deputy"
+        else ()
     )
     if unit not in further and (
         holder is None or holder.status == "refused" or holder.unit != unit

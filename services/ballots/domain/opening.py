@@ -4,22 +4,30 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from services.ballots.domain.council import quota_exceeded_refusal
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeOccupancy,
-    check_membership,
+    check_candidate,
+    check_holder,
+    check_scoring_closed,
     find_title,
 )
 from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.state import Ballot, Conference, Cycle
+from services.ballots.domain.places import (
+    check_not_repeated,
+    check_quota_has_room,
+    next_round_nominees,
+    taken_places,
+)
+from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, Title
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
-from thidua.deciding.registry import heirs
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -32,7 +40,7 @@ def judge_ballot_opened(
 
     *seat* is the occupancy of the office being filled, if the ballot elects an officer.
     """
-    if data.ballot in cycle.ballots:
+    if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
     rulebook = cycle.frame.rulebook
     if rulebook is None:
@@ -45,6 +53,7 @@ def judge_ballot_opened(
         _check_mode_and_publisher(data, context, conference)
         or _check_round(data, context, cycle, seat)
         or _check_nominees(data, context, cycle, seat, conference)
+        or _check_free_place(data, context, question)
     )
     if refusal is not None:
         return refusal
@@ -69,7 +78,7 @@ def judge_ballot_opened(
 
 def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
     """Return today's voter roll: all members, except suspended ones if the rulebook excludes them."""
-    members = frozenset(context.registry.members(context.frame.cluster, context.day))
+    members = frozenset(context.members)
     rulebook = cycle.frame.rulebook
     if rulebook is None or rulebook.voting.suspended_vote:
         return members
@@ -142,30 +151,9 @@ def _check_round(
         return state_fault(Fact.FURTHER_ROUND_IS_ORDERED, Fact.PREVIOUS_BALLOT)
     if data.about in OFFICES:
         return _check_office_vacant(data, context, seat)
-    if any(ballot.outcome is not None for ballot in same_question):
+    if not context.is_version_3 and any(ballot.outcome is not None for ballot in same_question):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_ON(data.about)})
     return None
-
-
-def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[str, ...]:
-    """
-    Return the nominees for the further round that *ballot* ordered.
-
-    From judge version 2, this omits nominees for an office that have left the cluster, and nominees for a
-    title that are now ineligible or have ceased to exist without a successor to receive it.
-    """
-    ordered = ballot.ordered if ballot is not None else None
-    if ballot is None or ordered is None or context.version == 1:
-        return () if ordered is None else ordered.among
-    if ballot.about in OFFICES:
-        members = context.registry.members(context.frame.cluster, context.day)
-        return tuple(unit for unit in ordered.among if unit in members)
-    return tuple(
-        unit
-        for unit in ordered.among
-        if heirs(context.registry, unit, context.day)
-        and context.considered.obstacle(unit, ballot.about) is None
-    )
 
 
 def _check_office_vacant(
@@ -199,17 +187,37 @@ def _check_nominees(
         return title
     if data.for_year not in {None, context.frame.year}:
         return _invalid_year_refusal(data, f"{context.frame.year}")
+    if refusal := check_holder(title, "unit") or check_scoring_closed(cycle):
+        return refusal
     ranking = cycle.considered.ranking
     accepted = conference.accepted if conference is not None else cycle.approved
     if ranking is None or accepted != ranking.version:
         facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
         return Refused(Code.RANKING_OUTDATED, facts)
+    is_new_question = context.is_version_3 and data.previous is None
     for nominee in data.nominees:
-        if refusal := check_eligibility(nominee, data.about, context):
-            return refusal
-        if refusal := check_no_exclusive_title(nominee, title, context, cycle):
+        refusal = (
+            check_eligibility(nominee, data.about, context)
+            or check_no_exclusive_title(nominee, title, context)
+            or (check_not_repeated(nominee, data.about, context) if is_new_question else None)
+        )
+        if refusal is not None:
             return refusal
     return None
+
+
+def _check_free_place(
+    data: b.BallotOpened, context: EventContext, question: Question
+) -> Refused | None:
+    """From judge version 3, refuse a ballot on a title whose places under the quota or the rulebook are all taken."""
+    if not context.is_version_3 or data.about in OFFICES:
+        return None
+    if refusal := check_quota_has_room(data.about, 1, context, data.previous):
+        return refusal
+    taken = taken_places(data.about, context, data.previous)
+    if question.places is None or taken < question.places:
+        return None
+    return quota_exceeded_refusal(data.about, question.places, taken + 1)
 
 
 def check_nominees_are_members(
@@ -219,18 +227,18 @@ def check_nominees_are_members(
     ordered = next_round_nominees(cycle.ballots.get(data.previous or ""), context)
     carried_over = frozenset(ordered) if context.version > 1 else frozenset()
     refusals = (
-        check_membership(context, unit) for unit in data.nominees if unit not in carried_over
+        check_candidate(context, unit, data.about, data.for_year)
+        for unit in data.nominees
+        if unit not in carried_over
     )
     return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def check_no_exclusive_title(
-    nominee: str, title: Title, context: EventContext, cycle: Cycle
-) -> Refused | None:
+def check_no_exclusive_title(nominee: str, title: Title, context: EventContext) -> Refused | None:
     """Refuse a nominee that is proposed or still competing for a title that is mutually exclusive with *title*."""
     for other in context.titles.values():
         exclusive = other.code in title.excludes or title.code in other.excludes
-        if exclusive and nominee in cycle.standing_for(other.code):
+        if exclusive and nominee in context.standing_for(other.code):
             facts = {"unit": nominee, "title": title.code, "holds": other.code}
             return Refused(Code.EXCLUSIVE_TITLE, facts)
     return None
@@ -263,11 +271,21 @@ def places_to_fill(
     Return the number of places that a ballot fills.
 
     A further round fills the places for which it was ordered. Otherwise the question's number applies,
-    limited by the title's quota or the office's vacant seats.
+    limited by the title's quota or the office's vacant seats. From judge version 3, places that are already
+    taken are deducted, and the quota in force applies even if it is higher than the regulation's.
     """
     previous = cycle.ballots.get(data.previous or "")
-    if previous is not None and previous.ordered is not None:
-        return previous.ordered.places
+    ordered = previous.ordered if previous is not None else None
+    if context.is_version_3 and data.about not in OFFICES:
+        quota, taken = context.quota(data.about), taken_places(data.about, context, data.previous)
+        free = [len(data.nominees) if ordered is None else ordered.places]
+        if quota is not None:
+            free.append(quota - taken - context.commended(data.about))
+        if question.places is not None:
+            free.append(question.places - taken)
+        return max(0, min(free))
+    if ordered is not None:
+        return ordered.places
     if data.about in OFFICES:
         return max(1, min(question.places or 1, seat.free))
     title = context.titles[data.about]

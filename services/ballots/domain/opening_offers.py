@@ -7,8 +7,11 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import office_occupancy
-from services.ballots.domain.opening import next_round_nominees
+from services.ballots.domain.event_context import check_candidate, office_occupancy
+from services.ballots.domain.places import (
+    check_not_repeated,
+    next_round_nominees,
+)
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer, free_name
 
@@ -51,11 +54,19 @@ def opening_offers(
     rulebook, nominations = context.frame.rulebook, context.decisions.nominations
     for question in () if rulebook is None else rulebook.voting.questions:
         if question.about not in OFFICES:
-            if nominees := _title_nominees(question.about, context, cycle):
-                yield _roll_call_offer(context, cycle, conference, question.about, nominees)
+            if nominees := _title_nominees(question.about, context):
+                opened = _roll_call_offer(context, cycle, conference, question.about, nominees)
+                # A further ballot for places that stayed free is possible, but never required.
+                held = any(x.about == question.about and x.outcome for x in cycle.ballots.values())
+                agreed = context.is_version_3 and any(
+                    x.title == question.about for x in cycle.proposals
+                )
+                yield replace(opened, owed=opened.owed and not held and not agreed)
             continue
         for frame in years:
-            seat = office_occupancy(question.about, frame, context.registry, context.day)
+            seat = office_occupancy(
+                question.about, frame, context.registry, context.day, context.version
+            )
             nominees = _office_nominees(
                 question.about, frame.year, seat.barred | {*seat.held}, context
             )
@@ -73,10 +84,10 @@ def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) 
     if conference is None:
         return
     proposed = cycle.proposed
-    used_names = {*cycle.ballots, *cycle.elections, *(item.ballot for item in cycle.proposals)}
+    used_names = {*cycle.ballots, *cycle.elections, *cycle.consents}
     for title in context.organisation.by_consent:
         eligible = tuple(
-            unit for unit in _title_nominees(title, context, cycle) if (unit, title) not in proposed
+            unit for unit in _title_nominees(title, context) if (unit, title) not in proposed
         )
         if eligible:
             name = free_name("thong-nhat", used_names)
@@ -96,7 +107,7 @@ def _roll_call_offer(
 ) -> Offer:
     """Return the action that opens a roll call, lasting a day outside a conference; a further round has fixed nominees."""
     opened = b.BallotOpened(
-        ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
+        ballot=free_name("phieu", {*cycle.ballots, *cycle.elections, *cycle.consents}),
         conference=conference,
         about=about,
         mode="roll-call",
@@ -110,19 +121,24 @@ def _roll_call_offer(
     return Offer(opened, context.frame.subject, frozenset(input_fields), owed=owed)
 
 
-def _title_nominees(title: str, context: EventContext, cycle: Cycle) -> tuple[str, ...]:
+def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
     """Return the eligible units nominated for *title*, or all eligible units if none is nominated."""
     definition = context.titles.get(title)
     if definition is None:
         return ()
     others = (other for other in context.titles.values() if title in other.excludes)
     codes = {*definition.excludes, *(other.code for other in others)}
-    excluded = {unit for code in codes for unit in cycle.standing_for(code)}
+    excluded = {unit for code in codes for unit in context.standing_for(code)}
     determined = context.considered.determined
     rows = () if determined is None else determined.rows
     eligible = [row.unit for row in rows if row.title == title and row.eligible]
-    members = context.registry.members(context.frame.cluster, context.day)
-    eligible = [unit for unit in eligible if unit in members and unit not in excluded]
+    eligible = [
+        unit
+        for unit in eligible
+        if unit not in excluded
+        and not check_candidate(context, unit, title)
+        and not (context.is_version_3 and check_not_repeated(unit, title, context))
+    ]
     nominated = {unit for about, unit, _ in context.decisions.nominations if about == title}
     return tuple(unit for unit in eligible if unit in nominated) or tuple(eligible)
 
@@ -131,7 +147,7 @@ def _office_nominees(
     office: str, year: int, barred: frozenset[str], context: EventContext
 ) -> tuple[str, ...]:
     """Return the eligible units nominated for *office*, or all eligible members if none is nominated."""
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members_of(year)
     eligible = [unit for unit in members if unit not in barred and unit not in context.cycle.boards]
     nominated = [unit for unit in eligible if (office, unit, year) in context.decisions.nominations]
     return tuple(nominated or eligible)

@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.eligibility import OFFICES, VERSION_3
 from services.ballots.domain.event_context import OfficeOccupancy
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
@@ -59,7 +59,11 @@ def compute_outcome(
 
     share = ballot.question.threshold
     ordered = sorted(votes, key=order)
-    reached = tuple(unit for unit in ordered if ballot.tie or share.reached(votes[unit], base))
+    if ballot.tie:
+        # All of them reached the threshold in the previous round, but from judge version 3 one vote is needed.
+        reached = tuple(unit for unit in ordered if votes[unit] or version < VERSION_3)
+    else:
+        reached = tuple(unit for unit in ordered if share.reached(votes[unit], base))
     rounds_remain = ballot.round < ballot.question.rounds
     if len(reached) > ballot.places:
         return _select_winners(

@@ -15,6 +15,7 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.evolve import evolve, opinion_counts
 from services.ballots.domain.inverses import cycle_without
+from services.ballots.domain.places import check_quota_has_room
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from services.ballots.domain.voting import ballot_closed_refusal
 from thidua.contracts import EventData, Role
@@ -57,6 +58,7 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
         _check_owner(item, context)
         or _check_changeable(item, context)
         or _check_no_later_step(item, context.cycle)
+        or _check_place_is_free(item, context)
         or check_awards_keep_their_basis(context, replace(context, cycle=after))
     )
     derived = (Own(event, context.frame.subject) for event in _lapsing(item, data, context.cycle))
@@ -188,6 +190,13 @@ def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
     if isinstance(item, b.SlipsIssued) and ballot.counts:
         return undo_first_refusal(b.CountRecorded)
     return None
+
+
+def _check_place_is_free(item: EventData, context: EventContext) -> Refused | None:
+    """Refuse to revive a refused proposal whose place the cluster has filled again."""
+    return (
+        check_quota_has_room(item.title, 1, context) if isinstance(item, b.AwardRefused) else None
+    )
 
 
 def _check_no_later_step(item: EventData, cycle: Cycle) -> Refused | None:

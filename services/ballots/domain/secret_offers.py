@@ -30,7 +30,7 @@ def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -
             opened = opening_from_draft(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), owed=True)
     rulebook = context.frame.rulebook
-    members = context.registry.members(context.frame.cluster, context.day)
+    members = context.members
     if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:
         return
     question = rulebook.voting.questions[0]

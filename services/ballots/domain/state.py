@@ -158,11 +158,11 @@ class Cycle:
         """The (unit, title) pairs of all award proposals."""
         return frozenset((proposal.unit, proposal.title) for proposal in self.proposals)
 
-    def standing_for(self, title: str) -> frozenset[str]:
-        """Return the units proposed for *title* or still competing in a running ballot, pending round or unresolved tie."""
+    def competing_for(self, title: str) -> frozenset[str]:
+        """Return the units that compete for *title* in a running ballot, pending round or unresolved tie."""
         title_ballots = [ballot for ballot in self.ballots.values() if ballot.about == title]
         followed = {ballot.previous for ballot in title_ballots if ballot.state != "voided"}
-        units = {proposal.unit for proposal in self.proposals if proposal.title == title}
+        units: set[str] = set()
         for ballot in title_ballots:
             if ballot.running:
                 units.update(ballot.nominees)

@@ -3,9 +3,16 @@
 from __future__ import annotations
 
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.event_context import EventContext, OfficeOccupancy, check_membership
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeOccupancy,
+    check_candidate,
+    check_scoring_closed,
+)
 from services.ballots.domain.nominations import check_eligibility
+from services.ballots.domain.opening import voter_roll
 from services.ballots.domain.outcome import winner_events
+from services.ballots.domain.places import check_not_repeated, check_quota_has_room
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -22,10 +29,11 @@ def judge_tie_decided(
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TIE_LEFT_OPEN, "given": data.ballot})
-    if ballot.settled is not None or _is_superseded(ballot, cycle):
+    if ballot.settled is not None or _is_superseded(ballot, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.TIE_OF(ballot.name)})
     refusal = (
         _check_may_resolve(data, ballot.tied, context, cycle)
+        or _check_quorum(data, ballot, context)
         or _check_chosen_units(data, ballot, ballot.tied, context)
         or _check_office_available(data, ballot, seat)
         or _check_title_eligibility(data, ballot, context)
@@ -36,8 +44,15 @@ def judge_tie_decided(
     return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
 
 
-def _is_superseded(ballot: Ballot, cycle: Cycle) -> bool:
-    """Return whether a later ballot, not voided, was opened on the same question and so supersedes this one."""
+def _is_superseded(ballot: Ballot, context: EventContext) -> bool:
+    """
+    Return whether a later ballot, not voided, was opened on the same question and so supersedes this one.
+
+    From judge version 3, a later ballot on a title fills other places.
+    """
+    if context.is_version_3 and ballot.about not in OFFICES:
+        return False
+    cycle = context.cycle
     same_question = [
         other for other in cycle.ballots.values() if other.question_key == ballot.question_key
     ]
@@ -57,7 +72,7 @@ def _check_may_resolve(
         if tied.left_to == "lots":
             return state_fault(Fact.LOTS_ARE_DRAWN, Fact.DECISION_OF_THE_CONFERENCE)
         officers = [officer for officer in (cycle.frame.chair, cycle.frame.deputy) if officer]
-        deputies = more_deputies(context.registry, cycle.frame, context.day)
+        deputies = more_deputies(context.registry, cycle.frame, context.day, context.version)
         leading = (*(officer.unit for officer in officers), *deputies, context.acting)
         tied_officer = next((unit for unit in leading if unit in tied.among), None)
         if tied_officer is None:
@@ -79,6 +94,22 @@ def _check_may_resolve(
     )
 
 
+def _check_quorum(data: b.TieDecided, ballot: Ballot, context: EventContext) -> Refused | None:
+    """From judge version 3, require a quorum, which a presiding unit that is itself in the tie never forms alone."""
+    if not context.is_version_3 or data.conference is None:
+        return None
+    roll = voter_roll(context, context.cycle)
+    present = context.cycle.conferences[data.conference].attending & roll
+    needed = ballot.rules.quorum.needed(len(roll))
+    presiding = context.event.unit
+    is_party = any(presiding in heirs(context.registry, unit, context.day) for unit in ballot.equal)
+    if is_party and present <= {presiding}:
+        needed = max(needed, len(present) + 1)
+    if len(present) >= needed:
+        return None
+    return Refused(Code.NO_QUORUM, {"present": len(present), "needed": needed})
+
+
 def _check_chosen_units(
     data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, context: EventContext
 ) -> Refused | None:
@@ -94,7 +125,9 @@ def _check_chosen_units(
             expected = ", ".join(tied.among)
             return Refused(Code.NOT_A_NOMINEE, {"given": unit, "expected": expected})
         received = ballot.about not in OFFICES and heirs(context.registry, unit, context.day)
-        if not received and (refusal := check_membership(context, unit)):
+        if not received and (
+            refusal := check_candidate(context, unit, ballot.about, ballot.for_year)
+        ):
             return refusal
     if len(data.chosen) > tied.places:
         facts = {"allowed": tied.places, "given": len(data.chosen)}
@@ -120,7 +153,14 @@ def _check_title_eligibility(
 ) -> Refused | None:
     if ballot.about in OFFICES:
         return None
-    refusals = (check_eligibility(unit, ballot.about, context) for unit in data.chosen)
+    refusals = [check_eligibility(unit, ballot.about, context) for unit in data.chosen]
+    if context.is_version_3:
+        proposed = [unit for unit in data.chosen if (unit, ballot.about) in context.cycle.proposed]
+        refusals += [
+            check_scoring_closed(context.cycle),
+            *(check_not_repeated(unit, ballot.about, context) for unit in proposed),
+            check_quota_has_room(ballot.about, len(data.chosen), context, ballot.name),
+        ]
     return next((refusal for refusal in refusals if refusal is not None), None)
 
 

@@ -45,7 +45,8 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
     Validate the voiding of an open ballot, or of a secret ballot without a result, by the presiding unit.
 
     From judge version 2, a ballot opened by another officer cannot be voided once the votes are in, so that
-    an officer who takes over cannot discard an unfavourable count.
+    an officer who takes over cannot discard an unfavourable count. From version 3, this also binds the
+    officer who opened it, unless the votes are secret.
     """
     election = cycle.elections.get(data.ballot)
     if election is not None:
@@ -64,17 +65,20 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
 
 
 def _check_may_void(ballot: Ballot, context: EventContext, cycle: Cycle) -> Refused | None:
-    """Refuse to void a ballot that another current member opened, if it has enough votes to conclude."""
+    """Refuse to void a ballot that has enough votes to conclude, unless the publisher is free to."""
     registry, day = context.registry, context.day
-    members = registry.members(context.frame.cluster, day)
-    if context.version == 1 or ballot.by == context.event.unit or ballot.by not in members:
+    votes_are_visible = context.is_version_3 and ballot.mode != "secret"
+    is_own = ballot.by == context.event.unit or ballot.by not in context.members
+    if context.version == 1 or (is_own and not votes_are_visible):
         return None
     if ballot.mode == "paper":
         board = cycle.conferences[ballot.conference or ""].board
         board_intact = all(member.unit in heirs(registry, member.unit, day) for member in board)
-        too_late = board_intact and bool(ballot.counts)
+        too_late = board_intact and bool(ballot.counts or ballot.replaced)
     else:
         too_late = count_participants(ballot) >= ballot.quorum
+    if too_late and context.is_version_3:
+        return state_fault(Fact.QUORUM_REACHED, Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word()))
     return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
 
 

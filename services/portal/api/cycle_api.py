@@ -33,6 +33,7 @@ from services.reporting.projections.eligibility import EligibilityResult, eligib
 from services.reporting.projections.examples import GoodExample, examples_of, filter_examples
 from services.reporting.projections.inspections import Inspection, inspections_of
 from services.reporting.projections.officers import Officers, officers_of
+from services.reporting.projections.outdated import OutdatedResult, outdated_results
 from services.reporting.projections.pledge_queries import Pledge, pledge
 from services.reporting.projections.ranking import Ranking, ranking
 from services.reporting.projections.rules import Rulebook, rulebook
@@ -239,6 +240,11 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         return query_cycle(
             cycle, lambda read: require_found(key_generation(read, cycle, ballot), ballot)
         )
+
+    @routes.get(f"{YEAR}/outdated", summary="Kết quả cần xem lại / outdated results")
+    def outdated(cycle: given.Cycle) -> Answer[list[OutdatedResult]]:
+        """List the results that rest on an earlier version of the ranking or on an annulled ballot."""
+        return query_cycle(cycle, lambda read: outdated_results(read, cycle))
 
     @routes.get(f"{YEAR}/awards", summary="Đề nghị và khen thưởng / proposals and awards")
     def awards(cycle: given.Cycle) -> Answer[Awards]:

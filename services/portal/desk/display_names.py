@@ -29,7 +29,7 @@ from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
     from datetime import datetime
 
     from services.portal.desk.ledger import Ledger
@@ -286,6 +286,15 @@ class Names:
             return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}
         proposed = self.commendations.get(getattr(task.offer.data, "commendation", ""))
         return {"most": self.most(task), "commendation": proposed, "titles": self.titles}
+
+    def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
+        """Return :meth:`of` for a task's form, in which a commendation lists only the titles that it may have."""
+        commendation = getattr(task.offer.data, "commendation", None)
+        if commendation is None:
+            return self.of
+        allowed = self._ledger.commendation_titles(self._subject, commendation)
+        titles = {code: name for code, name in self.titles.items() if code in allowed}
+        return lambda kind: titles if kind == "title" else self.of(kind)
 
     def most(self, task: Task) -> int | None:
         """Return the maximum number of choices in a task's ballot; ``None`` if each nominee is voted on separately."""

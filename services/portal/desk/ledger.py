@@ -89,6 +89,11 @@ class Ledger:
         frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
         return year_members(self.registry(frame.authority), frame, day, version)
 
+    def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
+        """Return the codes of the titles with which a commendation may be proposed or granted."""
+        state = self.folds[ballots.JUDGE.service]
+        return ballots.commendation_titles(state, subject, commendation, self.clock)
+
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """Return a cycle's cross-check plan and a mapping from each checked unit to its team."""
         state = self.folds[units.JUDGE.service]

@@ -318,7 +318,7 @@ class _Pages(DeskPages):
         more = typed.get(EDIT_FIELD, ("",))[0]
         writer = FormBuilder(
             english=english,
-            names=names.of,
+            names=names.choices_in(task),
             word=names.word,
             heading=names.heading,
             typed=typed,

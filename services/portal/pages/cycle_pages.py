@@ -31,6 +31,7 @@ from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.inspections import inspections_of
 from services.reporting.projections.leadership import acting_officers
 from services.reporting.projections.officers import officers_of
+from services.reporting.projections.outdated import outdated_results
 from services.reporting.projections.period_reports import period_reports_of
 from services.reporting.projections.pledge_queries import movement_launch, pledge
 from services.reporting.projections.ranking import ranking, ranking_versions
@@ -61,6 +62,8 @@ if TYPE_CHECKING:
 YEAR = "/nam/{authority}/{cluster}/{year}"
 RECENT_EVENTS_SHOWN = 10
 _MAX_QUERY_LENGTH: Final = 200
+_RESULT_PAGES: Final = {"board.html", "ranking.html", "ballots.html", "ballot.html", "awards.html"}
+"""The pages that list the outdated results above their content."""
 
 
 def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
@@ -84,6 +87,7 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
+                outdated=outdated_results(read, cycle) if template in _RESULT_PAGES else [],
                 **load_context(read),
             )
 
@@ -257,7 +261,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
             search = find_tracker(read, cycle, ballot, prefix) if prefix else None
             item = full.ballot
             votes = {code: item.marks.get(code, {}).get("yes", 0) for code in item.nominees}
-            needed = None if item.needed is None else str(item.needed)
+            needed = None if item.needed is None or item.tie_round else str(item.needed)
             drawn = bars(
                 Figure(code, str(given), needed, item.outcome_of(code) == "passed")
                 for code, given in votes.items()

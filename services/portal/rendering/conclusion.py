@@ -44,6 +44,13 @@ def threshold(ballot: Ballot, speech: Formatter) -> str:
     share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
     base = speech.word("base", ballot.base_of)
     places = "số lượng bầu" if ballot.about in {"chair", "deputy"} else "số lượng đề nghị"
+    if ballot.tie_round:
+        return speech.t(
+            "Bỏ phiếu lại giữa các đơn vị bằng phiếu, đều đã đủ tỷ lệ: vòng này không áp dụng tỷ lệ, "
+            f"chọn theo số phiếu tán thành từ cao xuống thấp; {places}: {ballot.places}",
+            "A re-vote among tied nominees that had all reached the threshold: no threshold applies, "
+            f"and the most votes win; places: {ballot.places}",
+        )
     return speech.t(
         f"Tỷ lệ cần đạt: {share} {base} ({ballot.needed}/{ballot.base} phiếu); {places}: {ballot.places}",
         f"Threshold: {ballot.share} of {ballot.base} ({base}), that is {ballot.needed} votes; places: {ballot.places}",
@@ -60,6 +67,8 @@ def _describe_winners(ballot: Ballot, speech: Formatter, name_of: Callable[[str]
             f"Đạt, theo số phiếu rồi đến xếp hạng: {listed}.",
             f"Passed, by votes and then by rank: {listed}.",
         )
+    if not ballot.reached and ballot.tie_round:
+        return speech.t("Không đơn vị nào có phiếu tán thành.", "Nobody received a vote.")
     if not ballot.reached:
         return speech.t("Không đơn vị nào đủ tỷ lệ cần đạt.", "Nobody reached the threshold.")
     if ballot.revote or ballot.tie is not None:
@@ -76,6 +85,11 @@ def _describe_tie(tie: Tie, speech: Formatter, units: Callable[[list[str]], str]
     )
     if tie.chosen:
         chosen = units(tie.chosen)
+        if tie.left_to == "lots":
+            return speech.t(
+                f"{equal}: bốc thăm tại hội nghị, chọn được {chosen}.",
+                f"{equal}: lots drawn at the conference chose {chosen}.",
+            )
         if tie.conference:
             return speech.t(
                 f"{equal}: hội nghị chọn {chosen}.", f"{equal}: the conference chose {chosen}."

@@ -59,7 +59,8 @@ class Ballot:
     votes per nominee, and ``needed`` is the threshold in votes, computed from ``base``. ``seal_set`` and
     ``seal_broken`` are the times at which the paper ballot box was sealed and opened. Fields are empty until
     known. ``passed`` lists the nominees chosen by the votes and the ranking. ``tie`` describes a tie that
-    neither resolved, and any nominees chosen to resolve it.
+    neither resolved, and any nominees chosen to resolve it. ``tie_round`` marks a re-vote among tied nominees,
+    to which the threshold does not apply. ``annulled`` is the time at which the authority made the ballot void.
     """
 
     ballot: str
@@ -70,6 +71,7 @@ class Ballot:
     for_year: int | None
     round: int
     previous: str | None
+    tie_round: bool
     nominees: list[str]
     roll: list[str]
     opened: str
@@ -121,7 +123,7 @@ class Ballot:
             return "tied"
         if self.revote is not None and nominee in self.revote["among"]:
             return "again"
-        return "reached" if nominee in self.reached else "not-passed"
+        return "reached" if nominee in self.reached and not self.tie_round else "not-passed"
 
 
 @dataclass(frozen=True, slots=True)

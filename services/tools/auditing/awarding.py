@@ -49,7 +49,7 @@ def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> No
         _explain_council_vote(facts, chain, council, unit)
     chain.add(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
     if isinstance(decision.data, b.AwardDecided):
-        if council is None:
+        if council is None and _needs_council(facts, title):
             chain.add_finding(
                 decision, "thiếu: biểu quyết của Hội đồng", "missing: the council's vote"
             )
@@ -138,6 +138,11 @@ def _explain_dossier(facts: CycleEvents, chain: Chain, unit: str, *, needed: boo
             chain.add(event, f"{vi}: {unit}", f"{en}: {unit}")
     if needed and facts.last(b.DossierSubmitted, lambda data: data.unit == unit) is None:
         chain.add_finding(None, f"thiếu: hồ sơ của {unit}", f"missing: the dossier of {unit}")
+
+
+def _needs_council(facts: CycleEvents, title: str) -> bool:
+    rules = facts.regulation()
+    return rules is None or all(item.council for item in rules.data.titles if item.code == title)
 
 
 def _explain_council_vote(

@@ -280,7 +280,8 @@ def _check_winners(
     data = outcome.data
     reached = {unit for unit, number in votes.items() if number >= data.needed}
     if _is_tie_round(facts, data.ballot):
-        reached = set(votes)
+        # Judge versions 1 and 2 let a nominee without any vote pass a re-vote.
+        reached = {unit for unit, number in votes.items() if number or unit in data.reached}
     recorded = set(data.reached)
     # A unit that was elected to the other office in the meantime drops out of the election.
     if data.about in _OFFICES:

@@ -97,7 +97,9 @@ def format_minutes(minutes: CountingMinutes) -> str:
         f"Hình thức / mode\t{in_both('mode', ballot.mode)}",
         f"Tình trạng / state\t{in_both('ballot state', ballot.state)}",
         f"Phát, thu, hợp lệ / issued, returned, valid\t{ballot.issued}\t{ballot.returned}\t{ballot.valid}",
-        f"Cần / needed\t{ballot.needed}\t({ballot.share} / {ballot.base} {in_both('base', ballot.base_of)})",
+        "Cần / needed\t–\t(bỏ phiếu lại, không áp dụng tỷ lệ / a re-vote, no threshold applies)"
+        if ballot.tie_round
+        else f"Cần / needed\t{ballot.needed}\t({ballot.share} / {ballot.base} {in_both('base', ballot.base_of)})",
         *(
             "\t".join(
                 (

@@ -227,6 +227,42 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Only the authority annuls a counted ballot, a decided tie or a consent; its proposals or elected officers lapse.",
         ),
         Change(
+            "Khi các phiếu công khai đã đủ số, người chủ trì không tự hủy được cuộc bỏ phiếu, kể cả cuộc do mình mở.",
+            "Once the open votes are in, the presiding unit cannot void a ballot, even one that it opened.",
+        ),
+        Change(
+            "Được bỏ phiếu tiếp cho số lượng còn trống của một danh hiệu; đơn vị đã được bỏ phiếu chỉ được đưa ra lại khi có căn cứ mới.",
+            "A title's free places can be voted on again; a unit that was already voted on stands again only on new facts.",
+        ),
+        Change(
+            "Đơn vị không được cơ quan chủ trì chấp thuận một danh hiệu thì được xét danh hiệu khác.",
+            "A unit whose proposal the authority refused may stand for another title.",
+        ),
+        Change(
+            "Chỉ tiêu giao sau cùng áp dụng chung cho bỏ phiếu, thống nhất đề nghị, khen thưởng hằng năm và đột xuất.",
+            "The latest quota binds ballots, consent, awards and commendations together.",
+        ),
+        Change(
+            "Đơn vị đang bị tạm dừng xét thì chưa được khen thưởng, kể cả khi đã được đề nghị.",
+            "A suspended unit receives no award or commendation, even if it was already proposed.",
+        ),
+        Change(
+            "Số tháng hoạt động được tính đến hết năm thi đua của cụm, ví dụ hết năm học.",
+            "A unit's months of operation are counted to the end of the cluster's own year, such as a school year.",
+        ),
+        Change(
+            "Hội nghị phải đủ số đơn vị tham gia mới phân định hoặc bốc thăm; không đơn vị nào một mình phân định cho chính mình.",
+            "A conference needs a quorum to decide a tie or draw lots, and no officer decides its own unit's tie alone.",
+        ),
+        Change(
+            "Khi bỏ phiếu lại, đơn vị không có phiếu tán thành nào thì không được chọn.",
+            "In a re-vote, a nominee without any vote in favour does not pass.",
+        ),
+        Change(
+            "Quyết định khen thưởng đột xuất được ghi đúng ngày ký, kể cả khi đề nghị được nhập sau ngày đó.",
+            "A commendation bears its true decision date, even if its proposal was entered later.",
+        ),
+        Change(
             "Thành viên của năm thi đua được xác định theo năm đó, kể cả khi cụm họp trước hoặc sau năm.",
             "A year's members are those of that year, even when the cluster meets before or after it.",
         ),

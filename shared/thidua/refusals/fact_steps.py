@@ -246,6 +246,17 @@ class Fact(Phrase):
     REVOTE_ORDERED = "revote-ordered", "lần bỏ phiếu lại", "further round ordered"
     ROUND = "round {n}", "vòng {n}"
     TIE_LEFT_OPEN = "tie-left-open", "cuộc bỏ phiếu còn đơn vị bằng phiếu chưa phân định", "ballot with an undecided tie"
+    VOTED_ON_THE_SAME_FACTS = "{unit} already voted on for {title}", "đã bỏ phiếu về {unit} cho {title}, từ đó chưa có căn cứ mới", "{unit} was already voted on for {title}, and nothing has changed since"
+    NEW_FACTS = (
+        "a new ranking or a decision of the authority",
+        "có bảng xếp hạng mới, hoặc cơ quan chủ trì hủy kết quả, không chấp thuận một đề nghị hay giao lại chỉ tiêu",
+        "a new ranking, or the authority annuls the ballot, refuses a proposal or sets the quota",
+    )
+    SCORING_REOPENED = "scoring reopened", "cơ quan chủ trì đã mở lại việc chấm điểm", "the authority has reopened scoring"
+    NOT_FOR_A_UNIT = "{title} is not for a unit", "{title} không tặng cho đơn vị thành viên"
+    NOT_FOR_A_DIVISION = "{title} is not for a division", "{title} không tặng cho tập thể thuộc đơn vị"
+    NOT_FOR_AN_INDIVIDUAL = "{title} is not for an individual", "{title} không tặng cho cá nhân"
+    TITLE_FOR_THE_RECIPIENT = "a title for this recipient", "một hình thức khen thưởng dành cho đối tượng này"
     TIE_OF = "tie of {ballot}", "quyết định khi bằng phiếu của cuộc bỏ phiếu {ballot}"
     NOBODY_DECIDES_A_TIE = "the rulebook names nobody who decides a tie", "quy chế không nêu ai quyết định khi bằng phiếu"
     CONFERENCE_AS_TIE_STEP = "a tie step conference in the rulebook", "quy chế có bước phân định “conference”"

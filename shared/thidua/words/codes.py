@@ -202,6 +202,21 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "blank": ("để trắng", "blank"),
         "unclear": ("không rõ ý kiến", "unclear"),
     },
+    "outdated result": {
+        "ballot": ("Cuộc bỏ phiếu", "Ballot"),
+        "proposal": ("Đề nghị tặng", "Proposal"),
+        "approval": ("Việc thông qua bảng xếp hạng", "Approval of the ranking"),
+        "minutes": ("Biên bản hội nghị", "Minutes of the conference"),
+        "cluster-report": ("Báo cáo của cụm", "The cluster's report"),
+        "award": ("Quyết định tặng", "Award"),
+    },
+    "outdated cause": {
+        "ranking": ("bảng xếp hạng đã có bản mới", "there is a newer ranking"),
+        "annulment": (
+            "cơ quan chủ trì đã hủy kết quả bình xét",
+            "the authority annulled the result",
+        ),
+    },
     "nominee outcome": {
         "passed": ("đạt", "passed"),
         "tied": ("bằng phiếu, chưa phân định", "a tie, undecided"),

@@ -22,6 +22,7 @@ from tests.ballots.conference_2020 import (
     ready,
 )
 from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
+from tests.ballots.voting.test_ties import judged_by
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -113,7 +114,8 @@ def test_a_rival_does_not_void_a_paper_ballot_once_the_count_is_known() -> None:
 
     assert refusal(story, LATER, VOID, DEPUTY).code is Code.STATE_FORBIDS
     accept(story, LATER, BACK, CHAIR)
-    accept(story, LATER, VOID, CHAIR)
+    assert refusal(story, LATER, VOID, CHAIR).code is Code.STATE_FORBIDS
+    accept(judged_by(story, 2), LATER, VOID, CHAIR)
 
 
 @pytest.mark.parametrize(

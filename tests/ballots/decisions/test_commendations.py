@@ -78,7 +78,7 @@ def test_a_proposal_is_made_anew_until_it_is_decided_and_by_nobody_else() -> Non
 def test_the_authority_decides_without_ballot_dossier_and_council() -> None:
     story = proposed()
     assert refusal(story, LATER, DECIDED, "/units/LCH").code is Code.ROLE_REQUIRED
-    early = DECIDED.model_copy(update={"decided_on": date(2020, 8, 16)})
+    early = DECIDED.model_copy(update={"decided_on": date(2018, 8, 16)})
     assert refusal(story, LATER, early).code is Code.DATE_INVALID
     ahead = DECIDED.model_copy(update={"decided_on": date(2020, 8, 20)})
     assert refusal(story, LATER, ahead).code is Code.DATE_INVALID

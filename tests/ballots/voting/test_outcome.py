@@ -22,6 +22,7 @@ from tests.ballots.conference_2020 import (
     voted_on_paper,
 )
 from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.voting.test_ties import judged_by
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Question
@@ -232,6 +233,8 @@ def test_with_one_round_in_the_rulebook_there_is_no_further_one() -> None:
 def test_a_quota_of_nothing_proposes_nobody_however_many_agree() -> None:
     story = ready(rulebook=book(question("co-bo", form="agree")))
     accept(story, AT, b.QuotaSet(title="co-bo", quota=0, basis="CV 12"))
+    assert story.when(AT, CHAIR, ballot("co-bo", "LCA")).code is Code.QUOTA_EXCEEDED
+    story = judged_by(story, 2)
     accept(story, AT, ballot("co-bo", "LCA"), CHAIR)
     conf.boxed(story, AT, "co-bo")
     conf.counted(story, AT, conf.agreed("co-bo", {"LCA": 7}))

@@ -187,6 +187,8 @@ def test_a_conference_that_is_over_decides_nothing_but_a_later_one_does() -> Non
     later = b.ConferenceConvened(conference="bo-sung", starts=starts, place="Lai Châu")
     accept(story, "2020-11-23 08:00", later, CHAIR)
     accept(story, "2020-11-28 08:00", b.ConferenceOpened(conference="bo-sung"), CHAIR)
+    present = b.AttendanceRecorded(conference="bo-sung", present=UNITS)
+    accept(story, "2020-11-28 08:05", present, CHAIR)
     accept(story, "2020-11-28 08:10", decision("SLA", conference="bo-sung"), CHAIR)
     assert proposed(story) == ("SLA",)
 

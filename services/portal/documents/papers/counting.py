@@ -280,7 +280,8 @@ class _MinutesBody:
         self._add(Heading("IV. Kết luận"))
         if ballot.state == "void":
             why = ballot.void_reason or DOTS
-            self._add(Line(f"Cuộc bỏ phiếu không có kết quả (đã hủy): {why}."))
+            how = "cơ quan chủ trì đã hủy" if ballot.annulled else "đã hủy"
+            self._add(Line(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
             return
         self._add(Line(conclusion(ballot, self.formatter, self._unit)))
         if ballot.tie is not None and ballot.tie.reason:

@@ -1,0 +1,91 @@
+"""The places of a title that are still free, and the units that may be put to the vote for them."""
+
+from __future__ import annotations
+
+from services.ballots.domain.council import quota_exceeded_refusal
+from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.event_context import EventContext
+from services.ballots.domain.state import Ballot
+from thidua.contracts import ballots as b
+from thidua.deciding import Refused, state_fault
+from thidua.deciding.registry import heirs
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+
+def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[str, ...]:
+    """
+    Return the nominees for the further round that *ballot* ordered.
+
+    From judge version 2, this omits nominees for an office that have left the cluster, and nominees for a
+    title that are now ineligible or have ceased to exist without a successor to receive it.
+    """
+    ordered = ballot.ordered if ballot is not None else None
+    if ballot is None or ordered is None or context.version == 1:
+        return () if ordered is None else ordered.among
+    if ballot.about in OFFICES:
+        members = context.members_of(ballot.for_year)
+        return tuple(unit for unit in ordered.among if unit in members)
+    return tuple(
+        unit
+        for unit in ordered.among
+        if heirs(context.registry, unit, context.day)
+        and context.considered.obstacle(unit, ballot.about) is None
+    )
+
+
+def taken_places(title: str, context: EventContext, continued: str | None = None) -> int:
+    """
+    Count the places of *title* that proposals hold or that an unfinished ballot is about to fill.
+
+    The places left by the ballot *continued* are not counted, because its next round or tie decision fills them.
+    """
+    proposed = sum(code == title for _, code in context.standing_proposals)
+    if not context.is_version_3:
+        return proposed
+    ballots = [ballot for ballot in context.cycle.ballots.values() if ballot.about == title]
+    followed = {continued, *(ballot.previous for ballot in ballots if ballot.state != "voided")}
+    return proposed + sum(
+        _pending_places(ballot, context) for ballot in ballots if ballot.name not in followed
+    )
+
+
+def _pending_places(ballot: Ballot, context: EventContext) -> int:
+    if ballot.running:
+        return ballot.places
+    if ballot.ordered is not None and next_round_nominees(ballot, context):
+        return ballot.ordered.places
+    is_eligible = any(context.considered.eligible(unit, ballot.about) for unit in ballot.equal)
+    return ballot.tied.places if ballot.tied and ballot.tied.left_to and is_eligible else 0
+
+
+def check_quota_has_room(
+    title: str, wanted: int, context: EventContext, continued: str | None = None
+) -> Refused | None:
+    """Refuse *wanted* more proposals for *title* if they would exceed the quota in force."""
+    quota = context.quota(title)
+    total = wanted + taken_places(title, context, continued) + context.commended(title)
+    return None if quota is None or total <= quota else quota_exceeded_refusal(title, quota, total)
+
+
+def check_not_repeated(unit: str, title: str, context: EventContext) -> Refused | None:
+    """
+    Refuse a unit that is already proposed for *title*, or whose candidacy was voted on under the same facts.
+
+    The facts change only with a new ranking or a decision of the authority on the title, so the cluster alone
+    cannot repeat a vote until the result suits it.
+    """
+    cycle = context.cycle
+    if (unit, title) in cycle.proposed:
+        what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
+        return Refused(Code.ALREADY_DONE, {"what": what})
+    facts = (context.considered.ranking_version, context.decisions.revisions.get(title, 0))
+    if context.is_version_3 and any(
+        ballot.about == title
+        and ballot.outcome is not None
+        and unit in ballot.nominees
+        and (ballot.ranking, ballot.revision) == facts
+        for ballot in cycle.ballots.values()
+    ):
+        return state_fault(Fact.VOTED_ON_THE_SAME_FACTS(unit, title), Fact.NEW_FACTS)
+    return None
