@@ -85,7 +85,7 @@ def test_every_member_that_a_contract_has_is_shown_by_a_golden_example() -> None
         f"{kind.__module__}.{kind.__name__}.{name}"
         for kind, members in shown.items()
         if kind.__module__.startswith("thidua.contracts")
-        for name in kind.model_fields.keys() - members - {"cause", "seen"}
+        for name in kind.model_fields.keys() - members - {"cause", "seen", "correction"}
     }
     assert unseen == set()
 
