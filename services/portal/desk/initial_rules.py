@@ -202,7 +202,8 @@ def _initial_regulation(
     due = offered.deadlines
     if any(item is not None and item.date <= today for item in (due.registration, due.pledge_sent)):
         notes["deadlines"] = _YEAR_STARTED_NOTE
-    kept = data.keys() - _YEARLY_FIELDS - notes.keys()
+    # Last year's regulation may predate these choices, so they are never folded away as unchanged.
+    kept = data.keys() - _YEARLY_FIELDS - notes.keys() - {"late", "clusters"}
     return _initial_state(task, data, before, kept, notes)
 
 

@@ -36,6 +36,7 @@ from tests.portal.pages.html import Page
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
+from thidua.deciding.frozen import omit
 from thidua.deciding.log_index import recorded_event
 from thidua.law.in_force import templates
 from thidua.log.entry import read_entry
@@ -106,12 +107,21 @@ def test_a_scenario_says_what_its_template_says(kind: str) -> None:
     said = {line.type.split(".")[2]: line.data for line in read_scenario(shipped_file(kind)).lines}
     template = templates()[kind]
     organised = said.get("cluster-organised", {"organisation": {}})["organisation"]
-    regulation = {**template.regulation, "deadlines": {}}
+    # The shipped years must also play under judge version 2, which knows neither ``late`` nor ``holders``.
+    titles = [omit(title, "holders") for title in template.regulation["titles"]]
+    regulation = {**omit(template.regulation, "late"), "deadlines": {}, "titles": titles}
     assert [
         *differences(template.organisation, organised),
         *differences(regulation, said["regulation-issued"]),
         *differences(template.rulebook, said["rulebook-adopted"]),
     ] == []
+
+
+def test_a_template_records_late_submissions_and_gives_its_flags_to_units_only(kind: str) -> None:
+    regulation = templates()[kind].regulation
+    assert regulation["late"] == "record"
+    flags = [title for title in regulation["titles"] if title["name_vi"].startswith("Cờ")]
+    assert all(flag["holders"] == ["unit"] for flag in flags)
 
 
 def test_a_year_ends_closed_with_its_awards_and_the_officers_of_the_next(
