@@ -107,13 +107,14 @@ def test_a_scenario_says_what_its_template_says(kind: str) -> None:
     said = {line.type.split(".")[2]: line.data for line in read_scenario(shipped_file(kind)).lines}
     template = templates()[kind]
     organised = said.get("cluster-organised", {"organisation": {}})["organisation"]
-    # The shipped years must also play under judge version 2, which knows neither ``late`` nor ``holders``.
+    # The shipped years must also play under judge version 2, so they cannot state these newer rules.
     titles = [omit(title, "holders") for title in template.regulation["titles"]]
     regulation = {**omit(template.regulation, "late"), "deadlines": {}, "titles": titles}
+    scoring = omit(template.rulebook["scoring"], "own_bonus_approval")
     assert [
         *differences(template.organisation, organised),
         *differences(regulation, said["regulation-issued"]),
-        *differences(template.rulebook, said["rulebook-adopted"]),
+        *differences({**template.rulebook, "scoring": scoring}, said["rulebook-adopted"]),
     ] == []
 
 
