@@ -29,6 +29,7 @@ from tests.ballots.remedies.stories import (
     vote,
     withdraw,
 )
+from tests.ballots.secret.phieu_kin import is_open
 from tests.ballots.voting import test_ties as ties
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -236,3 +237,11 @@ def test_no_ranking_is_relied_on_while_scoring_is_reopened(data):
     assert publish(story, data, CHAIR).facts["state"] == "scoring reopened"
     rank_again(story)
     assert answer(publish(story, b.RankingApproved(ranking=2), CHAIR)) == "recorded"
+
+
+def test_an_annulled_secret_ballot_takes_no_more_votes_and_is_never_decrypted():
+    held = is_open()
+    encrypted = held.vote("LCA", "LCA")
+    assert answer(withdraw(held.story, held.opening())) == "recorded"
+    assert answer(publish(held.story, encrypted, "/units/LCA")) == "BALLOT_CLOSED"
+    assert held.story.due(at=LATER) == []

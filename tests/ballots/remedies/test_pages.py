@@ -63,7 +63,7 @@ async def test_the_ranking_names_all_equal_leaders_and_claims_no_lots(tmp_path):
         ranking.model_copy(update={"version": 2, "rows": rows}),
     )
     (page,) = await fetch(story, tmp_path, f"{YEAR}/xep-hang")
-    assert "cùng đứng đầu với 98,5 điểm; tiếp theo là" in page
+    assert "Lai Châu cùng đứng đầu với 98,5 điểm" in page
     assert "phân định theo bốc thăm" not in page
 
 
