@@ -70,12 +70,12 @@ def from_ms(ms: int) -> datetime:
 def format_ms(ms: int) -> str:
     """Format milliseconds since the Unix epoch as a log timestamp."""
     minute, rest = divmod(ms, _MINUTE_MS)
-    return f"{_minute_text(minute)}{_SECONDS[rest // 1000]}{_MILLISECONDS[rest % 1000]}"
+    return f"{_format_minute_prefix(minute)}{_SECONDS[rest // 1000]}{_MILLISECONDS[rest % 1000]}"
 
 
 # Cached because entries are processed in bulk and consecutive ones usually share a minute.
 @lru_cache(maxsize=256)
-def _minute_text(minute: int) -> str:
+def _format_minute_prefix(minute: int) -> str:
     return f"{_EPOCH + timedelta(minutes=minute):%Y-%m-%dT%H:%M:}"
 
 
@@ -86,11 +86,11 @@ def parse_ms(text: str) -> int:
         rest = _SECOND_MS[text[17:20]] + _MILLISECOND_MS[text[20:]]
     except KeyError:
         raise ValueError(_INVALID_INSTANT_MESSAGE) from None
-    return _minute_ms(text[:17]) + rest
+    return _parse_minute_prefix_ms(text[:17]) + rest
 
 
 @lru_cache(maxsize=256)
-def _minute_ms(minute: str) -> int:
+def _parse_minute_prefix_ms(minute: str) -> int:
     return to_ms(parse_instant(f"{minute}00.000Z"))
 
 
@@ -118,7 +118,7 @@ def end_of_local_day(day: date) -> datetime:
 
 
 class WallClock:
-    """The system clock. Only composition roots create one."""
+    """The system clock. Only a program's start-up code creates one; all other code receives the time from its caller."""
 
     def now(self) -> datetime:
         """Return the current UTC time, truncated to milliseconds."""

@@ -44,7 +44,7 @@ class StopError(ThiduaError):
 
 
 class BehindError(RetryError):
-    """Another writer changed a subject between the read and the append."""
+    """Another process appended an event for the same subject after this process had read that subject's state."""
 
     def __init__(self, subject: str) -> None:
         super().__init__(f"the head of {subject} moved: catch up and judge again")
@@ -52,7 +52,7 @@ class BehindError(RetryError):
 
 
 class GateClosedError(RetryError):
-    """The log is closed for writing until the archive has checked it."""
+    """The log is closed for writing until the archive service has verified it."""
 
     remedy = (
         "Kho lưu mở sổ sau khi so xong; xem tiến trình của kho lưu có chạy không. / "
@@ -87,7 +87,7 @@ class SignatureError(RejectError):
 
 
 class KeyUsedError(RejectError):
-    """The key or its name was registered before; both can be used only once."""
+    """The public key or its id was registered before; each can be registered only once."""
 
     def __init__(self, kid: str, what: str) -> None:
         super().__init__(f"key {kid}: its {what} was registered before")
@@ -120,7 +120,7 @@ class LogShrunkError(StopError):
 
 
 class LogTrimmedError(StopError):
-    """The beginning of the log was trimmed, and no archive is configured to read it from."""
+    """The oldest log entries were removed from Redis, and no archive is configured from which to read them."""
 
     remedy = (
         "Đặt THIDUA_ARCHIVE_URL (/archive/ của trang báo cáo) hoặc THIDUA_ARCHIVE_DIR rồi chạy lại. / "

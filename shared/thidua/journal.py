@@ -82,7 +82,7 @@ class Journal:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Hold the long-term exclusive lock on the journal, raising ``LockedError`` if another process has it."""
+        """Hold the journal's exclusive lock for a whole operation, raising ``LockedError`` if another process has it."""
         with held(self.path.with_suffix(".busy"), wait=False):
             yield
 

@@ -29,7 +29,11 @@ _COMPOSED: Final = re.compile(rb"(?:[\xc2-\xcb][\x80-\xbf]|\xe1[\xb8-\xbb][\x80-
 
 
 def is_nfc(raw: bytes) -> bool:
-    """Return whether JSON bytes are certainly in Unicode NFC, including escapes. False means that a full check is needed."""
+    """
+    Return whether a quick test shows that JSON bytes, including escape sequences, are in Unicode NFC.
+
+    ``False`` means only that a full check is needed.
+    """
     rest = raw.translate(None, _PLAIN_ASCII)
     if not rest or _COMPOSED.fullmatch(rest):
         return True
@@ -47,29 +51,29 @@ def first_not_nfc(document: object, raw: bytes | None = None) -> str | None:
     """
     if raw is not None and is_nfc(raw):
         return None
-    return _first_not_nfc(document, "")
+    return _find_non_nfc_string(document, "")
 
 
-def _first_not_nfc(value: object, path: str) -> str | None:
+def _find_non_nfc_string(value: object, path: str) -> str | None:
     if isinstance(value, str):
         return None if unicodedata.is_normalized("NFC", value) else path
     if isinstance(value, dict):
         for name, field_value in value.items():
-            field_path = f"{path}/{_escape_pointer(name)}"
+            field_path = f"{path}/{_escape_json_pointer(name)}"
             if not unicodedata.is_normalized("NFC", name):
                 return field_path
-            pointer = _first_not_nfc(field_value, field_path)
+            pointer = _find_non_nfc_string(field_value, field_path)
             if pointer is not None:
                 return pointer
     elif isinstance(value, (list, tuple)):
         for index, item in enumerate(value):
-            pointer = _first_not_nfc(item, f"{path}/{index}")
+            pointer = _find_non_nfc_string(item, f"{path}/{index}")
             if pointer is not None:
                 return pointer
     return None
 
 
-def _escape_pointer(name: str) -> str:
+def _escape_json_pointer(name: str) -> str:
     return name.replace("~", "~0").replace("/", "~1")
 
 
@@ -80,10 +84,10 @@ def collation_key(text: str) -> CollationKey:
     The key is case-insensitive, so strings that differ only in case keep their order.
     """
     words = unicodedata.normalize("NFC", text).casefold().split()
-    return tuple(_word_key(word) for word in words)
+    return tuple(_word_collation_key(word) for word in words)
 
 
-def _word_key(word: str) -> tuple[tuple[int, ...], tuple[int, ...]]:
+def _word_collation_key(word: str) -> tuple[tuple[int, ...], tuple[int, ...]]:
     letters: list[int] = []
     tones: list[int] = []
     for char in word:
@@ -92,12 +96,12 @@ def _word_key(word: str) -> tuple[tuple[int, ...], tuple[int, ...]]:
         bare = "".join(mark for mark in marks if mark not in _TONES)
         # A stray tone mark without a letter is ranked as a character of its own.
         letter = unicodedata.normalize("NFC", bare) or char
-        letters.append(_RANK.get(letter, _rank_of_other(letter)))
+        letters.append(_RANK.get(letter, _rank_non_vietnamese_character(letter)))
         tones.append(tone)
     return tuple(letters), tuple(tones)
 
 
-def _rank_of_other(char: str) -> int:
+def _rank_non_vietnamese_character(char: str) -> int:
     # ASCII digits and punctuation sort before all letters, and foreign letters after them.
     point = ord(char[0])
     return point if point < min(_RANK.values()) else point + _FOREIGN_RANK_OFFSET

@@ -36,8 +36,8 @@ def has_lost_letters(text: str) -> bool:
     """
     Return whether *text* was damaged by a code page that lacks Vietnamese letters.
 
-    PowerShell 5 pipes a question mark for each such letter, and a program that decodes UTF-8 as a code page
-    turns one letter into two or three characters.
+    Two kinds of damage are detected. PowerShell 5 replaces each such letter in a pipe with a question mark. A
+    program that decodes UTF-8 with a legacy code page turns one letter into two or three characters.
     """
     if "\ufffd" in text or any(_LOST_LETTER.search(w) for w in text.split() if "://" not in w):
         return True

@@ -1,8 +1,9 @@
 """
-Authenticity checks for log entries: signatures, key validity by position, chains, arrival order and audience.
+Authenticity checks for log entries.
 
-No business rules are applied here. The archive runs these checks on every entry before sealing it, and a
-verifier repeats them.
+Each event must be addressed to this log and signed by a key that was valid at its position. It must also
+follow the previous event of the same key, and arrival times must not decrease. No business rules are applied
+here. The archive service runs these checks on every entry before archiving it, and a verifier repeats them.
 """
 
 from __future__ import annotations
@@ -64,11 +65,11 @@ class NotAuthenticError(StopError):
 
 class Authenticity:
     """
-    A checker that reads log entries in order and tracks each key's chain and validity.
+    A checker that reads log entries in order and tracks each signing key's validity and chain of events.
 
-    *root_spki* is the root key obtained from an independent source; without it, the key in the first entry is
-    trusted. With *one_reading*, each payload must also be unambiguous JSON, as the door (ingestion gateway)
-    requires.
+    *root_spki* is the log's root public key, obtained from an independent source; without it, the key in the
+    first entry is trusted. With *one_reading*, each payload must also be unambiguous JSON, as the ingestion
+    gateway requires.
     """
 
     def __init__(
@@ -107,7 +108,7 @@ class Authenticity:
                     (entry, self._parse_token(entry)) for entry in decoded if entry.said is None
                 ]
                 self._prefetched = {
-                    entry.position: (entry, parsed, self._open_event(entry, parsed))
+                    entry.position: (entry, parsed, self._parse_event_for_this_log(entry, parsed))
                     for entry, parsed in signed
                 }
             except (StopError, ValueError):
@@ -124,31 +125,39 @@ class Authenticity:
         false, the expensive signature check is skipped, for callers that verify signatures separately.
         """
         if entry.position != self.position + 1:
-            self._fail(entry, "chain", f"không phải mục sau {self.position} / not the entry after")
+            self._raise_not_authentic(
+                entry, "chain", f"không phải mục sau {self.position} / not the entry after"
+            )
         service = judged_by(entry)
         if entry.said is not None:
             summary = entry.said
             if not self._require_active_key(entry, summary["kid"]).may_say(summary["type"]):
-                self._fail(entry, "key", f"{summary['kid']}: khóa soạn / is a prepare-only key")
-            self._advance_chain(
+                self._raise_not_authentic(
+                    entry, "key", f"{summary['kid']}: khóa soạn / is a prepare-only key"
+                )
+            self._advance_key_chain(
                 entry, service, summary["kid"], summary["seq"], summary["prev"], summary["hash"]
             )
-            self._check_arrival(entry, service, summary["subject"])
-            self._check_judge(entry, None)
+            self._check_arrival_order(entry, service, summary["subject"])
+            self._check_deciding_service(entry, None)
             self.position = entry.position
             return None
-        parsed, opened = self._decode(entry)
+        parsed, opened = self._decode_event(entry)
         self._check_key(entry, parsed, opened, signatures=signatures)
         envelope = opened.envelope
-        self._advance_chain(entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash)
-        self._check_arrival(entry, service, envelope.subject)
-        self._check_judge(entry, opened)
+        self._advance_key_chain(
+            entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash
+        )
+        self._check_arrival_order(entry, service, envelope.subject)
+        self._check_deciding_service(entry, opened)
         if envelope.seen is not None:
             self.seen.setdefault((envelope.seen.size, envelope.seen.root), entry.position)
         if entry.is_recorded:
             event_id = _numeric_event_id(opened)
             if event_id in self.ids:
-                self._fail(entry, "id", f"mã đã dùng / id {envelope.id} was used before")
+                self._raise_not_authentic(
+                    entry, "id", f"mã đã dùng / id {envelope.id} was used before"
+                )
             self.ids.add(event_id)
             if self._registries.take(opened.event):
                 self._registry_positions.append(entry.position)
@@ -162,7 +171,12 @@ class Authenticity:
         return _numeric_event_id(opened) in self.ids
 
     def document(self) -> dict[str, Any]:
-        """Return the checker's state as JSON. Event ids are omitted, and registries are stored as entry positions."""
+        """
+        Return the checker's state as JSON, so that :meth:`resume` can continue from it.
+
+        Used event ids are omitted. Each authority's registry is stored as the positions of the entries that
+        built it.
+        """
         return {
             "position": self.position,
             "root": self._root,
@@ -193,15 +207,15 @@ class Authenticity:
         return self._registries.key(kid)
 
     def registries(self) -> dict[str, Registry]:
-        """Return the current registry of each authority."""
+        """Return each authority's current registry (its record of units, clusters and keys)."""
         return dict(self._registries)
 
-    def _decode(self, entry: Entry) -> tuple[ParsedJws, Opened]:
+    def _decode_event(self, entry: Entry) -> tuple[ParsedJws, Opened]:
         ahead = self._prefetched.pop(entry.position, None)
         if ahead is not None and ahead[0] is entry:
             return ahead[1:]
         parsed = self._parse_token(entry)
-        return parsed, self._open_event(entry, parsed)
+        return parsed, self._parse_event_for_this_log(entry, parsed)
 
     def _parse_token(self, entry: Entry) -> ParsedJws:
         try:
@@ -212,13 +226,15 @@ class Authenticity:
             raise NotAuthenticError(entry.position, "form", str(error)) from None
         return parsed
 
-    def _open_event(self, entry: Entry, parsed: ParsedJws) -> Opened:
+    def _parse_event_for_this_log(self, entry: Entry, parsed: ParsedJws) -> Opened:
         try:
             opened = open_jws(parsed, moment(entry.rx_ms))
         except (EnvelopeError, FormError) as error:
             raise NotAuthenticError(entry.position, "form", str(error)) from None
         if opened.envelope.aud != self.origin:
-            self._fail(entry, "audience", f"gửi cho sổ khác / is for {opened.envelope.aud}")
+            self._raise_not_authentic(
+                entry, "audience", f"gửi cho sổ khác / is for {opened.envelope.aud}"
+            )
         return opened
 
     def _check_key(
@@ -226,16 +242,18 @@ class Authenticity:
     ) -> None:
         event = opened.event
         if entry.position == 1:
-            key = self._root_key(entry, opened)
+            key = self._read_root_key(entry, opened)
             self._root = event.subject
         else:
             key = self._require_active_key(entry, event.kid)
         if key.owner != event.source:
-            self._fail(
+            self._raise_not_authentic(
                 entry, "key", f"{event.kid} thuộc / belongs to {key.owner}, not {event.source}"
             )
         if not key.may_say(opened.envelope.type):
-            self._fail(entry, "key", f"{event.kid}: khóa soạn / is a prepare-only key")
+            self._raise_not_authentic(
+                entry, "key", f"{event.kid}: khóa soạn / is a prepare-only key"
+            )
         if signatures:
             try:
                 parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
@@ -246,46 +264,55 @@ class Authenticity:
     def _require_active_key(self, entry: Entry, kid: str) -> Key:
         key = self.key(kid)
         if key is None or key.status != "active":
-            self._fail(entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here")
+            self._raise_not_authentic(
+                entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here"
+            )
         return key
 
-    def _check_judge(self, entry: Entry, opened: Opened | None) -> None:
-        """Check that the entry names the right deciding service and version, using the registry as it was before the entry."""
+    def _check_deciding_service(self, entry: Entry, opened: Opened | None) -> None:
+        """
+        Check that the entry names the service, and the version of its decision rules, that had to decide on the event.
+
+        The check uses the root authority's registry as it was before the entry.
+        """
         root = self._registries.get(self._root) or Registry(self._root)
         if problem := self._judge_checker.fault(entry, opened, root):
-            self._fail(entry, "judge", problem)
+            self._raise_not_authentic(entry, "judge", problem)
 
-    def _root_key(self, entry: Entry, opened: Opened) -> Key:
+    def _read_root_key(self, entry: Entry, opened: Opened) -> Key:
         data = opened.event.data
         if not isinstance(data, LogOpened) or data.origin != self.origin:
-            self._fail(entry, "key", f"không mở sổ / does not open {self.origin}")
+            self._raise_not_authentic(entry, "key", f"không mở sổ / does not open {self.origin}")
         if self.root_spki is not None and data.root_spki != self.root_spki:
-            self._fail(
+            self._raise_not_authentic(
                 entry, "key", "khóa gốc khác khóa đã biết / another root key than the one given"
             )
         return Key(data.root_kid, opened.event.source, data.root_alg, data.root_spki)
 
-    def _advance_chain(
+    def _advance_key_chain(
         self, entry: Entry, service: str, kid: str, seq: int, prev: str, event_hash: str
     ) -> None:
         head = self.head(service, kid)
         if (seq, prev) != (head.seq + 1, head.hash):
-            self._fail(
+            self._raise_not_authentic(
                 entry, "chain", f"{kid}: số {seq} sau số {head.seq} / seq {seq} follows {head.seq}"
             )
         self._heads[service, kid] = ChainHead(seq, event_hash)
 
-    def _check_arrival(self, entry: Entry, service: str, subject: str) -> None:
+    def _check_arrival_order(self, entry: Entry, service: str, subject: str) -> None:
         """
-        Check that arrival times never decrease, except after a clock correction.
+        Check that arrival times never decrease, except after an event that corrects the server's clock.
 
-        The order is checked per service inbox; in a sandbox, per subject within the inbox.
+        The order is checked separately for each service's inbox. In a sandbox (a test log), it is checked
+        separately for each subject in that inbox.
         """
         scope = f"{service} {subject}" if self._sandbox else service
         if not self.arrivals.take(scope, entry.rx_ms):
-            self._fail(entry, "arrival", f"đến trước mục trước / arrived before what {scope} has")
+            self._raise_not_authentic(
+                entry, "arrival", f"đến trước mục trước / arrived before what {scope} has"
+            )
 
-    def _fail(self, entry: Entry, check: str, what: str) -> NoReturn:
+    def _raise_not_authentic(self, entry: Entry, check: str, what: str) -> NoReturn:
         raise NotAuthenticError(entry.position, check, what)
 
 

@@ -8,7 +8,11 @@ from typing import Final, NamedTuple
 
 
 class Verdict(StrEnum):
-    """The outcome of a verification check. Only ``HOLDS`` is a pass; ``NOTHING`` means there was nothing to check."""
+    """
+    The outcome of a verification check.
+
+    Only ``HOLDS`` means that the check passed. ``NOTHING`` means that the log contained nothing to check.
+    """
 
     HOLDS = "holds"
     FAILS = "fails"

@@ -17,8 +17,8 @@ class Compared:
     """
     The result of comparing two verified copies of a log.
 
-    ``common`` is the number of leading entries that are identical. If ``parts`` is true, the two signed
-    checkpoints contradict each other and together prove that two histories were signed (a split view).
+    ``common`` is the number of leading entries that are identical. If ``parts`` is true, the copies diverge.
+    Their two signed checkpoints then prove that the operator signed two different histories (a split view).
     """
 
     common: int

@@ -1,4 +1,4 @@
-"""Check V19: each row of disclosed personal data must open a commitment that is in the log."""
+"""Verification check V19: each row of disclosed personal data must match a commitment (salted hash) in the log."""
 
 from __future__ import annotations
 
@@ -52,7 +52,11 @@ class DisclosedTo(NamedTuple):
 
 
 class RowFound(NamedTuple):
-    """A disclosed row that matches its commitment, with the log positions of the commitment and of any erasure."""
+    """
+    A row of disclosed personal data that matches its commitment (salted hash).
+
+    It carries the log position of the commitment and, if the value was later erased, that of the erasure.
+    """
 
     file: str
     ref: str
@@ -63,7 +67,7 @@ class RowFound(NamedTuple):
     erased: int | None
 
 
-class _Key(NamedTuple):
+class _OwnedPublicKey(NamedTuple):
     owner: str
     spki: str
     alg: str
@@ -73,7 +77,7 @@ class _Key(NamedTuple):
 class _CommitmentIndex:
     """An index of the keys, personal-data commitments and erasures in a log."""
 
-    keys: dict[str, _Key] = field(default_factory=dict)
+    keys: dict[str, _OwnedPublicKey] = field(default_factory=dict)
     revoked: set[str] = field(default_factory=set)
     committed: dict[Of, int] = field(default_factory=dict)
     erased: dict[Of, int] = field(default_factory=dict)
@@ -84,16 +88,20 @@ class _CommitmentIndex:
             return
         payload = parse_jws(entry.jws or b"").payload
         if type_of(payload) in _RELEVANT_TYPES:
-            self._apply(entry.position, recorded_event(entry))
+            self._index_event(entry.position, recorded_event(entry))
 
-    def _apply(self, position: int, event: Event) -> None:
+    def _index_event(self, position: int, event: Event) -> None:
         match event.data:
             case LogOpened() as data:
-                self.keys[data.root_kid] = _Key(event.source, data.root_spki, data.root_alg)
+                self.keys[data.root_kid] = _OwnedPublicKey(
+                    event.source, data.root_spki, data.root_alg
+                )
             case KeyRegisteredV2(use="sign") as data:
-                self.keys.setdefault(data.kid, _Key(data.owner, data.spki, data.alg))
+                self.keys.setdefault(data.kid, _OwnedPublicKey(data.owner, data.spki, data.alg))
             case KeyRotated() as data if data.kid in self.keys:
-                self.keys.setdefault(data.new_kid, _Key(event.source, data.spki, data.alg))
+                self.keys.setdefault(
+                    data.new_kid, _OwnedPublicKey(event.source, data.spki, data.alg)
+                )
             case KeyRevoked() as data:
                 self.revoked.add(data.kid)
             case (
@@ -127,7 +135,7 @@ class _CommitmentIndex:
         return None
 
     def row_error(self, row: DisclosedRow, by: str) -> str | None:
-        """Return the reason why a disclosed row does not match a commitment in the log, or ``None`` if it does."""
+        """Return why a row of personal data matches no commitment (salted hash) in the log, or ``None`` if it matches one."""
         if by not in row.speakers:
             return f"{row.ref}: {by} không được cung cấp dữ liệu của / does not disclose for {row.unit}"
         if not row.holds:
@@ -138,7 +146,7 @@ class _CommitmentIndex:
 
 
 def bring(path: Path) -> DisclosedTo:
-    """Read a disclosure file; raise ``DisclosureError`` if it is unreadable or invalid."""
+    """Read a file of disclosed personal data; raise ``DisclosureError`` if it is unreadable or invalid."""
     try:
         disclosure, jws = read_disclosure(as_utf8(path.read_bytes()).strip())
     except OSError as error:
@@ -149,7 +157,11 @@ def bring(path: Path) -> DisclosedTo:
 def hold(
     brought: Sequence[DisclosedTo], folder: Path, size: int, origin: str, found: Findings
 ) -> tuple[RowFound, ...]:
-    """Check every row of the disclosures against the log, record the result in *found* and return the valid rows."""
+    """
+    Check every row of disclosed personal data against the log and return the valid rows.
+
+    The result of the check is recorded in *found*.
+    """
     if not brought:
         found.nothing("V19", "không đưa dữ liệu cá nhân nào / no personal data was disclosed")
         return ()

@@ -82,7 +82,7 @@ def _read_local_size(folder: Path, policy: Policy) -> int:
 
 
 def _fetch_entries(client: httpx.Client, after: int, size: int) -> list[bytes]:
-    """Download the entries from position *after* (exclusive) to the end of their bundle."""
+    """Download the log entries that follow position *after*, up to the end of the bundle file that contains them."""
     index = after // WIDTH
     width = min(WIDTH, size - index * WIDTH)
     where = bundle_path(index, width)

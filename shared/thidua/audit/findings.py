@@ -39,7 +39,12 @@ class Findings:
             self._results[check] = Result(check, Verdict.FAILS, what, what, position)
 
     def nothing(self, check: str, what: str, en: str | None = None) -> None:
-        """Record that there was nothing to check. *what* gives the reason in both languages, unless *en* is passed."""
+        """
+        Record that the log contained nothing for a check to examine.
+
+        *what* is the reason in both Vietnamese and English. If *en* is passed, *what* is only the Vietnamese
+        text.
+        """
         self._results.setdefault(check, Result(check, Verdict.NOTHING, what, en or what))
 
     def not_checked(self, check: str, vi: str, en: str) -> None:
@@ -75,7 +80,11 @@ class ResumeFileError(StopError):
 
 
 class Done:
-    """The ranges of entries whose signatures were already verified under the same root, persisted in a file."""
+    """
+    The progress file of a verification: the ranges of log entries whose signatures are already verified.
+
+    The ranges are valid only for the Merkle root under which they were verified.
+    """
 
     def __init__(self, path: Path | None, head: str, shares: set[str]) -> None:
         self.shares = shares

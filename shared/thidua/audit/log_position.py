@@ -1,4 +1,4 @@
-"""Parsing of a requested point in the log: either a position, or a time that selects a prefix of the log."""
+"""Parsing of a point in the log's history, which a user gives as either a log position or a time."""
 
 from __future__ import annotations
 
@@ -70,7 +70,11 @@ def read_moment(text: str) -> int | datetime:
 
 
 def position_before(entries: Iterable[tuple[int, bytes]], moment: datetime) -> int:
-    """Return the last position of the longest prefix of *entries* in which no entry arrived after *moment*."""
+    """
+    Return the log position that corresponds to the time *moment*.
+
+    This is the position just before the first of *entries* that arrived after *moment*.
+    """
     last, limit = 0, to_ms(moment)
     for position, raw in entries:
         if read_entry(position, raw).rx_ms > limit:

@@ -1,9 +1,11 @@
 """
-Replay of a log through the pure judges (deciders), to check that every entry follows from the earlier ones.
+Replay of a log through the services' decision rules (judges), to check every recorded decision.
 
-This proves that every entry is authentic (:mod:`thidua.audit.authentic`), that every decision and derived
-event matches the output of that judge version, and that no due event was omitted. An event that failed schema
-validation is stored only as a hash, so it is counted as not replayed.
+The replay proves three things. Every entry is authentic (:mod:`thidua.audit.authentic`). Every decision, and
+every event that a service generated itself, matches the version of the rules that was active at the time. No
+event that a service had to generate is missing.
+
+An event that failed schema validation is stored only as a hash, so it is counted as not replayed.
 """
 
 from __future__ import annotations
@@ -32,10 +34,10 @@ if TYPE_CHECKING:
 
 class NotFollowingError(RejectError):
     """
-    A log entry does not follow from the earlier entries when they are replayed.
+    A log entry differs from what the decision rules produce when the earlier entries are replayed.
 
-    ``left_out`` is true if a due derived event is missing. Otherwise the recorded decision differs from the
-    judge's.
+    ``left_out`` is true if an event that a service had to generate is missing. Otherwise the recorded
+    decision differs from the replayed one.
     """
 
     def __init__(self, position: int, what: str, *, left_out: bool = False) -> None:
@@ -47,7 +49,7 @@ class NotFollowingError(RejectError):
 
 @dataclass(slots=True)
 class Rejudged:
-    """Counts of replayed entries by kind and by judge version, and the number of signatures verified."""
+    """Statistics of a log replay: entries by kind and by version of the decision rules, and signatures verified."""
 
     recorded: int = 0
     refused: int = 0
@@ -58,8 +60,8 @@ class Rejudged:
 
 
 @dataclass(frozen=True, slots=True)
-class _Author:
-    """The service and log origin used to build a derived event's payload. It holds no signing key."""
+class _DerivedEventAuthor:
+    """The service name and log identifier needed to rebuild the payload of a service-generated event, without its key."""
 
     service: str
     origin: str
@@ -67,7 +69,7 @@ class _Author:
 
 @dataclass(slots=True)
 class _PendingEvents:
-    """The derived events that a service must emit next, in order, with the hash and arrival time of their cause."""
+    """The events that a service must generate next, in order, with the hash and arrival time of the event that caused them."""
 
     cause: str
     rx_ms: int
@@ -75,7 +77,11 @@ class _PendingEvents:
 
 
 class Missing(NamedTuple):
-    """A derived event that must come next in the log: its service, judge version, arrival time and exact payload."""
+    """
+    A service-generated event that must come next in the log.
+
+    It carries the service, the version of its decision rules, the arrival time and the exact payload.
+    """
 
     service: str
     version: int
@@ -87,9 +93,9 @@ class Rejudging:
     """
     A replayer that reads log entries in order and re-checks each decision.
 
-    It raises :class:`NotFollowingError` or ``NotAuthenticError`` at the first error. *root_spki* is the root
-    key that the auditor obtained independently. Memory use is the judges' state plus one integer per event
-    id; entries are not retained.
+    It raises :class:`NotFollowingError` or ``NotAuthenticError`` at the first error. *root_spki* is the log's
+    root public key, which the auditor obtained independently. Entries are not retained: memory holds only the
+    services' state and one integer per event id.
     """
 
     def __init__(
@@ -132,7 +138,7 @@ class Rejudging:
             return None
         if entry.by == GENESIS:
             self.counts.recorded += 1
-            self._evolve(opened.event)
+            self._apply_to_service_states(opened.event)
             return opened
         version = int(entry.by.partition("/")[2])
         if version > fold.judge.version:
@@ -143,10 +149,10 @@ class Rejudging:
         else:
             self._check_decision(entry, fold, opened, version)
         if entry.is_recorded:
-            self._evolve(opened.event)
+            self._apply_to_service_states(opened.event)
         return opened
 
-    def _evolve(self, event: Event) -> None:
+    def _apply_to_service_states(self, event: Event) -> None:
         kind = event.data.TYPE
         for fold, wanted in self._types_by_fold:
             if kind in wanted:
@@ -155,7 +161,7 @@ class Rejudging:
                 fold.pass_by(event.subject)
 
     def finish(self) -> None:
-        """Check that no derived event is missing at the end of the log."""
+        """Check that the log does not end while a service still has to generate an event."""
         for service, pending in self._pending.items():
             if pending.events:
                 raise NotFollowingError(
@@ -165,11 +171,15 @@ class Rejudging:
                 )
 
     def version(self, service: str) -> int:
-        """Return the judge version that *service* uses for its next decision."""
+        """Return the version of the decision rules that *service* uses for its next decision."""
         return self._folds[service].version()
 
     def missing(self) -> Missing | None:
-        """Return the next derived event of a log that was truncated during an append, or ``None`` if it is complete."""
+        """
+        Return the next service-generated event that is missing from the end of the log, or ``None`` if none is.
+
+        Such events are missing if the log was cut off in the middle of an append.
+        """
         for service, pending in self._pending.items():
             if pending.events:
                 head = self.authentic.head(service, own_kid(service))
@@ -182,7 +192,7 @@ class Rejudging:
     ) -> bytes:
         ordinal, derived = pending.events[0]
         cause = derived.cause or pending.cause
-        author = _Author(service, self.origin)
+        author = _DerivedEventAuthor(service, self.origin)
         return own_payload(author, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=after)
 
     def _check_decision(
@@ -190,7 +200,7 @@ class Rejudging:
     ) -> None:
         event = opened.event
         judge = fold.judge
-        self._check_nothing_pending(entry, judge.service)
+        self._check_no_derived_event_pending(entry, judge.service)
         if event.since > version:
             kind = opened.envelope.type
             raise NotFollowingError(entry.position, f"{kind} is of judge version {event.since}")
@@ -252,7 +262,7 @@ class Rejudging:
             )
         self.counts.own += 1
 
-    def _check_nothing_pending(self, entry: Entry, service: str) -> None:
+    def _check_no_derived_event_pending(self, entry: Entry, service: str) -> None:
         pending = self._pending.get(service)
         if pending is not None and pending.events:
             raise NotFollowingError(

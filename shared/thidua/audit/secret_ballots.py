@@ -61,7 +61,7 @@ def _is_secret_ballot_entry(entry: Entry) -> bool:
 
 @dataclass(slots=True)
 class Telling:
-    """The log entries that belong to secret ballots, or the error that prevented collecting them."""
+    """The log entries that belong to secret ballots, or the error that occurred while they were being collected."""
 
     entries: list[Entry] = field(default_factory=list)
     fault: str | None = None
@@ -112,7 +112,11 @@ def hold_secret_ballots(told: Telling, found: Findings, jobs: int = 0) -> None:
 
 
 def hold_archives(archives: Archives, jobs: int = 0) -> int:
-    """Verify every opened secret ballot and return their number; raise BallotFaultError for the first invalid one."""
+    """
+    Verify every secret ballot on which voting has started, and return the number of ballots verified.
+
+    Raise BallotFaultError for the first invalid ballot.
+    """
     opened = [exported for exported in archives if exported.opened is not None]
     for exported in opened:
         _verify_ballot(exported, jobs)
@@ -137,7 +141,7 @@ def _verify_ballot(exported: Exported, jobs: int) -> None:
         "uuid": (verified.election.uuid, exported.draft.uuid),
         "trustees": (hex_hash(texts[1]), fixed.trustees),
         "credentials": (hex_hash(texts[2]), opened.credentials),
-        "draft": (_election_field(texts[0], "x_log"), exported.drafted_by),
+        "draft": (_read_election_field(texts[0], "x_log"), exported.drafted_by),
     }
     for name, (computed, logged) in comparisons.items():
         if computed != logged:
@@ -163,5 +167,5 @@ def _check_published_result(exported: Exported, verified: Verified, path: str) -
         raise BallotFaultError(f"{path}/tally", str(answers), str(published))
 
 
-def _election_field(election: str, name: str) -> object:
+def _read_election_field(election: str, name: str) -> object:
     return parse(election, "election").get(name)

@@ -24,7 +24,7 @@ NEWEST: Final = "checkpoint"
 @dataclass(frozen=True, slots=True)
 class HeldFolder:
     """
-    An archive folder whose checkpoint satisfies a trust policy and whose tiles match the signed root.
+    A verified archive folder: its checkpoint satisfies a trust policy and its Merkle tree matches the signed root.
 
     Each entry is checked against its leaf hash as it is read; :class:`ArchiveFaultError` names the first
     mismatch.
@@ -42,7 +42,7 @@ class HeldFolder:
         return self.checkpoint.size
 
     def entries(self, after: int = 0, until: int | None = None) -> Iterator[tuple[int, bytes]]:
-        """Yield the position and bytes of each entry after *after*, up to *until*."""
+        """Yield the position and bytes of each log entry after position *after*, up to position *until*."""
         for position, raw in self.files.entries(after, until):
             if leaf_hash(raw) != self.files.leaf(position):
                 raise ArchiveFaultError(f"position {position}", "the entry of its leaf", "another")

@@ -89,7 +89,12 @@ class Verified:
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """The input and options of a verification. ``judges`` and ``rebuilding`` come from the installed application."""
+    """
+    The input and options of a log verification.
+
+    ``judges`` (the decision rules) and ``rebuilding`` (the read-model rebuilder) come from the installed
+    services package.
+    """
 
     folder: Path
     policy: Policy
@@ -124,7 +129,8 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
     """
     Run every check on the archive folder. Invalid content is reported in the result, never raised.
 
-    If ``resume`` names a file, signatures that were already verified under the same root are skipped.
+    If ``resume`` names a progress file, signatures that an earlier run verified for the same checkpoint are
+    skipped.
     """
     findings = Findings()
     checkpoint, quorum = _check_checkpoint(task, findings)
@@ -190,11 +196,11 @@ def _report_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
 
 
 def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings) -> None:
-    """Check that every stored checkpoint is signed by the log and is a prefix of the latest one (V05)."""
+    """Check that every older checkpoint in the archive is signed by the log and consistent with the latest one (check V05)."""
     files, count = TileFolder(task.folder, newest.size), 0
     try:
         for note in KeptNotes(task.folder, KEPT).every():
-            _check_prefix(task, note, files)
+            _check_checkpoint_is_prefix(task, note, files)
             count += 1
     except ArchiveFaultError as error:
         findings.fails("V05", None, str(error))
@@ -204,7 +210,7 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
         findings.holds("V05", count)
 
 
-def _check_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
+def _check_checkpoint_is_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
     where, size = note.where, note.position
     checkpoint = read_checkpoint(_require_complete_note(note.raw, where))
     if size != checkpoint.size or checkpoint.size > files.size:
@@ -218,7 +224,11 @@ def _check_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
 def _read_published_fingerprints(
     task: Task, newest: Checkpoint, findings: Findings
 ) -> PublishedPrints | None:
-    """Return the latest published read-model fingerprints, or ``None`` after recording why they are unavailable."""
+    """
+    Return the latest fingerprints (hashes) of the read models that the operator published.
+
+    If they are unavailable, record the reason and return ``None``.
+    """
     try:
         note = next(KeptNotes(task.folder, FOLDER).every(newest_first=True), None)
         if note is None:
@@ -253,7 +263,7 @@ def _run_workers(
     counts: dict[str, int] = {}
     futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
-    with _reduced_gc(), parts.workers(jobs) as pool:
+    with _reduce_garbage_collection(), parts.workers(jobs) as pool:
         for work in _sequential_jobs(task, jobs, size, published, findings):
             futures[pool.submit(*work)] = None
         futures[pool.submit(parts.root_part, folder, size, checkpoint.root)] = None
@@ -310,7 +320,11 @@ def _sequential_jobs(
 
 
 def _load_keys(task: Task, size: int, findings: Findings) -> dict[str, KeyLine] | None:
-    """Return the keys for verifying signatures, or ``None`` after recording why signatures are not checked."""
+    """
+    Return the public keys for verifying event signatures.
+
+    If signatures will not be checked, record the reason and return ``None``.
+    """
     if not task.signatures:
         findings.not_checked("V06", "đã chọn không kiểm chữ ký", "left out on request")
         return None
@@ -323,7 +337,7 @@ def _load_keys(task: Task, size: int, findings: Findings) -> dict[str, KeyLine] 
 
 
 @contextmanager
-def _reduced_gc() -> Iterator[None]:
+def _reduce_garbage_collection() -> Iterator[None]:
     """Run the garbage collector less often, here and in forked workers: parsing entries creates no reference cycles."""
     before = gc.get_threshold()
     gc.set_threshold(*SELDOM)

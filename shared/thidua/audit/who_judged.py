@@ -1,8 +1,9 @@
 """
-Validation of an entry's ``by`` field against the genesis rule, the active judge version and the event's type.
+Validation of a log entry's ``by`` field, which names the service and rules version that decided on the event.
 
-The log's writer also writes ``by``. Without this check, it could record an event that the judge (decider)
-would refuse, by labelling it as a genesis entry or naming a judge version that was never activated.
+The program that writes the log also writes ``by``. Without this check, it could record an event that the
+decision rules would refuse. It would only have to label the event as one of the log's initial (genesis)
+entries, or name a version of the rules that was never activated.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class WhoJudged:
-    """A checker that reads log entries in order and tracks the judge version that each service last used."""
+    """A checker that reads log entries in order and tracks which version of its decision rules each service last used."""
 
     def __init__(self) -> None:
         self._genesis_rule = FoundingRule()
@@ -30,7 +31,7 @@ class WhoJudged:
 
     def fault(self, entry: Entry, opened: Opened | None, root: Registry) -> str | None:
         """
-        Return the reason why the entry's ``by`` field is invalid, or ``None`` if it is valid.
+        Return why the entry's ``by`` field (the deciding service and version) is invalid, or ``None`` if it is valid.
 
         *opened* is the entry's event, or ``None`` if it failed schema validation. *root* is the root
         authority's registry as it was before the entry.
@@ -56,10 +57,10 @@ class WhoJudged:
 
 def _refusal_stage_error(entry: Entry) -> str | None:
     """
-    Return an error unless the refusal code matches the way the refused event is stored.
+    Return an error message if a refused event is stored in the wrong way for its refusal code.
 
-    A schema refusal keeps the event's bytes out of the log, whereas a refusal for state or rule keeps them
-    in.
+    An event that failed schema validation must be stored without its bytes. An event that a business rule or
+    the current state ruled out must be stored with them.
     """
     if entry.refused is None:
         return None

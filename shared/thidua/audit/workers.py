@@ -34,7 +34,7 @@ class Rebuild(Protocol):
 
     @property
     def versions(self) -> Mapping[str, str]:
-        """The projection version of each read model, by name."""
+        """The version of the code (projection) that builds each read model, keyed by the model's name."""
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
         """Apply the next log entry. Pass *opened* if its event has already been decoded."""
@@ -69,9 +69,9 @@ def workers(jobs: int) -> Executor:
 @dataclass(slots=True)
 class WorkerFindings:
     """
-    The results of one worker's *checks*: passes with their counts, failures and any read error.
+    The results of one worker process: the checks that passed, the checks that failed and any read error.
 
-    A check that appears in none of these did not finish.
+    A check that is listed in *checks* but neither passed nor failed did not finish.
     """
 
     checks: tuple[str, ...]
@@ -89,7 +89,12 @@ class WorkerFindings:
 
 
 class Held(NamedTuple):
-    """The inputs for replaying a log: judges, origin, trusted root key and the position of the published figures."""
+    """
+    The inputs for replaying a log.
+
+    They are the decision rules, the log's identifier, the trusted root key, and the log position at which the
+    read-model fingerprints were published.
+    """
 
     judges: Sequence[Judge[Any]]
     origin: str
@@ -112,22 +117,26 @@ _CHECK_BY_RULE = {
 def share_part(
     folder: Path, size: int, first: int, last: int, keys: Mapping[str, KeyLine] | None
 ) -> WorkerFindings:
-    """Check the entries of bundles *first* to *last* against their leaf hashes (V01) and, given *keys*, signatures (V06)."""
+    """
+    Check the log entries in bundle files *first* to *last* against their Merkle leaf hashes (check V01).
+
+    If *keys* is given, also verify their signatures (check V06).
+    """
     part, files = (
         WorkerFindings(("V01",) if keys is None else ("V01", "V06")),
         TileFolder(folder, size),
     )
     count = signatures = 0
-    with _recording_errors(part):
+    with _catch_and_record_errors(part):
         for index in range(first, last):
             hashes, before = files.tile(0, index), index * WIDTH
             try:
                 entries = files.bundle(index)
             except ArchiveCutError as error:
                 # An altered entry is a more significant finding than the truncation that follows it.
-                _check_leaves(part, error.entries, hashes, before)
+                _check_leaf_hashes(part, error.entries, hashes, before)
                 raise
-            _check_leaves(part, entries, hashes, before)
+            _check_leaf_hashes(part, entries, hashes, before)
             count += len(entries)
             if keys is not None:
                 signatures += _verify_signatures(part, entries, before, keys)
@@ -141,7 +150,7 @@ def share_part(
     return part
 
 
-def _check_leaves(
+def _check_leaf_hashes(
     part: WorkerFindings, entries: Sequence[bytes], hashes: Sequence[bytes], after: int
 ) -> None:
     """Record a failure for the first of a bundle's *entries* that differs from its leaf hash."""
@@ -180,7 +189,7 @@ def _verify_signatures(
 
 
 def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
-    """Check that the hash tiles are consistent with each other and with the signed root (V02)."""
+    """Check that the stored Merkle tree hashes are consistent with each other and with the signed root (check V02)."""
     part, files = WorkerFindings(("V02",)), TileFolder(folder, size)
     try:
         check_levels(files)
@@ -198,16 +207,16 @@ def root_part(folder: Path, size: int, root: bytes) -> WorkerFindings:
 
 
 def judged_part(folder: Path, size: int, to: Held) -> WorkerFindings:
-    """Check chains, keys, arrival order and ids, and replay every decision (V07-V14)."""
-    return _replay(folder, size, to, lambda *_: None)
+    """Check each entry's authenticity and replay every decision (checks V07 to V14)."""
+    return _replay_decisions(folder, size, to, lambda *_: None)
 
 
 def judged_and_rebuilt_parts(
     folder: Path, size: int, to: Held, rebuilding: Rebuilding
 ) -> tuple[WorkerFindings, WorkerFindings]:
-    """Run :func:`judged_part` and :func:`rebuilt_part` in one pass, parsing each event only once."""
+    """Replay the decisions and rebuild the read models in one pass over the log, parsing each event only once."""
     rebuilt = WorkerFindings(("V15",))
-    with _recording_errors(rebuilt), rebuilding() as rebuild:
+    with _catch_and_record_errors(rebuilt), rebuilding() as rebuild:
 
         def on_entry(entry: Entry, opened: Opened | None) -> None:
             if entry.position <= to.published and rebuilt.is_whole:
@@ -216,14 +225,14 @@ def judged_and_rebuilt_parts(
                 except StopError as error:
                     rebuilt.unreadable = str(error)
 
-        judged = _replay(folder, size, to, on_entry)
+        judged = _replay_decisions(folder, size, to, on_entry)
         if judged.is_whole and rebuilt.is_whole:
             rebuilt.prints, rebuilt.versions = dict(rebuild.prints()), dict(rebuild.versions)
     # An error that stopped the replay may not affect the read models, so rebuild them separately.
     return judged, rebuilt if judged.is_whole else rebuilt_part(folder, size, to, rebuilding)
 
 
-def _replay(
+def _replay_decisions(
     folder: Path, size: int, context: Held, on_entry: Callable[[Entry, Opened | None], None]
 ) -> WorkerFindings:
     rejudging = Rejudging(
@@ -234,7 +243,7 @@ def _replay(
         one_reading=True,
     )
     authentic, part = rejudging.authentic, WorkerFindings((*JUDGED, "V11"))
-    with _recording_errors(part):
+    with _catch_and_record_errors(part):
         for entry in _prefetch_entries(authentic, folder, size):
             try:
                 opened = rejudging.take(entry)
@@ -247,7 +256,7 @@ def _replay(
         else:
             rejudging.finish()
     counts = rejudging.counts
-    _mark_passed(part, JUDGED, authentic.position - counts.said)
+    _mark_checks_passed(part, JUDGED, authentic.position - counts.said)
     _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
     part.counts = {
         "reached": authentic.position,
@@ -261,20 +270,28 @@ def _replay(
 
 
 def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) -> WorkerFindings:
-    """Check only chains, keys, arrival order and ids (V07-V12), for use when no judges are installed."""
+    """
+    Check each entry's authenticity without replaying decisions (checks V07 to V12).
+
+    This is used when the package with the decision rules is not installed.
+    """
     part, schema_refusals = WorkerFindings((*AUTHENTIC, "V11")), 0
     authentic = Authenticity(origin, root_spki, one_reading=True)
-    with _recording_errors(part):
+    with _catch_and_record_errors(part):
         for entry in _prefetch_entries(authentic, folder, size):
             schema_refusals += authentic.take(entry, signatures=False) is None
-    _mark_passed(part, AUTHENTIC, authentic.position - schema_refusals)
+    _mark_checks_passed(part, AUTHENTIC, authentic.position - schema_refusals)
     _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
     part.counts = {"reached": authentic.position}
     return part
 
 
-def _mark_passed(part: WorkerFindings, checks: Sequence[str], events: int) -> None:
-    """Mark all *checks* as passed if the worker finished without error; *events* is the count for the format check."""
+def _mark_checks_passed(part: WorkerFindings, checks: Sequence[str], events: int) -> None:
+    """
+    Mark all *checks* as passed if the worker finished without error.
+
+    *events* is the number of events to report for the check of the event format.
+    """
     if part.is_whole:
         part.held = {**dict.fromkeys(checks), "V12": events}
 
@@ -282,9 +299,9 @@ def _mark_passed(part: WorkerFindings, checks: Sequence[str], events: int) -> No
 def _check_seen_checkpoints(
     part: WorkerFindings, authentic: Authenticity, files: TileFolder
 ) -> None:
-    """Check that every checkpoint that a publisher reported having seen is a prefix of this log (V11)."""
+    """Check that this log extends every checkpoint that a publisher reported having seen (check V11)."""
     was_clean = part.is_whole
-    with _recording_errors(part):
+    with _catch_and_record_errors(part):
         for (size, root), position in authentic.seen.items():
             if size >= position or encode_base64url(files.root(size)) != root:
                 what = (
@@ -297,7 +314,7 @@ def _check_seen_checkpoints(
 
 
 @contextmanager
-def _recording_errors(part: WorkerFindings) -> Iterator[None]:
+def _catch_and_record_errors(part: WorkerFindings) -> Iterator[None]:
     """Catch errors from reading and verifying entries, and record them in *part*."""
     try:
         yield
@@ -314,9 +331,13 @@ def _recording_errors(part: WorkerFindings) -> Iterator[None]:
 
 
 def rebuilt_part(folder: Path, size: int, to: Held, rebuilding: Rebuilding) -> WorkerFindings:
-    """Rebuild the read models up to the published position and return their fingerprints (V15)."""
+    """
+    Rebuild the read models and return their fingerprints, for comparison with the published ones (check V15).
+
+    The rebuild stops at the log position for which the fingerprints were published.
+    """
     part = WorkerFindings(("V15",))
-    with _recording_errors(part), rebuilding() as rebuild:
+    with _catch_and_record_errors(part), rebuilding() as rebuild:
         for entry in entries_of(folder, size, until=to.published):
             rebuild.take(entry)
         part.prints, part.versions = dict(rebuild.prints()), dict(rebuild.versions)

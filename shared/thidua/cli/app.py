@@ -47,7 +47,9 @@ def main() -> None:
     write_every_letter(sys.stdout, sys.stderr)
     known = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
     name = sys.argv[1] if len(sys.argv) > 1 else ""
-    tree = _tree({name: known[name]}) if name in known else _listing(known)
+    tree = (
+        _build_command_tree({name: known[name]}) if name in known else _build_help_only_app(known)
+    )
     try:
         tree()
     except (ThiduaError, OSError) as error:
@@ -59,7 +61,7 @@ def main() -> None:
 def __getattr__(name: str) -> Any:
     if name != "app":
         raise AttributeError(name)
-    globals()["app"] = tree = _tree(OWN)
+    globals()["app"] = tree = _build_command_tree(OWN)
     return tree
 
 
@@ -89,7 +91,7 @@ def _root_options(
     pass
 
 
-def _root() -> typer.Typer:
+def _create_root_app() -> typer.Typer:
     return typer.Typer(
         name="thidua",
         help="Thi đua – khen thưởng: gửi sự kiện đã ký và xem kết quả. / Publish signed events and view their results.",
@@ -100,9 +102,9 @@ def _root() -> typer.Typer:
     )
 
 
-def _tree(commands: Mapping[str, str]) -> typer.Typer:
+def _build_command_tree(commands: Mapping[str, str]) -> typer.Typer:
     """Import *commands* and return an application that runs them."""
-    tree = _root()
+    tree = _create_root_app()
     for name, target in commands.items():
         module, _, attribute = target.partition(":")
         command = getattr(import_module(module), attribute)
@@ -113,9 +115,9 @@ def _tree(commands: Mapping[str, str]) -> typer.Typer:
     return tree
 
 
-def _listing(commands: Mapping[str, str]) -> typer.Typer:
+def _build_help_only_app(commands: Mapping[str, str]) -> typer.Typer:
     """Return an application that only lists *commands*, without importing them."""
-    tree = _root()
+    tree = _create_root_app()
     for name, target in commands.items():
         tree.command(name, help=summary(target))(lambda: None)
     return tree

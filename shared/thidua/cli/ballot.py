@@ -199,7 +199,7 @@ def cast(
                 )
                 return
         text = desk.cast(tracker)
-        sequence = _next_sequence(settings.client(), secret_ballot, unit, tracker)
+        sequence = _next_vote_sequence_number(settings.client(), secret_ballot, unit, tracker)
         event = s.SecretVoteCast(ballot=ballot, vote=text, tracker=tracker, sequence=sequence)
         name = f"vote:{secret_ballot.draft.uuid}:{hex_hash(text)[:16]}"
         item = publish(settings.client(wait=wait), cycle, event, name)
@@ -236,13 +236,20 @@ def _prompt_marks(secret_ballot: Told, election: Election) -> dict[str, str]:
 
 
 def _confirm_cast() -> bool:
-    """Ask the voter whether to cast the vote whose tracker was just shown."""
+    """Ask the voter whether to cast the encrypted vote whose hash (tracker) was just shown."""
     prompt = "Gửi phiếu này? (không: có thể mở ra kiểm tra) / cast it? (no: it can be challenged)"
     return typer.confirm(prompt, default=False, err=True)
 
 
-def _next_sequence(client: PublisherClient, secret_ballot: Told, unit: str, tracker: str) -> int:
-    """Return the sequence number of the unit's vote, counting votes in the log and newer recorded ones in the outbox."""
+def _next_vote_sequence_number(
+    client: PublisherClient, secret_ballot: Told, unit: str, tracker: str
+) -> int:
+    """
+    Return the sequence number for the unit's next vote on this ballot.
+
+    Earlier votes are counted in the local copy of the log, and in the outbox if they were accepted since that
+    copy was made.
+    """
     in_log = {vote.tracker for vote in secret_ballot.votes if vote.unit == unit}
     sent = {
         item.data["tracker"]

@@ -238,11 +238,11 @@ def _tracker_from_receipt(
     archive: HeldFolder, origin: str | None, path: Path, tracker: str | None
 ) -> str:
     """
-    Verify a receipt file against the log and return the vote tracker that it names.
+    Verify a receipt file against the log and return the hash (tracker) of the vote that it names.
 
-    Raises SignatureError if no door key in the log signed the receipt. Raises BallotFaultError if the receipt
-    is for another vote, or if the log has a different entry at its position; in that case the receipt is
-    evidence.
+    Raises SignatureError if the receipt was not signed by a key of the ingestion gateway. Raises
+    BallotFaultError if the receipt is for another vote, or if the log has a different entry at its position.
+    In the last case, the receipt is evidence against the log's operator.
     """
     token = token_in(path)
     entries = (read_entry(position, raw) for position, raw in archive.entries())

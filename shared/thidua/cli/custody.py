@@ -214,10 +214,10 @@ def read_document(path: Path) -> dict[str, Any]:
 
 def publish(client: PublisherClient, subject: str, data: EventData, name: str) -> Item:
     """
-    Publish *data* under an id derived from *name*, and return the outbox item.
+    Publish an event with *data* and return its outbox item, which either has a receipt or is still queued.
 
-    Repeating the call reuses the same event, unless it was refused or dropped; then a new id is used. The
-    item has its receipt, or is still queued.
+    The event's id is derived from *name*, so repeating the call reuses the same event. If that event was
+    refused or dropped, a new id is used.
     """
     attempts = [item for item in client.outbox.items if item.id.startswith(f"{name}:")]
     last_failed = attempts and attempts[-1].state in (State.REFUSED, State.DROPPED)

@@ -67,7 +67,7 @@ class FileError(RejectError):
 
 
 @contextmanager
-def _requiring_excel_extra() -> Iterator[None]:
+def _report_missing_excel_extra() -> Iterator[None]:
     try:
         yield
     except ModuleNotFoundError as error:
@@ -115,7 +115,7 @@ def make_template(
     Ví dụ: thidua excel template tu-cham tu-cham-LCA.xlsx --from nam-2020.jsonl --cycle BVHTTDL/BGPB/2020
     --unit LCA
     """
-    with _requiring_excel_extra():
+    with _report_missing_excel_extra():
         from thidua.excel.template import template  # noqa: PLC0415 - part of thidua[excel]
     events = [event for path in sources for event in read_events(path)]
     _write_file(out, template(_gather_rules(kind, events, cycle, unit)))
@@ -141,7 +141,7 @@ def check_workbook(
     """
     report = _check_file(file, _rules_finder(sources, cycle))
     if marked is not None:
-        with _requiring_excel_extra():
+        with _report_missing_excel_extra():
             from thidua.excel.marking import marked as mark  # noqa: PLC0415 - part of thidua[excel]
         book = mark(report)
         if book is not None:
@@ -246,7 +246,7 @@ def export_workbook(
         for candidate in events
         if not wanted or candidate.data.get("unit") in {None, *wanted}
     ]
-    with _requiring_excel_extra():
+    with _report_missing_excel_extra():
         from thidua.excel.exporting import exported  # noqa: PLC0415 - part of thidua[excel]
 
         book = exported(rules, selected)
@@ -254,7 +254,7 @@ def export_workbook(
 
 
 def _rules_finder(sources: list[Path] | None, cycle: str | None) -> RulesOf | None:
-    """Return a function that finds the rules in the given event files, for a workbook that embeds none."""
+    """Return a function that looks up a cycle's rules in the given event files, for workbooks that do not contain them."""
     if not sources:
         return None
     events = [event for path in sources for event in read_events(path)]
@@ -262,7 +262,7 @@ def _rules_finder(sources: list[Path] | None, cycle: str | None) -> RulesOf | No
 
 
 def _check_file(file: Path, find_rules: RulesOf | None, unit: str | None = None) -> Report:
-    with _requiring_excel_extra():
+    with _report_missing_excel_extra():
         from thidua.excel.checking import check  # noqa: PLC0415 - part of thidua[excel]
 
         return check(_read_file(file), unit=unit, files=beside(file), known=find_rules)

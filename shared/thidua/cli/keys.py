@@ -129,12 +129,12 @@ def rotate(
             rotation = client.outbox.item(rotation.n)
     show({"event": document_of(rotation)}, [line_of(rotation)], as_json=as_json)
     if rotation.state is State.RECORDED:
-        _switch_settings(settings, new_key_file, new_kid)
+        _switch_settings_to_new_key(settings, new_key_file, new_kid)
     raise typer.Exit(outcome_of([rotation]))
 
 
 def _fetch_chain_heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
-    """Fetch the heads of the old key's chains as they are before the rotation event."""
+    """Fetch the last event that the old key sent to each service before the key is replaced."""
     heads = {service: door.head(kid, service) for service in SERVICES}
     return [
         {"service": service, "seq": head.seq, "hash": head.hash}
@@ -143,7 +143,7 @@ def _fetch_chain_heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
     ]
 
 
-def _switch_settings(settings: Identity, new_key_file: Path, new_kid: str) -> None:
+def _switch_settings_to_new_key(settings: Identity, new_key_file: Path, new_kid: str) -> None:
     """Write the new key to the settings file that named the old one, or print which settings to change."""
     changed = {"key_file": str(new_key_file.resolve()), "kid": new_kid}
     files = {settings.files.get(name) for name in changed}

@@ -1,4 +1,8 @@
-"""``thidua personal commit``: conversion of a person's name into a commitment for the log and a signed file for the vault."""
+"""
+``thidua personal commit``: replacement of a person's name with a salted hash (commitment) for the log.
+
+The name itself is written to a signed file for the vault, the store of personal data.
+"""
 
 from __future__ import annotations
 

@@ -80,7 +80,11 @@ def _find_place(keys: Told, source: str, office: str | None) -> Place:
 
 @contextmanager
 def seated(options: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
-    """Open the session of the trustee that the settings and *office* identify, and lock its workspace."""
+    """
+    Load the verified log and the state of one trustee for a command, and lock the trustee's local workspace.
+
+    The trustee is identified by the configured publisher and, if that holds several key shares, by *office*.
+    """
     settings = options.settings()
     source = settings.need("source")
     log = read_log(settings, cycle, judged=True)

@@ -20,10 +20,10 @@ def summary(place: str) -> str:
             case ast.Assign(targets=[ast.Name(id=found)], value=ast.Call(keywords=options)) if (
                 found == name
             ):
-                return _text(options, "help")
+                return _keyword_argument_text(options, "help")
     return ""
 
 
-def _text(options: list[ast.keyword], name: str) -> str:
+def _keyword_argument_text(options: list[ast.keyword], name: str) -> str:
     given = [one.value for one in options if one.arg == name]
     return str(ast.literal_eval(given[0])) if given else ""

@@ -61,7 +61,7 @@ app = typer.Typer(
 
 
 class StillNeededError(RejectError):
-    """The key share cannot be destroyed: a ballot that uses the key has no result yet and is not void."""
+    """The key share cannot be destroyed yet, because a ballot that uses it still has to be counted or voided."""
 
     remedy = "Chỉ hủy sau khi có kết quả hoặc cuộc bỏ phiếu đã hủy. / Destroy it after the result, or once the ballot is void."
 
@@ -126,7 +126,9 @@ def init(
             elif time.monotonic() + PAUSE > deadline:
                 show(
                     {"owner": seat.place.owner, "done": False, "waits_for": list(step.waits)},
-                    [f"Chờ người giữ khóa số / waiting for trustees: {_format_owners(step.waits)}"],
+                    [
+                        f"Chờ người giữ khóa số / waiting for trustees: {_format_trustee_numbers(step.waits)}"
+                    ],
                     as_json=as_json,
                 )
                 raise typer.Exit(Exit.UNAVAILABLE)
@@ -316,5 +318,5 @@ def destroy(
         finish(item, as_json=as_json, owner=seat.place.owner)
 
 
-def _format_owners(owners: tuple[int, ...]) -> str:
+def _format_trustee_numbers(owners: tuple[int, ...]) -> str:
     return ", ".join(map(str, owners))

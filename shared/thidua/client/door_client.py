@@ -29,7 +29,7 @@ _SERVER_ERROR = 500
 
 
 class DoorUnreachableError(RetryError):
-    """The door (ingestion gateway) did not respond."""
+    """The ingestion gateway (the server that receives events) did not respond."""
 
     remedy = "Không nối được máy chủ; hãy gửi lại chính sự kiện này. / Send the same event again when the server answers."
 
@@ -41,7 +41,7 @@ class DoorUnreachableError(RetryError):
 
 
 class DoorBusyError(RetryError):
-    """The door is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
+    """The ingestion gateway is temporarily unavailable; ``seconds`` is the delay that it requests before a retry."""
 
     remedy = "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này. / Send the same event again later."
 
@@ -75,9 +75,10 @@ class NoReceiptError(RejectError):
 @dataclass(slots=True)
 class Publisher:
     """
-    A publishing system with one signing key and the head of each of its event chains.
+    A system that publishes events, with its signing key and the last event that it sent to each service.
 
-    A key must have a single writer: two systems that share a key would fork its chain.
+    Each event refers to the previous one, forming a chain. Two systems must not share a key, because they
+    would fork that chain.
     """
 
     origin: str
@@ -97,10 +98,11 @@ class Publisher:
         correction: str | None = None,
     ) -> str:
         """
-        Sign the next event in the chain of the service that handles *wire_type*, and return the compact JWS.
+        Sign an event of the type *wire_type* and return it as a compact JWS.
 
-        The chain head does not advance until :meth:`entered` is called. Give the reason as *correction* if
-        the event corrects an earlier one.
+        The event refers to the previous event that this key sent to the same service. Call :meth:`entered`
+        once it is in the log, so that the next event refers to it. If the event corrects an earlier one, give
+        the reason as *correction*.
         """
         service = service_of(wire_type)
         if service is None:
@@ -127,7 +129,7 @@ class Publisher:
         )
 
     def entered(self, wire_type: str, jws: str) -> None:
-        """Advance the chain head after an event was written to the log, whether recorded or refused."""
+        """Record that an event is now in the log, whether accepted or refused, so that the next event is chained to it."""
         service = service_of(wire_type) or ""
         head = self.heads.get(service, ChainHead())
         self.heads[service] = ChainHead(head.seq + 1, parse_jws(jws).hash)
@@ -135,7 +137,7 @@ class Publisher:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """An HTTP response from the door: status code, JSON body and retry delay."""
+    """An HTTP response from the ingestion gateway: status code, JSON body and retry delay."""
 
     status: int
     document: dict[str, Any]
@@ -177,7 +179,7 @@ class DoorClient:
         )
 
     def send(self, jws: str, *, wait: int = 10, arrival: datetime | None = None) -> Reply:
-        """Send one event and wait for the decision on it. *arrival* is for sandboxes only."""
+        """Send one event and wait for the decision on it. *arrival* sets a simulated arrival time in a sandbox (a test log)."""
         headers = {"content-type": JOSE, "prefer": f"wait={wait}"}
         if arrival is not None:
             headers["thidua-arrival"] = format_instant(arrival)

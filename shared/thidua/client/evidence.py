@@ -1,8 +1,9 @@
 """
 Evidence files, which are stored outside the log: file names, hashes and signed authorization statements.
 
-A publisher has a key and no password. Each request carries a short statement signed with that key, valid for
-one log, one file and at most one day. Requests about drafts carry a statement too.
+A publisher has a signing key and no password, so each request carries a short statement signed with that key.
+A statement is valid for one log, one file and at most one day. Requests for a publisher's saved drafts are
+authorized in the same way.
 """
 
 from __future__ import annotations

@@ -185,18 +185,18 @@ class Identity:
 
     @property
     def url(self) -> str:
-        """The URL of the door (ingestion gateway). Raises ``SettingValueError`` if it is invalid."""
+        """The URL of the ingestion gateway, which receives events. Raises ``SettingValueError`` if it is invalid."""
         return of_form("url", self.values.get("url", DEFAULT_URL))
 
     @property
     def outbox_folder(self) -> Path:
         """The outbox directory. By default there is one for each log and publisher."""
-        return self._folder("outbox")
+        return self._configured_or_default_folder("outbox")
 
     @property
     def custody_folder(self) -> Path:
         """The directory for voting credentials and key shares. By default there is one for each log and publisher."""
-        return self._folder("custody")
+        return self._configured_or_default_folder("custody")
 
     @property
     def uses_key_store(self) -> bool:
@@ -206,7 +206,7 @@ class Identity:
             raise SettingValueError("key_store", " | ".join(KEY_STORES), key_store)
         return key_store == "os"
 
-    def _folder(self, name: str) -> Path:
+    def _configured_or_default_folder(self, name: str) -> Path:
         if name in self.values:
             return Path(self.values[name]).expanduser()
         publisher_id = f"{self.need('origin')}{self.need('source')}"
@@ -249,7 +249,7 @@ class Identity:
         )
 
     def door(self) -> DoorClient:
-        """Create an HTTP client for the door; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
+        """Create an HTTP client for the ingestion gateway; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""
         return DoorClient(self.url, proof=self.proof())
 
     def client(self, *, wait: int = 10) -> PublisherClient:

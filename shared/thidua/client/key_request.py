@@ -89,7 +89,11 @@ class KeyRequest:
 
     @property
     def check_code(self) -> str:
-        """A twelve-letter digest of every field except the proof, for two people to compare by telephone."""
+        """
+        A twelve-letter digest of the key registration request, which two people compare by telephone.
+
+        It covers every field except the proof of possession.
+        """
         key = self.key
         fields = (MARK, self.origin, key.owner, key.kid, key.use, key.alg, key.spki)
         number = int.from_bytes(sha256("\n".join(fields).encode()).digest())
@@ -104,10 +108,10 @@ class KeyRequest:
 
     def data_by(self, source: str) -> EventData:
         """
-        Return the event data with which *source* registers the key.
+        Return the data of the event with which the publisher *source* registers the requested key.
 
-        An authority uses version 1 of the event for a signing key, since that version has all the necessary
-        fields.
+        If an authority registers a signing key, version 1 of the event is used, since it has all the
+        necessary fields.
         """
         use_version_1 = source.startswith("/authorities/") and self.key.use == "sign"
         return taken_by(self.key, 1) if use_version_1 else self.key

@@ -1,13 +1,13 @@
 """
 A durable local queue of a publisher's events, which keeps each event until it is in the log.
 
-An event is queued unsigned. Just before it is sent, it is signed as the next link in the chain between its
-key and the service that decides on it. The signature is written to disk before anything is sent, so after any
-failure the same bytes are resent and get the same receipt. The chain head advances only with events that are
-in the log.
+An event is queued unsigned and is signed just before it is sent. It refers to the previous event that the
+same key sent to the same service, so these events form a chain. The signature is written to disk before
+anything is sent, so after any failure the same bytes are resent and get the same receipt. The chain's head is
+its last event that is in the log.
 
-An event that the door (ingestion gateway) rejects permanently blocks its chain until a user drops it. Events
-signed after it cannot have reached the log, so they are then signed again.
+If the ingestion gateway rejects an event permanently, the event is stuck: it blocks its chain until a user
+drops it. Events signed after it cannot have reached the log, so they are then signed again.
 """
 
 from __future__ import annotations
@@ -122,7 +122,7 @@ class Outbox:
 
     @property
     def unsent(self) -> list[Item]:
-        """The events that are queued, signed or stuck, in order."""
+        """The events that are not yet in the log, in order: queued, signed or permanently rejected (stuck)."""
         return self._select_items(f"WHERE {_UNSENT} ORDER BY e.n")
 
     @property
@@ -145,12 +145,12 @@ class Outbox:
             return _load_item(connection, number)
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Return the last known head of the chain of events that a key sent to a service."""
+        """Return the last event that a key is known to have in the log for one service (the head of its chain)."""
         with self._store.reading() as connection:
-            return _load_head(connection, kid, service)
+            return _load_chain_head(connection, kid, service)
 
     def version(self, event_hash: str) -> Version | None:
-        """Return the signed version with this event hash, even if it was replaced or dropped, or ``None``."""
+        """Return the signed form of an event by its hash, or ``None``. Events that were re-signed or dropped are found too."""
         with self._store.reading() as connection:
             row = connection.execute(
                 f"{_SELECT_SIGNATURES} WHERE hash = ?", (event_hash,)
@@ -164,7 +164,7 @@ class Outbox:
             return connection.execute(query, (kid, service)).fetchone() is not None
 
     def after(self, kid: str, service: str, head: ChainHead) -> list[Item]:
-        """Return the events after *head* that the outbox believes to be in the log."""
+        """Return the events that follow *head* in a key's chain and that the outbox has marked as logged."""
         chain = "s.kid = ? AND s.service = ? AND s.seq > ?"
         return self._select_items(
             f"WHERE {chain} AND {_IN_LOG} ORDER BY e.n", kid, service, head.seq
@@ -232,10 +232,10 @@ class Outbox:
 
     def next_run(self, held: Collection[str], most: int, *, kid: str) -> list[Item]:
         """
-        Return the next batch of events to send: in order, all for one service, skipping the services in *held*.
+        Return the next batch of events to send, in order and all for the same service.
 
-        An event that got stuck under the current key blocks its service; one stuck under another key is
-        retried.
+        The services in *held* are skipped. So is a service that permanently rejected an event signed with the
+        current key. An event that was rejected under a different key is tried again.
         """
         blocked = set(held)
         run: list[Item] = []
@@ -258,17 +258,17 @@ class Outbox:
 
     def sign(self, run: Sequence[Item], publisher: Publisher) -> list[Version]:
         """
-        Sign the events in *run* as the next links of their chain, reusing signatures that are still valid.
+        Sign the batch of events *run*, chaining each to the previous one and reusing signatures that are still valid.
 
         The signatures are on disk when this returns.
         """
         service = run[0].service
         signed: list[Version] = []
         with self._store.changing() as connection:
-            head = _load_head(connection, publisher.kid, service)
+            head = _load_chain_head(connection, publisher.kid, service)
             for item in run:
                 version = item.signed
-                if version is None or not _is_next_link(version, head, publisher):
+                if version is None or not _is_next_in_chain(version, head, publisher):
                     publisher.heads[service] = head
                     version = _sign_item(item, publisher)
                     connection.execute(
@@ -281,7 +281,11 @@ class Outbox:
         return signed
 
     def settle(self, receipts: Iterable[tuple[str, dict[str, Any]]]) -> None:
-        """Store the log's receipts, given as (event hash, receipt) pairs, and advance the chain heads."""
+        """
+        Mark events as logged and store their receipts, which are given as (event hash, receipt) pairs.
+
+        The next event that is signed continues from the last logged one.
+        """
         pairs = list(receipts)
         if not pairs:
             return
@@ -293,8 +297,8 @@ class Outbox:
                 version = Version(*row)
                 state = State(receipt["outcome"])
                 _update_item(connection, version.n, state, receipt, signed=version.hash)
-                if version.seq > _load_head(connection, version.kid, version.service).seq:
-                    _set_head(connection, version.kid, version.service, version.link)
+                if version.seq > _load_chain_head(connection, version.kid, version.service).seq:
+                    _store_chain_head(connection, version.kid, version.service, version.link)
 
     def stick(self, number: int, problem: dict[str, Any]) -> None:
         """Mark an event as stuck because the server rejected it permanently."""
@@ -302,19 +306,19 @@ class Outbox:
             _update_item(connection, number, State.STUCK, problem)
 
     def adopt(self, kid: str, service: str, head: ChainHead) -> None:
-        """Continue the chain from *head*, regardless of who signed the events up to it."""
+        """Accept *head* as a key's last logged event and continue from it, even if another system signed that event."""
         with self._store.changing() as connection:
-            _set_head(connection, kid, service, head)
+            _store_chain_head(connection, kid, service, head)
 
     def lost(self, kid: str, service: str, head: ChainHead) -> list[Item]:
         """
-        Rewind the chain to *head* after the log lost later events, and return those events.
+        Mark the events that follow *head* as unsent because the log has lost them, and return those events.
 
         The same signed bytes are sent again.
         """
         lost_items = self.after(kid, service, head)
         with self._store.changing() as connection:
-            _set_head(connection, kid, service, head)
+            _store_chain_head(connection, kid, service, head)
             reopened = [row[0] for row in connection.execute(_SELECT_REOPENED, (kid, service))]
             for number in [*reopened, *(item.n for item in lost_items)]:
                 _update_item(connection, number, State.SIGNED)
@@ -324,7 +328,8 @@ class Outbox:
         """
         Mark an event as unsent again. The client looks it up in the log before signing it again.
 
-        An existing receipt is kept until the log has reported the head of the event's chain.
+        An existing receipt is kept until the server has reported the last event that it has from the same
+        key.
         """
         with self._store.changing() as connection:
             item = _load_item(connection, number)
@@ -336,9 +341,10 @@ class Outbox:
 
     def confirm(self, kid: str, service: str) -> list[int]:
         """
-        Restore the receipts of a chain's reopened events and return the events' numbers.
+        Mark the events that :meth:`reopen` marked as unsent as logged again, and return their numbers.
 
-        Call this once the log is known to contain the whole chain as the outbox recorded it.
+        This applies to the events of one key and service. Call it once the log is known to contain all of
+        them.
         """
         with self._store.reading() as connection:
             reopened = connection.execute(_SELECT_REOPENED, (kid, service)).fetchall()
@@ -416,21 +422,23 @@ def _update_item(
     )
 
 
-def _load_head(connection: sqlite3.Connection, kid: str, service: str) -> ChainHead:
+def _load_chain_head(connection: sqlite3.Connection, kid: str, service: str) -> ChainHead:
     query = "SELECT seq, hash FROM heads WHERE kid = ? AND service = ?"
     row = connection.execute(query, (kid, service)).fetchone()
     return ChainHead() if row is None else ChainHead(*row)
 
 
-def _set_head(connection: sqlite3.Connection, kid: str, service: str, head: ChainHead) -> None:
-    """Set the head of a chain to *head*."""
+def _store_chain_head(
+    connection: sqlite3.Connection, kid: str, service: str, head: ChainHead
+) -> None:
+    """Store *head* as the last logged event that a key sent to a service."""
     connection.execute(
         "INSERT OR REPLACE INTO heads VALUES (?, ?, ?, ?)", (kid, service, head.seq, head.hash)
     )
 
 
-def _is_next_link(version: Version, head: ChainHead, publisher: Publisher) -> bool:
-    """Return whether the signed event is valid, unchanged, as the next link after *head*."""
+def _is_next_in_chain(version: Version, head: ChainHead, publisher: Publisher) -> bool:
+    """Return whether an already signed event directly follows *head* in its key's chain, and so need not be signed again."""
     link = (version.kid, version.seq, version.prev)
     if link != (publisher.kid, head.seq + 1, head.hash):
         return False

@@ -44,7 +44,11 @@ class NewerOutboxError(StopError):
 
 
 class Version(NamedTuple):
-    """One signed version of an outbox event, with its position in the signing key's chain."""
+    """
+    One signed form of an outbox event, with its position among the events of the signing key.
+
+    An event has several such forms if it had to be signed again.
+    """
 
     n: int
     kid: str
@@ -56,7 +60,7 @@ class Version(NamedTuple):
 
     @property
     def link(self) -> ChainHead:
-        """The chain head after this event has been written to the log."""
+        """The sequence number and hash to which the key's next event must refer once this event is in the log."""
         return ChainHead(self.seq, self.hash)
 
 
@@ -65,7 +69,8 @@ class Item:
     """
     An event in the outbox.
 
-    ``answer`` is the receipt once the event is in the log, or the door's problem document while it is stuck.
+    ``answer`` is the receipt once the event is in the log. If the server rejected the event permanently, it
+    is the server's error response.
     """
 
     n: int
@@ -83,7 +88,7 @@ class Item:
 
     @property
     def is_unsent(self) -> bool:
-        """Whether the event is queued, signed or stuck, and so not known to be in the log."""
+        """Whether the event is not yet known to be in the log: it is queued, signed or permanently rejected."""
         return self.state in UNSENT
 
     def says(self, wire_type: str, subject: str, data: dict[str, Any]) -> bool:

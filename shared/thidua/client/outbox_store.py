@@ -75,13 +75,13 @@ class OutboxStore:
     @contextmanager
     def reading(self) -> Iterator[sqlite3.Connection]:
         """Open a connection for reading; raise ``JournalDamagedError`` or ``JournalUnwritableError`` on failure."""
-        with self._open(new=False) as connection:
+        with self._open_connection(new=False) as connection:
             yield connection
 
     @contextmanager
     def changing(self) -> Iterator[sqlite3.Connection]:
         """Open a write transaction. It raises the same errors as ``reading`` and then stores nothing."""
-        with self._open(new=True) as connection:
+        with self._open_connection(new=True) as connection:
             connection.execute("BEGIN IMMEDIATE")
             try:
                 yield connection
@@ -92,11 +92,13 @@ class OutboxStore:
                 raise
 
     @contextmanager
-    def _open(self, *, new: bool) -> Iterator[sqlite3.Connection]:
+    def _open_connection(self, *, new: bool) -> Iterator[sqlite3.Connection]:
         try:
-            if not self._is_created() and (new or self._legacy_journal.path.exists()):
-                self._create()
-            with closing(_connect(self.path if self._created else ":memory:")) as connection:
+            if not self._is_database_created() and (new or self._legacy_journal.path.exists()):
+                self._create_database()
+            with closing(
+                _connect_to_sqlite(self.path if self._created else ":memory:")
+            ) as connection:
                 if not self._created:
                     connection.executescript(_SCHEMA)
                 yield connection
@@ -107,10 +109,10 @@ class OutboxStore:
         except OSError as error:
             raise JournalUnwritableError(self.path, error.strerror or str(error)) from None
 
-    def _is_created(self) -> bool:
+    def _is_database_created(self) -> bool:
         exists = self.path.exists()
         if exists and not self._created:
-            with closing(_connect(self.path)) as connection:
+            with closing(_connect_to_sqlite(self.path)) as connection:
                 [version] = connection.execute("PRAGMA user_version").fetchone()
                 if version > CORRECTIONS_VERSION:
                     raise NewerOutboxError(f"{STORE} {version}")
@@ -120,10 +122,10 @@ class OutboxStore:
         self._created = self._created and exists
         return self._created
 
-    def _create(self) -> None:
+    def _create_database(self) -> None:
         """Create the database and import any legacy journal, waiting for a process that is still writing to it."""
         with held(self._legacy_journal.path.with_suffix(".lock"), wait=True):
-            if self._is_created():
+            if self._is_database_created():
                 return
             journal_state = Holding()
             records = self._legacy_journal.read()
@@ -133,7 +135,7 @@ class OutboxStore:
             if records and records[-1]["op"] != MOVED:
                 self._legacy_journal.append([{"op": MOVED}])
             os.close(open_private(self.path))
-            with closing(_connect(self.path)) as connection:
+            with closing(_connect_to_sqlite(self.path)) as connection:
                 connection.executescript(
                     f"BEGIN IMMEDIATE;{_SCHEMA}PRAGMA user_version = {_SCHEMA_VERSION};"
                 )
@@ -143,7 +145,7 @@ class OutboxStore:
             self._created = True
 
 
-def _connect(database: Path | str) -> sqlite3.Connection:
+def _connect_to_sqlite(database: Path | str) -> sqlite3.Connection:
     connection = sqlite3.connect(database, timeout=_LOCK_TIMEOUT, isolation_level=None)
     # EXTRA makes an acknowledged change survive a power failure too.
     connection.execute("PRAGMA synchronous = EXTRA")
@@ -151,7 +153,7 @@ def _connect(database: Path | str) -> sqlite3.Connection:
 
 
 def _add_correction_column(connection: sqlite3.Connection) -> None:
-    """Add the column that an outbox of release 0.2.0 lacks. That release can still use the file."""
+    """Add the ``correction`` column to an outbox database of release 0.2.0. That release can still use the file afterwards."""
     query = "SELECT 1 FROM pragma_table_info('events') WHERE name = 'correction'"
     if connection.execute(query).fetchone() is None:
         connection.execute("BEGIN IMMEDIATE")

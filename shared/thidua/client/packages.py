@@ -132,7 +132,7 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
     """
     with outbox.sending():
         signed = []
-        for run in _signable_by_service(outbox.unsent):
+        for run in _signable_events_by_service(outbox.unsent):
             signed += outbox.sign(run, publisher)
         signed.sort(key=lambda version: version.n)
         if not signed:
@@ -171,8 +171,8 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
     return manifest
 
 
-def _signable_by_service(unsent: Sequence[Item]) -> list[list[Item]]:
-    """Group the events that can be signed by service, stopping at each service's first stuck event."""
+def _signable_events_by_service(unsent: Sequence[Item]) -> list[list[Item]]:
+    """Group the unsent events by service for signing, omitting a permanently rejected event and all that follow it."""
     runs: dict[str, list[Item]] = {}
     stuck: set[str] = set()
     for item in unsent:
@@ -347,8 +347,8 @@ def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> lis
     """
     Submit a package's events to the server in order and return the result for each.
 
-    Importing the same package again returns the same receipts. Once an event for a service fails to reach the
-    log, later events for that service are not sent, because they would only have to wait for it.
+    Importing the same package again returns the same receipts. If an event fails to reach the log, later
+    events for the same service are not sent, because each event depends on the previous one.
     """
     replies: dict[int, Reply] = {}
     blocked_services: set[str] = set()

@@ -1,9 +1,9 @@
 """
-Salted commitments that replace personal data in the log, and the signed disclosure files that open them.
+Salted hashes (commitments) that replace personal data in the log, and signed files that disclose the original values.
 
-The publisher generates a random ``ref`` and salt and publishes the commitment. Whoever stores the value later
-cannot replace it, because a different value does not match the commitment, and cannot be asked to prove a
-value that has been erased. Sources: RFC 2104, Luật 91/2025/QH15 Điều 14.
+The publisher generates a random ``ref`` and salt and publishes only the commitment. Whoever stores the value
+cannot substitute another, because it would not match the commitment. Once a value is erased, nobody can be
+asked to prove it. Sources: RFC 2104, Luật 91/2025/QH15 Điều 14.
 """
 
 from __future__ import annotations
@@ -86,10 +86,11 @@ Salt = Annotated[
 
 class DisclosedRow(Value):
     """
-    The value and salt that open one personal-data commitment of *unit* under *subject* (a registry or a cycle).
+    One personal value with its salt, which together reproduce a commitment (salted hash) in the log.
 
-    *basis* is the legal basis for storing the value, and *keep_until* is the last day of retention. Fields
-    that identify the person are excluded from ``repr`` so that they cannot leak into messages.
+    *unit* published the commitment under *subject*, a registry or a cycle. *basis* is the legal basis for
+    storing the value, and *keep_until* is the last day of retention. Fields that identify the person are
+    excluded from ``repr`` so that they cannot leak into messages.
     """
 
     ref: Ref
@@ -114,7 +115,7 @@ class DisclosedRow(Value):
 
 
 def speakers(unit: str, subject: str) -> tuple[str, str]:
-    """Return the publishers responsible for a commitment of *unit* under *subject*: the unit and the authority."""
+    """Return the publishers that may disclose or erase personal data of *unit*: the unit and the authority of *subject*."""
     return f"/units/{unit}", f"/authorities/{subject.split('/', maxsplit=1)[0]}"
 
 
@@ -122,8 +123,8 @@ class Disclosure(Value):
     """
     Personal data that the publisher *by* discloses to a recipient on a stated legal basis.
 
-    A unit discloses to the vault, and the vault's keeper to an auditor. *aud* names the log that contains the
-    commitments.
+    A unit discloses data to the vault (the store of personal data), and the vault's keeper discloses it to an
+    auditor. *aud* names the log that contains the data's commitments (salted hashes).
     """
 
     v: Literal[1]

@@ -74,12 +74,16 @@ class Flushed:
 
     @property
     def stuck(self) -> list[Item]:
-        """The events that can never enter the log unchanged. Each blocks its chain."""
+        """The events that the server rejected permanently. Each blocks later events for the same service."""
         return [item for item in self.unsent if item.state is State.STUCK]
 
 
 def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Iterator[float]:
-    """Yield retry delays in seconds, doubling from 0.5 up to *longest*, with up to 50% jitter from *chance*."""
+    """
+    Yield retry delays in seconds, doubling from 0.5 up to *longest*.
+
+    The random number function *chance* varies each delay by up to 50%.
+    """
     pause = _FIRST_PAUSE
     while True:
         yield pause * (1 - chance() / 2)
@@ -92,14 +96,16 @@ def _random_fraction() -> float:
 
 @dataclass(slots=True)
 class _SendRound:
-    """The result of one pass over the outbox: settled events, blocked services and the requested retry delay."""
+    """The result of one attempt to send the outbox: the events logged, the services blocked and the requested retry delay."""
 
     held: dict[str, str] = field(default_factory=dict)
     settled: list[int] = field(default_factory=list)
     retry: bool = False
     after: float = 0.0
 
-    def hold(self, service: str, reason: str, *, retry: bool = True, after: float = 0.0) -> None:
+    def block_service(
+        self, service: str, reason: str, *, retry: bool = True, after: float = 0.0
+    ) -> None:
         self.held.setdefault(service, reason)
         self.retry = self.retry or retry
         self.after = max(self.after, after)
@@ -161,7 +167,7 @@ class PublisherClient:
         with suppress(
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
-            self._send(patience=0.0, adopt=False)
+            self._send_with_retries(patience=0.0, adopt=False)
         return self.outbox.item(item.n)
 
     def queue(
@@ -192,7 +198,7 @@ class PublisherClient:
 
     def confirmed(self, item: Item) -> Item:
         """
-        Return *item*, marked as unsent again if the log does not confirm the outbox's record of its chain.
+        Check an outbox item against the log and return it, marked as unsent again if the log lacks any of its key's events.
 
         An outbox may hold a receipt from another log, or from a log that has since lost its latest entries.
         The next flush checks again.
@@ -209,12 +215,18 @@ class PublisherClient:
         return item if chain in self._confirmed_chains else self.outbox.reopen(item.n)
 
     def _log_contains_chain(self, kid: str, service: str) -> bool:
-        """Return whether the log contains every event that the outbox recorded for a chain; later own events are allowed."""
+        """
+        Return whether the log contains every event that the outbox has marked as logged for one key and service.
+
+        The log may also contain later events that this outbox signed.
+        """
         try:
             log_head = self.door.head(kid, service)
         except RetryError:
             return False
-        return self._versions_between(self.outbox.head(kid, service), log_head) is not None
+        return (
+            self._signed_events_between_heads(self.outbox.head(kid, service), log_head) is not None
+        )
 
     def flush(self, *, patience: float = 0.0, adopt: bool = False) -> Flushed:
         """
@@ -223,14 +235,16 @@ class PublisherClient:
         Raises ``LockedError`` while another process is sending, and ``ForkedError`` if another system uses
         the key. With *adopt*, the chain continues from its last event in the log.
         """
-        settled, held = self._send(patience=patience, adopt=adopt)
+        settled, held = self._send_with_retries(patience=patience, adopt=adopt)
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
 
-    def _send(self, *, patience: float, adopt: bool) -> tuple[list[int], dict[str, str]]:
+    def _send_with_retries(
+        self, *, patience: float, adopt: bool
+    ) -> tuple[list[int], dict[str, str]]:
         """
-        Send unsent events; return the numbers of the settled events and the reason why each blocked service waits.
+        Send the unsent events; return the numbers of those that reached the log and the reason why each blocked service waits.
 
-        Unsent events are not listed, because an outbox may contain very many.
+        The events that remain unsent are not returned, because an outbox may contain very many.
         """
         settled: list[int] = []
         deadline = self.clock() + patience
@@ -254,10 +268,10 @@ class PublisherClient:
             service = run[0].service
             try:
                 if service not in synced:
-                    self._sync_chain(progress, service, adopt=adopt)
+                    self._sync_chain_with_log(progress, service, adopt=adopt)
                     synced.add(service)
                     continue
-                run = [item for item in run if not self._settle_if_logged(progress, item)]
+                run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
                 if not run:
                     continue
                 versions = self.outbox.sign(run, self.publisher)
@@ -265,11 +279,11 @@ class PublisherClient:
                 self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
-                    progress.hold(waiting, str(error))
+                    progress.block_service(waiting, str(error))
             except DoorBusyError as error:
-                progress.hold(service, error.code, after=error.seconds)
+                progress.block_service(service, error.code, after=error.seconds)
         for item in self.outbox.stuck:
-            progress.hold(item.service, str((item.answer or {}).get("code")), retry=False)
+            progress.block_service(item.service, str((item.answer or {}).get("code")), retry=False)
         return progress
 
     def _apply_replies(
@@ -288,16 +302,20 @@ class PublisherClient:
                 continue
             code = str(reply.document.get("code") or reply.outcome)
             if reply.is_pending or reply.is_retryable or code in _CHAIN_CODES:
-                progress.hold(version.service, code, after=reply.retry_after)
+                progress.block_service(version.service, code, after=reply.retry_after)
             else:
                 self.outbox.stick(version.n, reply.document)
-                progress.hold(version.service, code, retry=False)
+                progress.block_service(version.service, code, retry=False)
 
-    def _sync_chain(self, progress: _SendRound, service: str, *, adopt: bool) -> None:
-        """Synchronise the outbox with the chain's head in the log, and settle events that were logged in the meantime."""
+    def _sync_chain_with_log(self, progress: _SendRound, service: str, *, adopt: bool) -> None:
+        """
+        Fetch the key's last logged event for a service and bring the outbox up to date with it.
+
+        Events that reached the log in the meantime are marked as logged.
+        """
         kid = self.publisher.kid
         known, log_head = self.outbox.head(kid, service), self.door.head(kid, service)
-        entered = self._versions_between(known, log_head)
+        entered = self._signed_events_between_heads(known, log_head)
         if entered is not None:
             progress.settled += self.outbox.confirm(kid, service)
             for version in entered:
@@ -311,7 +329,7 @@ class PublisherClient:
                 progress.settled.append(version.n)
             return
         self._confirmed_chains.clear()
-        if log_head.seq < known.seq and self._is_own_head(log_head, kid, service):
+        if log_head.seq < known.seq and self._is_head_signed_by_this_outbox(log_head, kid, service):
             self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self._fetch_receipt(known.hash) is None:
@@ -320,8 +338,8 @@ class PublisherClient:
         else:
             raise ForkedError(kid, service, known, log_head)
 
-    def _settle_if_logged(self, progress: _SendRound, item: Item) -> bool:
-        """Settle an event that is already in the log instead of signing it again; return whether it was settled."""
+    def _store_receipt_if_logged(self, progress: _SendRound, item: Item) -> bool:
+        """Mark an event as logged if the log already contains it, so that it is not signed again; return whether it did."""
         version, kid = item.signed, self.publisher.kid
         if version is None:
             return False
@@ -343,8 +361,14 @@ class PublisherClient:
             raise DoorBusyError(self.door.url, reply.outcome, reply.retry_after)
         return reply.document if reply.in_log else None
 
-    def _versions_between(self, known: ChainHead, found: ChainHead) -> list[Version] | None:
-        """Return this outbox's signed events from *known* up to *found*, or ``None`` if they do not connect the two."""
+    def _signed_events_between_heads(
+        self, known: ChainHead, found: ChainHead
+    ) -> list[Version] | None:
+        """
+        Return the signed events that lead from the chain head *known* to the later chain head *found*.
+
+        Return ``None`` if this outbox did not sign all of them.
+        """
         links: list[Version] = []
         link = found
         while link != known:
@@ -355,7 +379,7 @@ class PublisherClient:
             link = type(found)(version.seq - 1, version.prev)
         return links[::-1]
 
-    def _is_own_head(self, found: ChainHead, kid: str, service: str) -> bool:
+    def _is_head_signed_by_this_outbox(self, found: ChainHead, kid: str, service: str) -> bool:
         version = self.outbox.version(found.hash)
         if version is None:
             return found.seq == 0

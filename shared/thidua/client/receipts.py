@@ -44,8 +44,8 @@ class ReceiptClaims(BaseModel):
     """
     The content of a receipt: an event's log position, the SHA-256 of its entry, and the refusal code if any.
 
-    ``tracker`` is set only for a recorded vote in a secret ballot. Receipts issued before trackers existed
-    lack it.
+    ``tracker``, the hash of an encrypted vote, is set only for an accepted vote in a secret ballot. Older
+    receipts lack it.
     """
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
@@ -97,7 +97,7 @@ def entry_hash(entry: Entry) -> str:
 
 
 def tracker_in(entry: Entry) -> str | None:
-    """Return the tracker of the encrypted vote recorded in *entry*, or ``None`` for any other entry."""
+    """Return the hash (tracker) of the encrypted vote recorded in *entry*, or ``None`` for any other entry."""
     if not entry.is_recorded:
         return None
     payload = parse_jws(entry.jws or b"").payload
@@ -114,7 +114,7 @@ def hash_in(entry: Entry) -> str:
 
 
 def sign_receipt(receipt: ReceiptClaims, key: SigningKey, kid: str = DOOR_KID) -> str:
-    """Sign *receipt* with the door's *key* and return the compact JWS."""
+    """Sign *receipt* with the ingestion gateway's *key* and return the compact JWS."""
     payload = json.dumps(receipt.document(), ensure_ascii=False, separators=(",", ":"))
     return sign(payload.encode(), key, kid, RECEIPT_TYP)
 
@@ -158,10 +158,10 @@ def check_receipt(
 
 def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
     """
-    Return the door's public key *kid* as registered in *entries*, which must start at the log's first entry.
+    Return the ingestion gateway's public key with the id *kid*, as registered in the log *entries*.
 
-    A rotated key stays valid for what it signed; a revoked key does not. Raises SignatureError if the log has
-    no such key for the door.
+    *entries* must start at the log's first entry. A rotated key stays valid for what it signed; a revoked key
+    does not. Raises SignatureError if the log has no such key for the gateway.
     """
     registries: dict[str, Registry] = {}
     for entry in entries:

@@ -89,12 +89,12 @@ class EvidenceClient:
         deadline = time.monotonic() + self.patience
         with httpx.Client(base_url=self.url, timeout=60.0, verify=self.proof.verify) as http:
             while True:
-                created = self._request(
+                created = self._request_with_retries(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
                 )
                 upload_url = created.headers["location"]
                 try:
-                    self._send(http, statement, upload_url, path, on_progress)
+                    self._upload_missing_parts(http, statement, upload_url, path, on_progress)
                     return self._wait_for_outcome(http, statement, upload_url, wait)
                 except NotTakenError as error:
                     # After a restart the door recognises a finished upload only by its file, and reports it
@@ -102,7 +102,7 @@ class EvidenceClient:
                     if error.status != HTTPStatus.NOT_FOUND or time.monotonic() > deadline:
                         raise
 
-    def _send(
+    def _upload_missing_parts(
         self,
         http: httpx.Client,
         statement: UploadStatement,
@@ -114,7 +114,9 @@ class EvidenceClient:
         offset, last_progress = -1, time.monotonic()
         while offset < statement.size:
             server_offset = int(
-                self._request(http, statement, "HEAD", upload_url, {}).headers["upload-offset"]
+                self._request_with_retries(http, statement, "HEAD", upload_url, {}).headers[
+                    "upload-offset"
+                ]
             )
             if server_offset > offset:
                 offset, last_progress = server_offset, time.monotonic()
@@ -122,7 +124,7 @@ class EvidenceClient:
             if offset >= statement.size:
                 return
             response = self._send_part(http, statement, upload_url, path, offset)
-            if response is None or _is_transient(response):
+            if response is None or _is_transient_error(response):
                 if time.monotonic() - last_progress > self.patience:
                     raise DoorUnreachableError(self.url, "the upload has stalled")
                 time.sleep(1.0)
@@ -131,7 +133,7 @@ class EvidenceClient:
 
     @staticmethod
     def has_at(url: str, sha256: str, proof: ClientProof | None = None) -> bool:
-        """Return whether the store at *url* has a file with this hash that passed scanning. No key is required."""
+        """Return whether the store at *url* has a file with this hash that passed the malware scan. No key is required."""
         try:
             verify = (proof or ClientProof()).verify
             response = httpx.head(f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=verify)
@@ -169,7 +171,9 @@ class EvidenceClient:
         """Poll the upload's status until the file has been scanned and logged, or *wait* seconds have passed."""
         deadline = time.monotonic() + wait
         while True:
-            status: dict[str, Any] = self._request(http, statement, "GET", upload_url, {}).json()
+            status: dict[str, Any] = self._request_with_retries(
+                http, statement, "GET", upload_url, {}
+            ).json()
             if status["state"] in _FINAL_STATES or time.monotonic() > deadline:
                 return {"hash": statement.hash, **status}
             time.sleep(0.25)
@@ -198,7 +202,7 @@ class EvidenceClient:
         except httpx.HTTPError:
             return None
 
-    def _request(
+    def _request_with_retries(
         self,
         http: httpx.Client,
         statement: UploadStatement,
@@ -218,7 +222,7 @@ class EvidenceClient:
             else:
                 if not response.is_error:
                     return response
-                if not _is_transient(response):
+                if not _is_transient_error(response):
                     raise NotTakenError(response.status_code, _problem_document(response))
                 reason = f"HTTP {response.status_code}"
             if time.monotonic() - since > self.patience:
@@ -234,7 +238,7 @@ class EvidenceClient:
         return {**TUS, "authorization": say(fresh, self.key, self.kid)}
 
 
-def _is_transient(response: httpx.Response) -> bool:
+def _is_transient_error(response: httpx.Response) -> bool:
     """Return whether the error is transient: a concurrent writer, an unavailable server or an offset mismatch."""
     return (
         response.status_code in _TRANSIENT_STATUSES

@@ -1,8 +1,8 @@
 """
 Offline schema validation of events, which reports every error in Vietnamese and English.
 
-An event that passes is not refused for its schema. Only the judge (decider) can determine whether the cycle's
-rules allow it.
+An event that passes here also passes the server's schema validation. The server may still refuse it under the
+business rules, which cannot be checked offline.
 """
 
 from __future__ import annotations
@@ -190,7 +190,7 @@ def _translate_error(error: dict[str, Any]) -> FormFault:
         Code.SCHEMA_INVALID,
         path,
         "-" if kind == "missing" else _format_value(error["input"]),
-        vi.format_map(_Limits(limits)),
+        vi.format_map(_MessagePlaceholderValues(limits)),
         str(error["msg"]),
     )
 
@@ -201,7 +201,7 @@ def _to_decimal_point(value: object) -> str:
     return number if re.fullmatch(r"-?[0-9]{1,15}(\.[0-9]{1,2})?", number) else ""
 
 
-class _Limits(dict[str, str]):
+class _MessagePlaceholderValues(dict[str, str]):
     def __missing__(self, key: str) -> str:
         return "…"
 

@@ -39,10 +39,11 @@ def choices_of(
     draft: s.ElectionDrafted, election: Election, marks: Mapping[str, str]
 ) -> tuple[Choice, ...]:
     """
-    Convert *marks*, keyed by nominee code, to the numbers to encrypt; an omitted nominee counts as ``none``.
+    Convert a voter's *marks*, keyed by nominee code, to the numbers to encrypt.
 
-    Raise :class:`MarksError` for an unknown nominee, an unknown mark, ``no`` in a list ballot, or too many
-    marked names.
+    An omitted nominee counts as ``none``. Raise :class:`MarksError` for an unknown nominee, an unknown mark
+    or too many marked names. The mark ``no`` is also an error in a ballot where voters pick names from a
+    list.
     """
     if set(marks) - set(draft.nominees):
         raise MarksError(" | ".join(draft.nominees))

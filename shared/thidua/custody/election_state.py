@@ -24,7 +24,7 @@ _UNIT_SOURCE_PREFIX: Final = "/units/"
 
 
 class Vote(NamedTuple):
-    """An accepted vote, with its unit, encrypted text, tracker, sequence number and event hash."""
+    """An accepted vote: the voting unit, the encrypted text and its hash (tracker), the sequence number and the event hash."""
 
     unit: str
     text: str
@@ -76,7 +76,7 @@ class Told:
 
     @property
     def places(self) -> tuple[Place, ...]:
-        """The trustees' positions, ordered by trustee number starting at 1."""
+        """The place of each trustee (key holder) in the election, ordered by trustee number starting at 1."""
         return places(self.draft.trustees)
 
     def take(self, event: Event) -> None:
@@ -136,7 +136,11 @@ class Told:
     def _store_trustee_message(
         self, messages: dict[int, T], event: Event, owner: int, message: T
     ) -> None:
-        """Store a trustee's message, checking that it is the first of its type and from the source named in the draft."""
+        """
+        Store a trustee's message after checking its sender and that it is not a repeat.
+
+        The sender must be the publisher that the ballot's draft names for this trustee.
+        """
         path = f"trustee {owner}/{event.data.TYPE}"
         if owner > len(self.places) or self.places[owner - 1].source != event.source:
             raise BallotFaultError(path, Shape.SOURCE_THAT_THE_DRAFT_NAMES, event.source)
@@ -184,7 +188,11 @@ class SecretBallots:
             raise NoSecretBallotError(self.subject, ballot) from None
 
     def keys_for(self, told: Told) -> Told:
-        """Return the ballot for which the trustee keys of *told* were generated: itself or an earlier ballot of the cycle."""
+        """
+        Return the ballot for which the trustees generated the keys that the ballot *told* uses.
+
+        This is either *told* itself or an earlier ballot of the same cycle.
+        """
         seen: list[str] = []
         while told.draft.keys_of is not None:
             if told.draft.ballot in seen:
@@ -194,7 +202,11 @@ class SecretBallots:
         return told
 
     def open_with(self, keys: Told) -> list[str]:
-        """Return the names of the ballots that use the keys generated for *keys* and are neither counted nor voided."""
+        """
+        Return the names of the unfinished ballots that use the trustee keys generated for the ballot *keys*.
+
+        A ballot is finished once it has been counted or voided.
+        """
         return [
             name
             for name, told in self._ballots.items()

@@ -28,7 +28,7 @@ _PUBLIC_TEXT_NAMES: Final = ("certificate", "coefexps")
 
 
 class OtherKeysError(StopError):
-    """The log has a message from this trustee that was not created here, so its signing key may be compromised."""
+    """The log has a message in this trustee's name that this machine did not create; the signing key may be compromised."""
 
     remedy = (
         "Khóa ký có thể đã lộ, hoặc khóa được tạo ở máy khác. Báo chủ trì; hủy cuộc bầu và làm lại. / "
@@ -43,7 +43,12 @@ class OtherKeysError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """A trustee's next step: the event to publish (*says*) or the trustees to wait for (*waits*); neither when done."""
+    """
+    A trustee's next step in key generation.
+
+    *says* is the event to publish, or else *waits* lists the trustees to wait for. Both are empty when the
+    trustee is done.
+    """
 
     says: EventData | None = None
     waits: tuple[int, ...] = ()
@@ -58,12 +63,12 @@ def next_step(keys: Told, place: Place, desk: TrusteeDesk, passphrase: str, chan
     """
     shape = (place.size, place.threshold, place.index)
     desk.make(GROUP, keys.draft.uuid, shape, passphrase, chance)
-    builder = _MessageBuilder(keys, place, desk, passphrase, chance)
+    builder = _KeyGenerationMessageBuilder(keys, place, desk, passphrase, chance)
     for messages, build_message in (
-        (keys.committed, builder.commit),
-        (keys.published, builder.publish),
-        (keys.sealed, builder.seal),
-        (keys.confirmed, builder.confirm),
+        (keys.committed, builder.build_hash_commitment),
+        (keys.published, builder.build_public_data),
+        (keys.sealed, builder.build_encrypted_shares),
+        (keys.confirmed, builder.build_confirmation),
     ):
         own_message = messages.get(place.owner)
         if own_message is None:
@@ -92,7 +97,7 @@ def drilled(
     uuid = told.draft.uuid
     fingerprint = desk.record.confirmed(uuid)
 
-    def make() -> str:
+    def make_drill_response() -> str:
         passed = pass_drill(GROUP, uuid, trustees, desk.share(passphrase), chance)
         return s.TrusteeDrillPassed(
             ballot=told.draft.ballot,
@@ -102,11 +107,11 @@ def drilled(
             proof=_to_event_proof(passed.proof),
         ).model_dump_json()
 
-    return s.TrusteeDrillPassed.model_validate_json(desk.say(f"drill:{uuid}", make))
+    return s.TrusteeDrillPassed.model_validate_json(desk.say(f"drill:{uuid}", make_drill_response))
 
 
 @dataclass(frozen=True, slots=True)
-class _MessageBuilder:
+class _KeyGenerationMessageBuilder:
     keys: Told
     place: Place
     desk: TrusteeDesk
@@ -117,33 +122,37 @@ class _MessageBuilder:
     def _common_fields(self) -> dict[str, Any]:
         return {"ballot": self.keys.draft.ballot, "owner": self.place.owner}
 
-    def commit(self) -> s.TrusteeCommitted:
+    def build_hash_commitment(self) -> s.TrusteeCommitted:
         certificate, coefexps = (hex_hash(self.desk.text(name)) for name in _PUBLIC_TEXT_NAMES)
         return s.TrusteeCommitted(**self._common_fields, certificate=certificate, coefexps=coefexps)
 
-    def publish(self) -> s.TrusteePublished:
+    def build_public_data(self) -> s.TrusteePublished:
         certificate, coefexps = (self.desk.text(name) for name in _PUBLIC_TEXT_NAMES)
         return s.TrusteePublished(**self._common_fields, certificate=certificate, coefexps=coefexps)
 
-    def seal(self) -> s.TrusteeSharesSealed:
+    def build_encrypted_shares(self) -> s.TrusteeSharesSealed:
         return s.TrusteeSharesSealed.model_validate_json(
             self.desk.say("sealed", self._build_sealed_shares)
         )
 
-    def confirm(self) -> s.TrusteeKeyConfirmed:
+    def build_confirmation(self) -> s.TrusteeKeyConfirmed:
         return s.TrusteeKeyConfirmed.model_validate_json(
             self.desk.say("confirmed", self._build_key_confirmation)
         )
 
     def _verified_peers(self) -> list[Published]:
-        """Return the public data of this trustee's group, after checking every trustee's data against its commitment."""
+        """
+        Return the public keys and coefficients of the trustees in this trustee's group.
+
+        Each trustee's data is first checked against the hashes that it published in the first round.
+        """
         for place in self.keys.places:
             owner = place.owner
             check_published(GROUP, place, self.keys.committed[owner], self.keys.published[owner])
         return [published(self.keys.published[owner], GROUP) for owner in self.place.peers]
 
     def _build_sealed_shares(self) -> str:
-        peers, party = self._verified_peers(), self._load_party()
+        peers, party = self._verified_peers(), self._load_trustee_secrets()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = [
             seal_share(
@@ -163,7 +172,7 @@ class _MessageBuilder:
         return message.model_dump_json()
 
     def _build_key_confirmation(self) -> str:
-        peers, party = self._verified_peers(), self._load_party()
+        peers, party = self._verified_peers(), self._load_trustee_secrets()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = []
         for sender in self.place.peers:
@@ -183,7 +192,7 @@ class _MessageBuilder:
         )
         return message.model_dump_json()
 
-    def _load_party(self) -> Party:
+    def _load_trustee_secrets(self) -> Party:
         return self.desk.party(self.passphrase)
 
 

@@ -1,4 +1,8 @@
-"""The history of a trustee's actions, rebuilt from its journal, which alone determines what the trustee may do next."""
+"""
+The history of a trustee's (key holder's) actions, rebuilt from its local journal file.
+
+This history alone determines what the trustee may do next.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,12 @@ class Seen(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A trustee's progress in one election: the confirmed fingerprint, the one tally it decrypts, and its decryption."""
+    """
+    A trustee's progress in one election.
+
+    It holds the election fingerprint that the trustee confirmed, the only tally that it may decrypt, and its
+    partial decryption of that tally.
+    """
 
     fingerprint: str | None = None
     tally: str | None = None
@@ -61,27 +70,32 @@ class Record:
             case "seen":
                 return replace(self, seen=Seen(said["size"], said["root"]))
             case "confirmed":
-                return self._with_updated_part(said, fingerprint=said["fingerprint"])
+                return self._with_updated_election_progress(said, fingerprint=said["fingerprint"])
             case "decrypting":
-                return self._with_updated_part(said, tally=said["tally"])
+                return self._with_updated_election_progress(said, tally=said["tally"])
             case "decrypted":
-                return self._with_updated_part(said, decryption=said["text"])
+                return self._with_updated_election_progress(said, decryption=said["text"])
             case "destroyed":
                 return replace(self, destroyed=True)
             case other:
                 raise NewerRecordError(str(other))
 
     def may_confirm(self, uuid: str, fingerprint: str) -> None:
-        """Raise an error if the election *uuid* was confirmed with a different fingerprint or the share was destroyed."""
-        part = self._part_unless_destroyed(uuid)
+        """
+        Raise an error if the trustee may not confirm the election *uuid*.
+
+        It may not if it has already confirmed a different fingerprint, or if its key share was destroyed.
+        """
+        part = self._progress_unless_share_destroyed(uuid)
         if part.fingerprint not in (None, fingerprint):
             raise OtherElectionError(part.fingerprint or "", fingerprint)
 
     def may_decrypt(self, uuid: str, fingerprint: str, tally: str) -> None:
         """
-        Raise an error unless the election is confirmed and *tally* is the only tally ever decrypted for it.
+        Raise an error if the trustee may not decrypt *tally*.
 
-        Decrypting two tallies that differ by one vote would reveal that vote (invariant I5).
+        The trustee must have confirmed the election and must not have decrypted a different tally for it.
+        Decrypting two tallies that differ by one vote would reveal that vote.
         """
         confirmed = self.confirmed(uuid)
         if confirmed != fingerprint:
@@ -92,17 +106,17 @@ class Record:
 
     def confirmed(self, uuid: str) -> str:
         """Return the confirmed fingerprint of the election *uuid*, or raise an error if there is none."""
-        part = self._part_unless_destroyed(uuid)
+        part = self._progress_unless_share_destroyed(uuid)
         if part.fingerprint is None:
             raise NotConfirmedError(uuid)
         return part.fingerprint
 
-    def _part_unless_destroyed(self, uuid: str) -> Part:
+    def _progress_unless_share_destroyed(self, uuid: str) -> Part:
         if self.destroyed:
             raise ShareDestroyedError(uuid)
         return self.part(uuid)
 
-    def _with_updated_part(self, entry: Mapping[str, Any], **changed: str) -> Record:
+    def _with_updated_election_progress(self, entry: Mapping[str, Any], **changed: str) -> Record:
         uuid = entry["uuid"]
         part = replace(self.part(uuid), **changed)
         return replace(self, parts={**self.parts, uuid: part})
@@ -129,7 +143,7 @@ class ShareDestroyedError(RejectError):
 
 
 class NotConfirmedError(RejectError):
-    """The election was not confirmed on this machine before it opened."""
+    """The trustee did not confirm the election on this machine before voting started."""
 
     remedy = "Đối chiếu mã băm với các người giữ khóa khác rồi chạy: thidua trustee confirm / Compare the fingerprint with the other trustees, then confirm it."
 
@@ -174,7 +188,7 @@ class SecondTallyError(RejectError):
 
 
 class OtherHistoryError(StopError):
-    """The log does not extend the log that was seen earlier."""
+    """The log is not a continuation of the log that this trustee verified earlier."""
 
     remedy = (
         "Bản cũ hơn thì lấy bản mới. Nếu không, giữ cả hai: hai mã xác nhận này cùng nhau là bằng chứng. / "

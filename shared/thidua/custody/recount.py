@@ -87,10 +87,10 @@ def check_keys(keys: Told) -> Trustees:
 
 def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
     """
-    Verify the fixed election against its draft and its trustees' *keys*, and return it with its trustees.
+    Verify the final election parameters against the ballot's draft and the trustees' *keys*.
 
-    The questions, voter roll and decision rule are not checked: a person must review them before confirming
-    the fingerprint.
+    Return the election and its trustees. The questions, voter roll and decision rule are not checked: a
+    person must review them before confirming the election's fingerprint.
     """
     fixed = told.fixed
     if fixed is None:
@@ -121,7 +121,11 @@ def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
 
 
 def check_roll(told: Told, election: Election) -> dict[str, int]:
-    """Verify the registered credentials against their proofs and the opening event, and return them keyed by unit."""
+    """
+    Verify the voters' registered credentials and return them keyed by unit.
+
+    Each credential is checked against its proof and against the event that started the voting.
+    """
     opened = told.opened
     if opened is None:
         raise NotYetError("chưa mở bỏ phiếu", "the ballot is not open")
@@ -188,7 +192,8 @@ def recount(told: Told, keys: Told) -> Counted:
     Recompute the encrypted tally from the cast votes and check that it equals the published tally.
 
     Raise :class:`NotYetError` if the ballot is not closed and :class:`VoidedError` if it is void. Raise
-    BallotFaultError if a check fails or there are fewer votes than the election's minimum (invariant I6).
+    BallotFaultError if a check fails or there are fewer votes than the election requires to keep each vote
+    secret.
     """
     election, trustees = check_fixed(told, keys)
     election = election.prepared()

@@ -1,8 +1,9 @@
 """
-A trustee's desk (local workspace): its encrypted secrets, its journal, and its one partial decryption per election.
+The local workspace of a trustee (a holder of an election's key share): its encrypted secrets and its journal.
 
-The journal records each action before it is performed. After a crash between computing and publishing, the
-trustee returns the same text again or recomputes it for the same tally, never for a different one.
+A trustee decrypts only one tally per election, and the journal records each action before it is performed.
+After a crash, the trustee therefore returns or recomputes the decryption of the same tally, never of a
+different one.
 """
 
 from __future__ import annotations
@@ -57,10 +58,11 @@ class TrusteeTakenError(RejectError):
 
 class TrusteeDesk:
     """
-    A trustee's keys stored in *folder*, for their original election and any in the cycle that reuse them.
+    A trustee's keys, stored in *folder*.
 
-    Only one process may act at a time (:meth:`alone`). *draw* returns random bytes for encryption, and *cost*
-    sets the key derivation parameters.
+    The keys serve the election for which they were generated and any later election of the cycle that reuses
+    them. Only one process may act at a time (:meth:`alone`). *draw* returns random bytes for encryption, and
+    *cost* sets the key derivation parameters.
     """
 
     def __init__(self, folder: Path, draw: Callable[[int], bytes], cost: Cost = STRONG) -> None:
@@ -68,13 +70,13 @@ class TrusteeDesk:
         self.record = Record()
         self._secrets = Keeping(folder, draw, cost)
         self._journal = Journal(folder / JOURNAL)
-        self._refresh()
+        self._apply_new_journal_entries()
 
     @contextmanager
     def alone(self) -> Iterator[None]:
         """Hold an exclusive lock on the journal, or raise ``LockedError`` if another process holds it."""
         with self._journal.alone():
-            self._refresh()
+            self._apply_new_journal_entries()
             yield
 
     def text(self, name: str) -> str:
@@ -91,10 +93,11 @@ class TrusteeDesk:
         chance: Chance,
     ) -> None:
         """
-        Generate and store the secrets and public messages for the trustee position *seat* (size, threshold, index).
+        Generate and store a trustee's secrets and public messages.
 
-        A repeated call for the same position does nothing. Raise :class:`TrusteeTakenError` for a different
-        position, or ``ShortPassphraseError``.
+        *seat* is the trustee's position: the size of its group, the group's threshold and its index in the
+        group. A repeated call for the same position does nothing. Raise :class:`TrusteeTakenError` for a
+        different position, or ``ShortPassphraseError``.
         """
         seat_json = json.dumps(list(seat))
         if self.record.is_made:
@@ -102,13 +105,13 @@ class TrusteeDesk:
                 raise TrusteeTakenError(self.folder, self.record.uuid)
             return
         party = draw_party(group, *seat, chance)
-        self._secrets.keep(PARTY, uuid, _party_document(party), passphrase)
+        self._secrets.keep(PARTY, uuid, _trustee_secrets_to_json(party), passphrase)
         texts = {
             "seat": seat_json,
             "certificate": written(party.certificate(chance).document()),
             "coefexps": written(party.commitment(chance).document()),
         }
-        self._append({"op": "made", "uuid": uuid, "texts": texts})
+        self._append_to_journal({"op": "made", "uuid": uuid, "texts": texts})
 
     def party(self, passphrase: str) -> Party:
         """Decrypt and return the trustee's key generation secrets; may raise ``WrongPassphraseError``."""
@@ -137,13 +140,13 @@ class TrusteeDesk:
 
     def say(self, name: str, make: Callable[[], str]) -> str:
         """
-        Return the message *name*, calling *make* and journalling its result on first use.
+        Return the trustee's public message called *name*, creating it with *make* and storing it on first use.
 
         Proofs are randomised, so the message is stored to ensure that only one version is ever published.
         """
         if name not in self.record.texts:
             self._require_keys()
-            self._append({"op": "said", "texts": {name: make()}})
+            self._append_to_journal({"op": "said", "texts": {name: make()}})
         return self.record.texts[name]
 
     def continues(self, size: int, root_then: Callable[[int], str]) -> None:
@@ -159,7 +162,7 @@ class TrusteeDesk:
     def see(self, size: int, root: str) -> None:
         """Record the size and root hash of a verified log, so that only logs extending it are accepted from now on."""
         if self.record.seen != (size, root):
-            self._append({"op": "seen", **Seen(size, root)._asdict()})
+            self._append_to_journal({"op": "seen", **Seen(size, root)._asdict()})
 
     def confirm(self, election: Election) -> None:
         """
@@ -172,10 +175,10 @@ class TrusteeDesk:
         self.record.may_confirm(uuid, fingerprint)
         if self.record.part(uuid).fingerprint is None:
             entry = {"op": "confirmed", "uuid": uuid, "fingerprint": fingerprint}
-            self._append(entry, lambda record: record.may_confirm(uuid, fingerprint))
+            self._append_to_journal(entry, lambda record: record.may_confirm(uuid, fingerprint))
 
     def confirmed(self, election: Election) -> None:
-        """Raise an error unless exactly this *election* was confirmed."""
+        """Raise an error unless the trustee has confirmed an election with exactly the fingerprint of *election*."""
         fingerprint = self.record.confirmed(election.uuid)
         if fingerprint != election.fingerprint:
             raise OtherElectionError(fingerprint, election.fingerprint)
@@ -202,16 +205,18 @@ class TrusteeDesk:
             return part.decryption
         secret = self.share(passphrase)
         if part.tally is None:
-            self._append({"op": "decrypting", "uuid": uuid, "tally": digest}, check_allowed)
+            self._append_to_journal(
+                {"op": "decrypting", "uuid": uuid, "tally": digest}, check_allowed
+            )
         text = decrypt_partially(election, tally, secret, chance).text
-        self._append({"op": "decrypted", "uuid": uuid, "text": text}, check_allowed)
+        self._append_to_journal({"op": "decrypted", "uuid": uuid, "text": text}, check_allowed)
         return text
 
     def destroy(self) -> None:
-        """Record the destruction in the journal and delete all secrets; the journal remains and blocks further use."""
+        """Delete all of the trustee's secrets after recording that in the journal, which remains and blocks further use."""
         self._require_keys()
         if not self.record.destroyed:
-            self._append({"op": "destroyed"})
+            self._append_to_journal({"op": "destroyed"})
         for name in (PARTY, SHARE):
             self._secrets.forget(name)
 
@@ -223,23 +228,23 @@ class TrusteeDesk:
     def _load_secret(self, name: str, passphrase: str) -> dict[str, Any]:
         return self._secrets.kept(name, self._require_keys(), passphrase)
 
-    def _append(
+    def _append_to_journal(
         self, entry: dict[str, Any], check_allowed: Callable[[Record], None] = lambda _: None
     ) -> None:
         with self._journal.locked():
-            self._refresh()
+            self._apply_new_journal_entries()
             check_allowed(self.record)
             self._journal.append([entry])
             self.record = self.record.after(entry)
 
-    def _refresh(self) -> None:
+    def _apply_new_journal_entries(self) -> None:
         for entry in self._journal.read():
             self.record = self.record.after(entry)
         if not self.record.is_made and self._secrets.has(SHARE):
             raise FileMissingError(self.folder / JOURNAL)
 
 
-def _party_document(party: Party) -> dict[str, Any]:
+def _trustee_secrets_to_json(party: Party) -> dict[str, Any]:
     return {
         "group": party.group.name,
         "size": party.size,

@@ -40,7 +40,7 @@ def held_log(archive: str, policy: Path, copies: Path) -> HeldFolder:
 
 def events_in(held: HeldFolder, judges: Sequence[Judge[Any]] = ()) -> Iterator[Event]:
     """
-    Yield the recorded events of a verified log in order; if *judges* are given, also recheck every decision.
+    Yield the accepted events of a verified log in order; if decision rules (*judges*) are given, recheck every decision.
 
     Raise ``NotAuthenticError`` at the first entry that its stated publisher did not sign, and
     ``NotFollowingError`` at the first that does not follow from the preceding entries.

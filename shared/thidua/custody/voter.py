@@ -1,8 +1,9 @@
 """
-A voter's desk (local workspace): its encrypted credential, and its prepared vote until it is cast or challenged.
+The local workspace of a voter: its encrypted credential, and the encrypted vote that it has prepared.
 
-A vote whose randomness was revealed must never be cast, because anybody could read it, and a cast vote must
-never be revealed. The journal records which of the two applies before either is done.
+A prepared vote is either cast or challenged. A challenge reveals the vote's randomness to test the client, so
+anybody could then read the vote. A challenged vote must therefore never be cast, and a cast vote never
+challenged. The journal records which of the two applies before either is done.
 """
 
 from __future__ import annotations
@@ -125,25 +126,33 @@ class VoterRecord:
                 raise NewerRecordError(str(other))
 
     def may_cast(self, tracker: str) -> None:
-        """Raise an error unless *tracker* identifies the latest prepared vote and its randomness was not revealed."""
-        self._require_prepared(tracker)
+        """
+        Raise an error if the vote with the hash *tracker* may not be cast.
+
+        Only the latest prepared vote may be cast, and only while its randomness is still secret.
+        """
+        self._require_prepared_vote(tracker)
         if self.fate == "opened":
             raise BallotOpenedError(tracker)
 
     def may_open(self, tracker: str) -> None:
-        """Raise an error unless *tracker* identifies the latest prepared vote and that vote was not cast."""
-        self._require_prepared(tracker)
+        """
+        Raise an error if the vote with the hash *tracker* may not be revealed.
+
+        Only the latest prepared vote may be revealed, and only if it has not been cast.
+        """
+        self._require_prepared_vote(tracker)
         if self.fate == "cast":
             raise BallotCastError(tracker)
 
-    def _require_prepared(self, tracker: str) -> None:
+    def _require_prepared_vote(self, tracker: str) -> None:
         if self.tracker is None or tracker != self.tracker:
             raise NothingPreparedError
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """A challenged vote with its choices and random seed, from which another device can reproduce its encryption."""
+    """A test vote with its choices and random seed revealed, so that another device can reproduce its encryption."""
 
     ballot: str
     choices: tuple[Choice, ...]
@@ -163,13 +172,13 @@ class VoterDesk:
         self.record = VoterRecord()
         self._secrets = Keeping(folder, draw, cost)
         self._journal = Journal(folder / JOURNAL)
-        self._refresh()
+        self._apply_new_journal_entries()
 
     @contextmanager
     def alone(self) -> Iterator[None]:
         """Hold an exclusive lock on the journal, or raise ``LockedError`` if another process holds it."""
         with self._journal.alone():
-            self._refresh()
+            self._apply_new_journal_entries()
             yield
 
     def make(
@@ -190,7 +199,9 @@ class VoterDesk:
         proof = prove_registration(group, uuid, member, credential, chance).document()
         self._secrets.keep(CREDENTIAL, uuid, {"credential": text}, passphrase)
         registration = {"credential": str(credential.public), **proof}
-        self._append({"op": "made", "uuid": uuid, "member": member, "registration": registration})
+        self._append_to_journal(
+            {"op": "made", "uuid": uuid, "member": member, "registration": registration}
+        )
         return registration
 
     def of_roll(self, public: int | None) -> None:
@@ -232,7 +243,7 @@ class VoterDesk:
             "choices": [list(choice) for choice in choices],
             "seed": prepared.seed.hex(),
         }
-        self._append(
+        self._append_to_journal(
             {
                 "op": "prepared",
                 "fingerprint": election.fingerprint,
@@ -252,7 +263,7 @@ class VoterDesk:
         """
         self.record.may_cast(tracker)
         if self.record.fate != "cast":
-            self._append({"op": "cast"}, lambda record: record.may_cast(tracker))
+            self._append_to_journal({"op": "cast"}, lambda record: record.may_cast(tracker))
         self._secrets.forget(PREPARED)
         return self.record.ballot
 
@@ -268,7 +279,7 @@ class VoterDesk:
         if vote_secrets["tracker"] != tracker:
             raise FileMissingError(self.folder / PREPARED)
         if self.record.fate != "opened":
-            self._append({"op": "opened"}, lambda record: record.may_open(tracker))
+            self._append_to_journal({"op": "opened"}, lambda record: record.may_open(tracker))
         choices = tuple(tuple(choice) for choice in vote_secrets["choices"])
         return Shown(self.record.ballot, choices, bytes.fromhex(vote_secrets["seed"]))
 
@@ -277,15 +288,15 @@ class VoterDesk:
             raise NoCredentialError(self.folder)
         return self._secrets.kept(name, self.record.uuid, passphrase)
 
-    def _append(
+    def _append_to_journal(
         self, entry: dict[str, Any], check_allowed: Callable[[VoterRecord], None] = lambda _: None
     ) -> None:
         with self._journal.locked():
-            self._refresh()
+            self._apply_new_journal_entries()
             check_allowed(self.record)
             self._journal.append([entry])
             self.record = self.record.after(entry)
 
-    def _refresh(self) -> None:
+    def _apply_new_journal_entries(self) -> None:
         for entry in self._journal.read():
             self.record = self.record.after(entry)

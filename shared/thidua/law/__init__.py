@@ -1,1 +1,1 @@
-"""Legal reference data for a cluster's year; each value has its legal basis, validity period and reliability."""
+"""Legal reference data, such as holidays and the base salary, each with its legal basis, validity period and reliability."""

@@ -23,11 +23,11 @@ Sure = Literal["text", "quoted", "reported"]
 """The source of a value: the legal text itself, an official quotation of it, or a secondary report."""
 
 
-class _Row(BaseModel):
+class _LegalDataModel(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
 
-class Dated(_Row):
+class Dated(_LegalDataModel):
     """A legal provision that is valid from a start date and, if known, until an end date."""
 
     since: Annotated[date, Field(alias="from")]
@@ -39,7 +39,7 @@ class Dated(_Row):
         return self.since <= day and (self.last is None or day <= self.last)
 
 
-class DayOff(_Row):
+class DayOff(_LegalDataModel):
     """A public holiday or a working weekend day, with its reason and legal basis."""
 
     day: date
@@ -48,7 +48,7 @@ class DayOff(_Row):
     sure: Sure
 
 
-class Calendar(_Row):
+class Calendar(_LegalDataModel):
     """A year's holidays that fall on working days, and the weekend days worked to make up for days off."""
 
     basis: str
@@ -63,8 +63,12 @@ class Salary(Dated):
     sure: Sure
 
 
-class LawFigure(_Row):
-    """A bilingual description of what the law prescribes for the regulation field named in ``of``."""
+class LawFigure(_LegalDataModel):
+    """
+    A description, in Vietnamese and English, of the value that the law prescribes for one field of a regulation.
+
+    ``of`` is the name of that field.
+    """
 
     of: str
     vi: str
@@ -79,11 +83,11 @@ class Regime(Dated):
     figures: tuple[LawFigure, ...]
 
 
-class Template(_Row):
+class Template(_LegalDataModel):
     """
-    Default event fields for one kind of cluster.
+    The default form values for setting up one kind of cluster.
 
-    A template contains only names; the authority and the cluster supply numbers, dates and shares.
+    A template contains only names; the authority and the cluster supply numbers, dates and percentages.
     """
 
     name_vi: str
@@ -97,7 +101,7 @@ USUAL: Final = "cum-so"
 """The code of the default cluster template."""
 
 
-class _Calendars(_Row):
+class _HolidayCalendars(_LegalDataModel):
     as_of: date
     years: dict[int, Calendar]
 
@@ -109,12 +113,12 @@ _SALARIES: Final = TypeAdapter(tuple[Salary, ...])
 
 def calendar(year: int) -> Calendar | None:
     """Return the holidays announced so far for *year*, or ``None`` if there is no data for that year."""
-    return _calendars().years.get(year)
+    return _load_calendars().years.get(year)
 
 
 def calendars_as_of() -> date:
     """Return the date up to which holiday announcements were checked."""
-    return _calendars().as_of
+    return _load_calendars().as_of
 
 
 def salary(day: date) -> Salary | None:
@@ -124,15 +128,19 @@ def salary(day: date) -> Salary | None:
 
 def regime(day: date) -> Regime | None:
     """Return the law on emulation and commendation in force on *day*, or ``None``."""
-    return _latest_in_force(_regimes(), day)
+    return _latest_in_force(_load_regimes(), day)
 
 
 def figures_before(day: date) -> Regime | None:
-    """Return the latest law that has recorded values and precedes the one in force on *day*, or ``None``."""
+    """
+    Return the most recent earlier law for which prescribed values are on file, or ``None``.
+
+    Only laws that took effect before the law in force on *day* are considered.
+    """
     current = regime(day)
     earlier = [
         candidate
-        for candidate in _regimes()
+        for candidate in _load_regimes()
         if candidate.figures and current is not None and candidate.since < current.since
     ]
     return earlier[-1] if earlier else None
@@ -153,13 +161,13 @@ def templates() -> Mapping[str, Template]:
 def starting_point(
     event: Literal["organisation", "regulation", "rulebook"], template: str = USUAL
 ) -> dict[str, Any]:
-    """Return a template's initial JSON fields for a first organisation, regulation or rulebook."""
+    """Return the JSON fields with which a template prefills the form for a first organisation, regulation or rulebook."""
     return deepcopy(getattr(templates()[template], event))
 
 
 def template_with(titles: Collection[str]) -> str:
     """
-    Return the code of the template that matches a regulation's *titles*, or the default template.
+    Return the code of the template whose award titles match *titles*, or that of the default template.
 
     A cluster's rulebook can then start from the same template as its authority's regulation.
     """
@@ -182,13 +190,13 @@ def _latest_in_force(rows: Iterable[_D], day: date) -> _D | None:
 
 
 @cache
-def _regimes() -> tuple[Regime, ...]:
+def _load_regimes() -> tuple[Regime, ...]:
     return _REGIMES.validate_json(_read_json_text("regimes"))
 
 
 @cache
-def _calendars() -> _Calendars:
-    return _Calendars.model_validate_json(_read_json_text("calendars"))
+def _load_calendars() -> _HolidayCalendars:
+    return _HolidayCalendars.model_validate_json(_read_json_text("calendars"))
 
 
 def _read_json_text(name: str) -> str:

@@ -52,8 +52,9 @@ class Entry(NamedTuple):
     """
     One parsed log entry. Its event was accepted if ``refused`` is ``None``.
 
-    ``refused`` holds ``code`` and ``facts``. An event that failed schema validation has ``said`` instead of
-    ``jws``: its hash and envelope, without the data.
+    Otherwise ``refused`` holds the reason as ``code`` and its details as ``facts``. If the event failed
+    schema validation, ``jws`` is absent and ``said`` holds only the event's hash and envelope, without its
+    data.
     """
 
     position: int
@@ -81,15 +82,17 @@ def write_refused(rx_ms: int, by: str, code: str, facts: Mapping[str, object], j
     """
     Serialise the log entry for an event that a rule refused, including the public reason.
 
-    If the facts make the entry too large, they are shortened deterministically or omitted.
+    If the reason's details (facts) make the entry too large, they are shortened deterministically or omitted.
     """
     shortened = {name: _shorten_fact(fact) for name, fact in facts.items()}
     for candidate in (facts, shortened):
         refused = _encode_json({"code": code, "facts": candidate})
-        raw = _encode_refused(rx_ms, by, refused, jws)
+        raw = _encode_refused_entry(rx_ms, by, refused, jws)
         if len(raw) <= MAX_ENTRY_BYTES:
             return raw
-    return _check_size(_encode_refused(rx_ms, by, _encode_json({"code": code, "facts": {}}), jws))
+    return _check_size(
+        _encode_refused_entry(rx_ms, by, _encode_json({"code": code, "facts": {}}), jws)
+    )
 
 
 def write_said(
@@ -118,7 +121,7 @@ def read_entry(position: int, raw: bytes) -> Entry:
             if jws and not jws.translate(None, _JWS_ALPHABET):
                 rx, by = prefix.groups()
                 return Entry(position, parse_ms(rx.decode()), by.decode(), raw, jws)
-        return _read_refused(position, raw)
+        return _parse_refused_entry(position, raw)
     except (ValueError, RecursionError) as error:
         raise EntryError(position, str(error) or type(error).__name__) from None
 
@@ -128,7 +131,7 @@ def arrival_of(raw: bytes) -> int:
     return parse_ms(raw[13:37].decode())
 
 
-def _read_refused(position: int, raw: bytes) -> Entry:
+def _parse_refused_entry(position: int, raw: bytes) -> Entry:
     if len(raw) > MAX_ENTRY_BYTES:
         raise EntryError(position, f"{len(raw)} bytes, at most {MAX_ENTRY_BYTES}")
     fields = json.loads(raw)
@@ -164,7 +167,7 @@ def _read_refused(position: int, raw: bytes) -> Entry:
     )
 
 
-def _encode_refused(rx_ms: int, by: str, refused: bytes, jws: bytes) -> bytes:
+def _encode_refused_entry(rx_ms: int, by: str, refused: bytes, jws: bytes) -> bytes:
     head = format_ms(rx_ms).encode(), by.encode(), refused, jws
     return b'{"v":1,"rx":"%b","by":"%b","refused":%b,"jws":"%b"}' % head
 

@@ -1,5 +1,5 @@
 """
-A Redis index of log positions by subject and by key chain, so that one cycle can be read without the whole log.
+A Redis index of log positions by subject and by signing key, so that one cycle can be read without the whole log.
 
 Every append indexes its own entries. A log created by an earlier release is indexed by the first service that
 starts on it.
@@ -34,14 +34,14 @@ class Indexed(NamedTuple):
 
 
 class Place(NamedTuple):
-    """The index keys of one entry: its chain (``<service>/<kid>``) and the subjects that it affects."""
+    """The keys under which one log entry is indexed: its chain of events (``<service>/<key id>``) and its subjects."""
 
     chain: str
     subjects: Sequence[str]
 
 
 class EntryIndex:
-    """The index of one log's entries by subject and by key chain."""
+    """The index of one log's entries by subject and by chain (the events that one key sent to one service)."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
@@ -54,11 +54,11 @@ class EntryIndex:
 
     async def note(self, after: int, clock_ms: int, places: Iterable[Place]) -> int | None:
         """
-        Index the entries after position *after*, whose latest arrival time is *clock_ms*.
+        Add the log entries that follow position *after* to the index, and return the last indexed position.
 
-        Return the last indexed position, which may differ from that of the last entry given if another
-        process indexed first. Return ``None`` if an earlier release's ACL forbids this Redis user to write
-        the index.
+        *clock_ms* is the latest arrival time among the entries. If another process indexed them first, the
+        result may differ from the position of the last entry given. Return ``None`` if this Redis user may
+        not write the index, as with the ACL of an earlier release.
         """
         lines = "".join([f"{' '.join((place.chain, *place.subjects))}\n" for place in places])
         arguments = (self._names.prefix, after, format_ms(clock_ms), lines)
@@ -78,7 +78,7 @@ class EntryIndex:
         return list(struct.unpack(f">{len(packed) // _POSITION_BYTES}I", packed))
 
     async def link(self, chain: str, seq: int) -> int:
-        """Return the position of event number *seq* in a chain, or 0 if the chain is shorter."""
+        """Return the log position of event number *seq* among those that a key sent to a service, or 0 if there is none."""
         end = seq * _POSITION_BYTES
         packed = await self._client.getrange(
             self._names.links(chain), end - _POSITION_BYTES, end - 1
@@ -86,10 +86,15 @@ class EntryIndex:
         return int.from_bytes(packed, "big")
 
     async def closed(self, judge: str) -> dict[str, int]:
-        """Return the cycles that a judge has marked as finished, each with its last position at that time."""
+        """Return the cycles that a service has marked as finished, each with the position of its last log entry at that time."""
         stored = await self._client.hgetall(self._names.closed(judge))
         return {subject.decode(): int(head) for subject, head in stored.items()}
 
     async def close(self, judge: str, heads: Mapping[str, int]) -> None:
-        """Mark cycles as finished for a judge. The mark applies while a cycle's last position is the one in *heads*."""
+        """
+        Mark cycles as finished for one version of a service's decision rules, named by *judge*.
+
+        *heads* gives the position of each cycle's last log entry. A later entry for the cycle invalidates the
+        mark.
+        """
         await self._client.hset(self._names.closed(judge), mapping=dict(heads))

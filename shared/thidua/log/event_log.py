@@ -27,10 +27,11 @@ class Receipt(NamedTuple):
 
 class NewEntry(NamedTuple):
     """
-    An entry to append: its bytes and the subjects that it affects (none if the event is refused).
+    An entry to append to the log: its bytes and the subjects that it affects (none if the event is refused).
 
-    ``id_key`` must be unused. ``erasable`` holds the bytes of an event that failed schema validation, which
-    are stored outside the log. ``chain`` is the key chain that the entry continues, ``<service>/<kid>``.
+    ``id_key`` identifies the event and must not be in use yet. ``erasable`` holds the bytes of an event that
+    failed schema validation, which are stored outside the log. ``chain`` names the sequence of events that
+    the entry continues, as ``<service>/<key id>``.
     """
 
     raw: bytes
@@ -53,13 +54,14 @@ class UnloggedAnswer:
 @dataclass(frozen=True, slots=True)
 class AppendRequest:
     """
-    An atomic append of a batch of decided events, with the preconditions that the decisions depend on.
+    A request to append a batch of decided events atomically, with the preconditions that the decisions depend on.
 
-    ``followed`` is the position that the writer has read up to, ``heads`` the last position of each subject
-    that it read, and ``chains`` the head of each chain before and after. ``traces`` maps entry numbers to the
-    ``traceparent`` for the log's consumers. ``clock`` maps services to the time from which arrivals continue
-    after a clock correction. ``unused_ids`` are the id keys of refused events; they must be unused and remain
-    so.
+    - ``followed``: the log position that the writer has read up to.
+    - ``heads``: the position of the last entry of each subject that the writer read.
+    - ``chains``: the last event of each signing key, before and after the append.
+    - ``traces``: the ``traceparent`` for the log's consumers, by entry number.
+    - ``clock``: for each service, the time from which arrivals continue after a clock correction.
+    - ``unused_ids``: the id keys of refused events, which must be unused and remain so.
     """
 
     service: str
@@ -135,8 +137,8 @@ class Admission:
     """
     An item for a service's inbox: an event, a dry run of an event, or a timer wake-up.
 
-    ``rx_ms`` is used only in a sandbox. ``trace`` is the event's ``traceparent`` (W3C Trace Context), or
-    empty if it is not traced.
+    ``rx_ms`` is a simulated arrival time, used only in a sandbox (a test log). ``trace`` is the event's
+    ``traceparent`` (W3C Trace Context), or empty if it is not traced.
     """
 
     service: str
@@ -150,10 +152,10 @@ class Admission:
 @dataclass(frozen=True, slots=True)
 class Drain:
     """
-    The publisher stream that admitted items come from, with its expected and new offsets.
+    The publisher's Redis stream from which events are being moved to inboxes, with its offset before and after.
 
-    The same atomic step sends the publisher ``answers`` and resends the ``receipts`` of events already in the
-    log.
+    The same atomic step sends the publisher the error responses in ``answers``. It also resends the
+    ``receipts`` of events that are already in the log.
     """
 
     publisher: str
@@ -166,10 +168,10 @@ class Drain:
 @dataclass(frozen=True, slots=True)
 class Admitted:
     """
-    The result of adding items to inboxes.
+    The result of adding items to the services' inboxes.
 
-    ``places`` holds each item's inbox id or, if a sandbox clock was already past the item, that clock's time
-    in milliseconds.
+    ``places`` holds each item's id in its inbox. In a sandbox (a test log), an item dated before the
+    simulated clock is skipped; its element is then the clock's time in milliseconds.
     """
 
     places: Sequence[str | int]
@@ -195,7 +197,7 @@ AdmitAnswer = Admitted | ClockJumped | Fenced | GateClosed | InboxFull
 
 @dataclass(frozen=True, slots=True)
 class FirstEntries:
-    """The genesis entries of a log, as (bytes, id key, subject), and the root key's chain."""
+    """The initial (genesis) entries of a new log as (bytes, id key, subject), and the root key's resulting chain of events."""
 
     origin: str
     sandbox: bool
@@ -206,7 +208,7 @@ class FirstEntries:
 
 @dataclass(frozen=True, slots=True)
 class Gate:
-    """The state of the write gate: whether the log is open for writing, and the server's run id."""
+    """The state of the gate that blocks writes to the log: whether it is open, and the Redis server's run id."""
 
     is_open: bool
     run_id: str
@@ -247,14 +249,14 @@ class EventLog(Protocol):
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Add *items* to their inboxes atomically and in order.
+        Add *items* to the services' inboxes atomically and in order.
 
-        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
-        written when an inbox would exceed that length.
+        If *most* is set and an inbox would exceed that length, nothing is written. A sandbox (a test log)
+        skips any item that is dated before the latest arrival for its subject.
         """
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
+        """Ask a service, through its inbox, to process the deadlines of *subject*. Return ``False`` if the log is closed."""
 
     async def found(self, first: FirstEntries) -> bool:
         """Write the genesis entries to an empty log and open it. Return ``False`` if the log is not empty."""
@@ -281,7 +283,7 @@ class EventLog(Protocol):
         """Return the id of the last entry read from a publisher's stream."""
 
     async def follow(self, follower: str, position: int) -> None:
-        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
+        """Record that a consumer has read the log up to *position* and has queued all timer wake-ups for those entries."""
 
     async def followed(self) -> dict[str, int]:
         """Return the log position that each consumer has reached."""
@@ -290,16 +292,20 @@ class EventLog(Protocol):
         """Return the position of each subject's last entry."""
 
     async def chain(self, chain: str) -> str:
-        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
+        """Return ``<seq> <hash>`` of the last event that a key sent to a service, or an empty string if it sent none."""
 
     async def chains(self) -> dict[str, str]:
-        """Return ``<seq> <hash>`` for the last event of every key chain."""
+        """Return ``<seq> <hash>`` of the last event that each key sent to each service."""
 
     async def gate(self) -> Gate:
-        """Return the state of the write gate."""
+        """Return the state of the gate that blocks writes to the log."""
 
     async def open_gate(self, run_id: str) -> None:
-        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
+        """
+        Open the log for writing until the Redis server with the run id *run_id* restarts.
+
+        Only the archive service calls this, after verifying the log.
+        """
 
     async def meta(self) -> dict[str, str]:
         """Return the log's ``origin`` and ``sandbox`` flag ("1" or "0"), or an empty dict before initialisation."""

@@ -74,7 +74,7 @@ class MemoryLog:
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
         """Append the entries of *request* atomically if its preconditions are met."""
-        return self._check_preconditions(request) or self._write(request)
+        return self._check_preconditions(request) or self._write_entries(request)
 
     async def admit(
         self,
@@ -85,12 +85,12 @@ class MemoryLog:
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Add *items* to their inboxes atomically and in order.
+        Add *items* to the services' inboxes atomically and in order.
 
-        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
-        written when an inbox would exceed that length.
+        If *most* is set and an inbox would exceed that length, nothing is written. A sandbox (a test log)
+        skips any item that is dated before the latest arrival for its subject.
         """
-        if not self._is_open:
+        if not self._is_open_for_writing:
             return GateClosed()
         if drain is not None:
             have = await self.drained(drain.publisher)
@@ -105,10 +105,10 @@ class MemoryLog:
             self.answers += drain.answers
             self.receipts += drain.receipts
             self._offsets[f"in:{drain.publisher}"] = drain.new
-        return Admitted([self._admit(item, sandbox=sandbox) for item in items])
+        return Admitted([self._add_to_inbox(item, sandbox=sandbox) for item in items])
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
+        """Ask a service, through its inbox, to process the deadlines of *subject*. Return ``False`` if the log is closed."""
         item = Admission(service, subject, "wake", subject.encode(), rx_ms)
         return isinstance(await self.admit([item], sandbox=sandbox), Admitted)
 
@@ -158,7 +158,7 @@ class MemoryLog:
         return self._offsets.get(f"in:{publisher}", "0-0")
 
     async def follow(self, follower: str, position: int) -> None:
-        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
+        """Record that a consumer has read the log up to *position* and has queued all timer wake-ups for those entries."""
         self._followed[follower] = position
 
     async def followed(self) -> dict[str, int]:
@@ -170,19 +170,23 @@ class MemoryLog:
         return dict(self._heads)
 
     async def chain(self, chain: str) -> str:
-        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
+        """Return ``<seq> <hash>`` of the last event that a key sent to a service, or an empty string if it sent none."""
         return self._chains.get(chain, "")
 
     async def chains(self) -> dict[str, str]:
-        """Return ``<seq> <hash>`` for the last event of every key chain."""
+        """Return ``<seq> <hash>`` of the last event that each key sent to each service."""
         return dict(self._chains)
 
     async def gate(self) -> Gate:
-        """Return the state of the write gate."""
-        return Gate(self._is_open, self.run_id)
+        """Return the state of the gate that blocks writes to the log."""
+        return Gate(self._is_open_for_writing, self.run_id)
 
     async def open_gate(self, run_id: str) -> None:
-        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
+        """
+        Open the log for writing until the server with the run id *run_id* restarts.
+
+        Only the archive service calls this, after verifying the log.
+        """
         self.opened_for = run_id
 
     async def meta(self) -> dict[str, str]:
@@ -190,11 +194,11 @@ class MemoryLog:
         return dict(self._meta)
 
     @property
-    def _is_open(self) -> bool:
+    def _is_open_for_writing(self) -> bool:
         return self.opened_for == self.run_id
 
     def _check_preconditions(self, request: AppendRequest) -> AppendAnswer | None:
-        if not self._is_open:
+        if not self._is_open_for_writing:
             return GateClosed()
         if len(self.entries) < request.followed:
             return Shrunk(len(self.entries))
@@ -211,7 +215,7 @@ class MemoryLog:
         used = next((id_key for id_key in id_keys if id_key in self._ids), None)
         return None if used is None else IdUsed(used)
 
-    def _write(self, request: AppendRequest) -> Appended:
+    def _write_entries(self, request: AppendRequest) -> Appended:
         first = len(self.entries) + 1
         for entry in request.entries:
             self.entries.append(entry.raw)
@@ -236,7 +240,7 @@ class MemoryLog:
         ]
         return Appended(first, len(self.entries))
 
-    def _admit(self, item: Admission, *, sandbox: bool) -> str | int:
+    def _add_to_inbox(self, item: Admission, *, sandbox: bool) -> str | int:
         clock = item.subject if sandbox else item.service
         rx_ms = item.rx_ms if sandbox else self.now_ms()
         seen = self._clock.get(clock, -1)

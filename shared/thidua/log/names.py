@@ -27,7 +27,7 @@ class Names:
 
     @property
     def open(self) -> str:
-        """The key of the write gate, which holds the server's run id while the log is open for writing."""
+        """The Redis key that permits writes to the log. It holds the server's run id while the log is open for writing."""
         return f"{self.prefix}open"
 
     @property
@@ -37,17 +37,25 @@ class Names:
 
     @property
     def chains(self) -> str:
-        """The key of the hash that maps ``<service>/<kid>`` to ``<seq> <event hash>`` of the chain's last event."""
+        """
+        The key of the Redis hash that holds the last event that each signing key sent to each service.
+
+        It maps ``<service>/<kid>`` to ``<seq> <event hash>``.
+        """
         return f"{self.prefix}chains"
 
     @property
     def offsets(self) -> str:
-        """The key of the hash with the consumed offset of each inbox and publisher stream, and each inbox's last id."""
+        """
+        The key of the Redis hash that records how far each inbox and each publisher's stream has been consumed.
+
+        The hash also holds the id of each inbox's last entry.
+        """
         return f"{self.prefix}offsets"
 
     @property
     def clock(self) -> str:
-        """The key of the hash with the latest arrival time per service, or per subject in a sandbox."""
+        """The key of the Redis hash with the latest arrival time per service, or per subject in a sandbox (a test log)."""
         return f"{self.prefix}clock"
 
     @property
@@ -72,12 +80,16 @@ class Names:
 
     @property
     def said(self) -> str:
-        """The key of the erasable hash that holds, by log position, the events that failed schema validation."""
+        """
+        The key of the Redis hash that holds the events that failed schema validation, by log position.
+
+        Unlike the log itself, this hash may be erased.
+        """
         return f"{self.prefix}said"
 
     @property
     def traces(self) -> str:
-        """The key of the ring buffer that holds the trace context, but no content, of the latest entries."""
+        """The key of the ring buffer that holds the tracing context (``traceparent``) of the latest log entries."""
         return f"{self.prefix}traces"
 
     def inbox(self, service: str) -> str:
@@ -93,16 +105,24 @@ class Names:
         return f"{self.prefix}receipts:{publisher}"
 
     def ids(self, shard: str) -> str:
-        """Return the key of the hash that maps event id digests starting with *shard* (3 hex digits) to positions."""
+        """
+        Return the key of a Redis hash that maps digests of event ids to log positions.
+
+        The hash holds the digests that start with *shard*, which is three hexadecimal digits.
+        """
         return f"{self.prefix}ids:{shard}"
 
     @property
     def placed(self) -> str:
-        """The key that holds the last log position in the gateway's event index."""
+        """The Redis key that records up to which log position the ingestion gateway has indexed events by hash."""
         return f"{self.prefix}placed"
 
     def places(self, shard: str) -> str:
-        """Return the key of the hash that maps event hashes starting with *shard* (2 characters) to positions."""
+        """
+        Return the key of a Redis hash that maps event hashes to log positions.
+
+        It holds the event hashes that start with *shard*, which is two characters.
+        """
         return f"{self.prefix}places:{shard}"
 
     def entries(self, publisher: str) -> str:
@@ -111,7 +131,7 @@ class Names:
 
     @property
     def indexed(self) -> str:
-        """The key of the hash with the last position and latest arrival time in the subject and chain index."""
+        """The key of the Redis hash that records how far the log is indexed: the last position and the latest arrival time."""
         return f"{self.prefix}indexed"
 
     def under(self, subject: str) -> str:
@@ -119,15 +139,23 @@ class Names:
         return f"{self.prefix}under:{subject}"
 
     def links(self, chain: str) -> str:
-        """Return the key that lists the positions of a chain's entries in ``seq`` order, four bytes each."""
+        """
+        Return the Redis key that lists the log positions of the events that one signing key sent to one service.
+
+        The positions are in order of sequence number and take four bytes each.
+        """
         return f"{self.prefix}links:{chain}"
 
     def closed(self, judge: str) -> str:
-        """Return the key of the hash that maps the cycles finished for ``<service>/<version>`` to their last positions."""
+        """
+        Return the key of the Redis hash that maps each finished cycle to the position of its last log entry.
+
+        There is one such hash for each version of a service's decision rules, ``<service>/<version>``.
+        """
         return f"{self.prefix}closed:{judge}"
 
     def draft(self, owner: str, place: int | str) -> str:
-        """Return the key of one of the slots for a unit's or authority's unsigned drafts."""
+        """Return the Redis key of one storage slot for an unsigned draft that belongs to a unit or an authority."""
         return f"{self.prefix}draft:{owner}:{place}"
 
 

@@ -91,7 +91,9 @@ class RedisLog:
             names.answers,
             names.said,
         )
-        answer = await _APPEND_SCRIPT(self.client, keys, _append_arguments(names.prefix, request))
+        answer = await _APPEND_SCRIPT(
+            self.client, keys, _build_append_script_arguments(names.prefix, request)
+        )
         match answer:
             case [b"ok", first, last]:
                 return Appended(first, last)
@@ -117,10 +119,10 @@ class RedisLog:
         most: int = 0,
     ) -> AdmitAnswer:
         """
-        Add *items* to their inboxes atomically and in order.
+        Add *items* to the services' inboxes atomically and in order.
 
-        A sandbox skips items that are earlier than their subject's clock. If *most* is set, nothing is
-        written when an inbox would exceed that length.
+        If *most* is set and an inbox would exceed that length, nothing is written. A sandbox (a test log)
+        skips any item that is dated before the latest arrival for its subject.
         """
         names = self.names
         drained = ("", "", "") if drain is None else (drain.publisher, drain.expected, drain.new)
@@ -158,7 +160,7 @@ class RedisLog:
                 return GateClosed()
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
-        """Add a wake-up for *subject* to a service's inbox. Return ``False`` if the log is closed."""
+        """Ask a service, through its inbox, to process the deadlines of *subject*. Return ``False`` if the log is closed."""
         item = Admission(service, subject, "wake", subject.encode(), rx_ms)
         return isinstance(await self.admit([item], sandbox=sandbox), Admitted)
 
@@ -234,12 +236,14 @@ class RedisLog:
             return Outline()
         info = await self.client.xinfo_stream(self.names.log)
         ends = (info["first-entry"], info["last-entry"])
-        first, last = (_position(end[0]) if end else 0 for end in ends)
-        return Outline(first, last, info["length"], _position(info["last-generated-id"]))
+        first, last = (_position_from_stream_id(end[0]) if end else 0 for end in ends)
+        return Outline(
+            first, last, info["length"], _position_from_stream_id(info["last-generated-id"])
+        )
 
     async def offset(self, service: str) -> str:
         """Return the id of the last inbox entry that a service has consumed."""
-        return await self._offset(f"inbox:{service}")
+        return await self._fetch_stream_offset(f"inbox:{service}")
 
     async def pending(self, service: str) -> int:
         """Return the number of inbox entries that a service has not consumed yet."""
@@ -249,10 +253,10 @@ class RedisLog:
 
     async def drained(self, publisher: str) -> str:
         """Return the id of the last entry read from a publisher's stream."""
-        return await self._offset(f"in:{publisher}")
+        return await self._fetch_stream_offset(f"in:{publisher}")
 
     async def follow(self, follower: str, position: int) -> None:
-        """Record that a consumer has read the log up to *position* and sent all wake-ups due by then."""
+        """Record that a consumer has read the log up to *position* and has queued all timer wake-ups for those entries."""
         await self.client.hset(self.names.followed, follower, str(position))
 
     async def followed(self) -> dict[str, int]:
@@ -279,25 +283,29 @@ class RedisLog:
         }
 
     async def chain(self, chain: str) -> str:
-        """Return ``<seq> <hash>`` for the last event of a key chain, or an empty string if it has none."""
+        """Return ``<seq> <hash>`` of the last event that a key sent to a service, or an empty string if it sent none."""
         head = await self.client.hget(self.names.chains, chain)
         return (head or b"").decode()
 
     async def chains(self) -> dict[str, str]:
-        """Return ``<seq> <hash>`` for the last event of every key chain."""
+        """Return ``<seq> <hash>`` of the last event that each key sent to each service."""
         return {
             name.decode(): text.decode()
             for name, text in (await self.client.hgetall(self.names.chains)).items()
         }
 
     async def gate(self) -> Gate:
-        """Return the state of the write gate."""
+        """Return the state of the gate that blocks writes to the log."""
         info = await self.client.info("server")
         run_id = str(info["run_id"])
         return Gate((await self.client.get(self.names.open) or b"").decode() == run_id, run_id)
 
     async def why_closed(self, followed: int) -> str | None:
-        """Return the reason why a process that has read up to *followed* cannot write to the log, or ``None`` if it can."""
+        """
+        Return the reason why the log cannot be written to, or ``None`` if it can.
+
+        *followed* is the log position that the calling process has read up to.
+        """
         tail = await self.tail()
         if tail < followed:
             return f"the log ends at position {tail}, but was followed to {followed}"
@@ -326,7 +334,11 @@ class RedisLog:
         return None
 
     async def open_gate(self, run_id: str) -> None:
-        """Open the log for writing during server run *run_id*. Only the archive calls this, after verifying the log."""
+        """
+        Open the log for writing until the Redis server with the run id *run_id* restarts.
+
+        Only the archive service calls this, after verifying the log.
+        """
         await self.client.set(self.names.open, run_id)
 
     async def meta(self) -> dict[str, str]:
@@ -336,11 +348,11 @@ class RedisLog:
             for name, text in (await self.client.hgetall(self.names.meta)).items()
         }
 
-    async def _offset(self, field: str) -> str:
+    async def _fetch_stream_offset(self, field: str) -> str:
         return (await self.client.hget(self.names.offsets, field) or b"0-0").decode()
 
 
-def _append_arguments(prefix: str, request: AppendRequest) -> list[bytes | str | int]:
+def _build_append_script_arguments(prefix: str, request: AppendRequest) -> list[bytes | str | int]:
     arguments: list[bytes | str | int] = [
         prefix,
         request.service,
@@ -356,7 +368,7 @@ def _append_arguments(prefix: str, request: AppendRequest) -> list[bytes | str |
         arguments += (chain, before, after)
     arguments.append(len(request.entries))
     arguments.append(b"".join([entry.raw + b"\n" for entry in request.entries]))
-    arguments.append("".join(map(_entry_line, request.entries)))
+    arguments.append("".join(map(_format_entry_metadata, request.entries)))
     erasable = [
         (index, new_entry.erasable)
         for index, new_entry in enumerate(request.entries)
@@ -384,7 +396,7 @@ def _pack_traces(items: Sequence[Admission]) -> str:
     return "".join(f"{item.trace:{TRACEPARENT_LENGTH}}" for item in items)
 
 
-def _entry_line(entry: NewEntry) -> str:
+def _format_entry_metadata(entry: NewEntry) -> str:
     """Format an entry's metadata as one line of input for append.lua."""
     publisher, event_hash, outcome, code = entry.receipt or ("-", "-", "-", None)
     receipt = f"{publisher} {event_hash} {outcome} {code or '-'}"
@@ -402,7 +414,7 @@ def _consecutive_ranges(positions: Sequence[int]) -> list[tuple[int, int]]:
     return runs
 
 
-def _position(stream_id: bytes) -> int:
+def _position_from_stream_id(stream_id: bytes) -> int:
     return int(stream_id.partition(b"-")[0])
 
 

@@ -1,4 +1,4 @@
-"""Refusal codes for rejected events, the facts that accompany them, and their user-facing messages."""
+"""The codes for refusing an event, the details (facts) that accompany each code, and the user-facing messages."""
 
 from thidua.refusals.catalogue import CATALOGUE, ELSEWHERE, Code, Refusal, Stage, Words, problem
 

@@ -1,8 +1,8 @@
 """
 The refusal catalogue: every reason for rejecting an event, with its Vietnamese and English messages.
 
-Codes are permanent on the wire. A judge (decider) returns only a code and facts; the messages are rendered
-here when a refusal is reported, so rewording one never changes a log.
+Codes are part of the protocol and never change. The decision rules return only a code and its details
+(facts). The messages are rendered here when a refusal is reported, so rewording one never changes a log.
 """
 
 from __future__ import annotations
@@ -153,7 +153,7 @@ class Code(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Words:
-    """The title, detail and suggested fix of a refusal in both languages, with its facts filled in."""
+    """The title, explanation and suggested fix of a refusal in Vietnamese and English, with all placeholders filled in."""
 
     title_vi: str
     title_en: str
@@ -166,10 +166,11 @@ class Words:
 @dataclass(frozen=True, slots=True)
 class Refusal:
     """
-    A catalogue entry: a refusal's HTTP status, whether a retry of the same bytes may succeed, and its messages.
+    The definition of one reason for refusing an event: its HTTP status, whether a retry may succeed, and its messages.
 
     Every refusal that is stored in the log has status 422; the code gives the reason. ``detail_*`` and
-    ``fix_*`` are templates whose placeholders are listed in ``facts``, the values a judge should supply.
+    ``fix_*`` are message templates. ``facts`` lists their placeholders, whose values the decision rules
+    supply.
     """
 
     code: Code
@@ -191,15 +192,15 @@ class Refusal:
         terms: Terms = CLUSTER,
     ) -> Words:
         """
-        Render the refusal's messages with *facts* filled in; a missing fact becomes a dash and never raises.
+        Render the refusal's messages, filling their placeholders from *facts*. A missing value is shown as a dash.
 
-        Facts other than names are translated (:mod:`thidua.refusals.fact_words`), and the Vietnamese text
+        Values other than names are translated (:mod:`thidua.refusals.fact_words`), and the Vietnamese text
         formats dates as official documents do. *called* maps a name or date to its display form. *terms* is
         the terminology of the cluster concerned.
         """
         quoted = _quoted_placeholders(self.detail_vi)
 
-        def called_vi(text: str) -> str:
+        def vietnamese_display_form(text: str) -> str:
             return in_document_form(text) or called(text)
 
         vi: dict[str, str] = {}
@@ -211,7 +212,7 @@ class Refusal:
             )
             if name not in quoted:
                 limit = in_document_form(str(fact), limit=True) if name == "deadline" else None
-                vi[name] = limit or _translate_fact(name, fact, called_vi, terms).vi
+                vi[name] = limit or _translate_fact(name, fact, vietnamese_display_form, terms).vi
         vi["faults"], en["faults"] = faults_in(
             facts, lambda fact: _translate_fact("", fact, called, terms).vi
         )
@@ -243,12 +244,18 @@ def _format_fact(fact: object) -> str:
         return _MISSING
     if isinstance(fact, (list, tuple, set, frozenset)):
         parts = [_format_fact(part) for part in fact]
-        return _sanitise(", ".join(sorted(parts) if isinstance(fact, (set, frozenset)) else parts))
-    return _sanitise(str(fact))
+        return _sanitise_fact_text(
+            ", ".join(sorted(parts) if isinstance(fact, (set, frozenset)) else parts)
+        )
+    return _sanitise_fact_text(str(fact))
 
 
 def _translate_fact(name: str, fact: object, called: Callable[[str], str], terms: Terms) -> Said:
-    """Render a refusal fact in both languages; if *name* is empty, treat the value as a name and do not translate it."""
+    """
+    Render one detail (fact) of a refusal in Vietnamese and English.
+
+    *name* is the name of the fact. If it is empty, the value is a proper name and is left untranslated.
+    """
     if fact is None:
         return Said(_MISSING, _MISSING)
     if isinstance(fact, (list, tuple, set, frozenset)):
@@ -258,14 +265,14 @@ def _translate_fact(name: str, fact: object, called: Callable[[str], str], terms
         if name and not parts:
             return _translate_fact(name, "", called, terms)
         vi, en = (", ".join(text) for text in ([p.vi for p in parts], [p.en for p in parts]))
-        return Said(_sanitise(vi), _sanitise(en))
-    text = _sanitise(str(fact))
+        return Said(_sanitise_fact_text(vi), _sanitise_fact_text(en))
+    text = _sanitise_fact_text(str(fact))
     words = said(name, text, called, terms) if name else None
-    plain = _sanitise(called(text)) if isinstance(fact, str) else text
+    plain = _sanitise_fact_text(called(text)) if isinstance(fact, str) else text
     return words or Said(plain, plain)
 
 
-def _sanitise(text: str) -> str:
+def _sanitise_fact_text(text: str) -> str:
     # Facts may quote untrusted input, so remove control characters and limit the length.
     clean = "".join(char if char.isprintable() else " " for char in text[: _MAX_FACT_LENGTH + 1])
     return clean if len(clean) <= _MAX_FACT_LENGTH else f"{clean[: _MAX_FACT_LENGTH - 1]}…"
@@ -332,7 +339,7 @@ def _to_json_value(fact: object) -> str | int | bool | list[Any] | None:
     return _format_fact(fact)
 
 
-def _refusal(
+def _define_refusal(
     code: Code,
     stage: Stage,
     status: int,
@@ -346,7 +353,7 @@ def _refusal(
 
 _ROWS: Final = (
     # Reported to the sender only, not logged.
-    _refusal(
+    _define_refusal(
         Code.JWS_MALFORMED,
         Stage.ANSWERED,
         400,
@@ -363,7 +370,7 @@ _ROWS: Final = (
             "Send one compact JWS: three base64url parts, two dots, no padding.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TOO_LARGE,
         Stage.ANSWERED,
         413,
@@ -380,7 +387,7 @@ _ROWS: Final = (
             "Send fewer events at once; upload files as evidence and refer to them by hash in the event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.JSON_INVALID,
         Stage.ANSWERED,
         400,
@@ -397,7 +404,7 @@ _ROWS: Final = (
             'Check it with a JSON tool; use UTF-8. Write a decimal number as a string, such as "57.5".',
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DUPLICATE_MEMBER,
         Stage.ANSWERED,
         400,
@@ -413,7 +420,7 @@ _ROWS: Final = (
             "Keep one of them and sign again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NESTING_TOO_DEEP,
         Stage.ANSWERED,
         400,
@@ -429,7 +436,7 @@ _ROWS: Final = (
             "Follow the schema of the event type.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.HEADER_INVALID,
         Stage.ANSWERED,
         400,
@@ -446,7 +453,7 @@ _ROWS: Final = (
             "The header must have exactly alg, kid and typ “thidua-event+jws”.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CLIENT_UNPROVEN,
         Stage.ANSWERED,
         401,
@@ -464,7 +471,7 @@ _ROWS: Final = (
             "Check the token or the client certificate the operator gave you and send the same event again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.KEY_UNKNOWN,
         Stage.ANSWERED,
         401,
@@ -481,7 +488,7 @@ _ROWS: Final = (
             "Check the key's name. If it was registered just now, send again in a few seconds.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.KEY_EXPIRED,
         Stage.ANSWERED,
         401,
@@ -497,7 +504,7 @@ _ROWS: Final = (
             "Sign again with a valid key of the unit.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.KEY_PREPARES,
         Stage.ANSWERED,
         403,
@@ -513,7 +520,7 @@ _ROWS: Final = (
             "Hand the draft to a holder of a signing key of the unit, or have them register a signing key for you.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.SIGNATURE_INVALID,
         Stage.ANSWERED,
         401,
@@ -531,7 +538,7 @@ _ROWS: Final = (
             "Sign the exact bytes you send with that key. For ES256: r and s in 64 bytes, low s.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.AUDIENCE_WRONG,
         Stage.ANSWERED,
         403,
@@ -548,7 +555,7 @@ _ROWS: Final = (
             "Set aud to “{expected}” and sign again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.SOURCE_WRONG,
         Stage.ANSWERED,
         403,
@@ -566,7 +573,7 @@ _ROWS: Final = (
             "Name the right source, or sign with that unit's key.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TYPE_UNKNOWN_SERVICE,
         Stage.ANSWERED,
         400,
@@ -582,7 +589,7 @@ _ROWS: Final = (
             "Use a type from the catalogue, of the form thidua.<service>.<name>.v<n>.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ENVELOPE_INVALID,
         Stage.ANSWERED,
         400,
@@ -600,7 +607,7 @@ _ROWS: Final = (
             "Correct the field to match the CloudEvents model in the catalogue and sign again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CHAIN_EXPECTED,
         Stage.ANSWERED,
         409,
@@ -620,7 +627,7 @@ _ROWS: Final = (
             "If the number is right, set prev as above and sign again; otherwise send the missing events first.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CHAIN_FORK,
         Stage.ANSWERED,
         409,
@@ -638,7 +645,7 @@ _ROWS: Final = (
             "Fetch the next sequence number and sign again. Give each system a key of its own.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CLOCK_BACKWARD,
         Stage.ANSWERED,
         409,
@@ -655,7 +662,7 @@ _ROWS: Final = (
             "Send the events in order of time.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BUSY,
         Stage.ANSWERED,
         503,
@@ -672,7 +679,7 @@ _ROWS: Final = (
             "Send the same event again in {seconds} seconds.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.RATE_LIMITED,
         Stage.ANSWERED,
         429,
@@ -689,7 +696,7 @@ _ROWS: Final = (
             "Send the same event again in {seconds} seconds.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.GATE_CLOSED,
         Stage.ANSWERED,
         503,
@@ -706,7 +713,7 @@ _ROWS: Final = (
             "Send the same event again in {seconds} seconds.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NOT_FOUND,
         Stage.ANSWERED,
         404,
@@ -722,7 +729,7 @@ _ROWS: Final = (
             "Check the address or the code.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.RECEIPT_UNKNOWN,
         Stage.ANSWERED,
         404,
@@ -739,7 +746,7 @@ _ROWS: Final = (
             "If it was sent just now, try again in a few seconds; otherwise send it again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.RECEIPT_UNSIGNED,
         Stage.ANSWERED,
         404,
@@ -755,7 +762,7 @@ _ROWS: Final = (
             "Use the plain receipt; once the authority registers a key of the door (services/door), receipts are signed.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REQUEST_INVALID,
         Stage.ANSWERED,
         400,
@@ -773,7 +780,7 @@ _ROWS: Final = (
             "Correct it according to /v1/openapi.json and repeat the request.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.METHOD_UNKNOWN,
         Stage.ANSWERED,
         405,
@@ -790,7 +797,7 @@ _ROWS: Final = (
             "Use {expected}.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REQUEST_TOO_SLOW,
         Stage.ANSWERED,
         408,
@@ -808,7 +815,7 @@ _ROWS: Final = (
         ),
     ),
     # Evidence files: reported to the sender, not logged.
-    _refusal(
+    _define_refusal(
         Code.UPLOAD_INVALID,
         Stage.FILE,
         400,
@@ -825,7 +832,7 @@ _ROWS: Final = (
             "Correct it and send the request again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.STATEMENT_EXPIRED,
         Stage.FILE,
         403,
@@ -842,7 +849,7 @@ _ROWS: Final = (
             "Check your computer's clock and send it again; the uploaded data is kept.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UPLOAD_FORBIDDEN,
         Stage.FILE,
         403,
@@ -859,7 +866,7 @@ _ROWS: Final = (
             "Check the codes of unit and cluster, and the year.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_FORBIDDEN,
         Stage.FILE,
         403,
@@ -875,7 +882,7 @@ _ROWS: Final = (
             "Only the cluster's members and the authority may fetch a file.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UPLOAD_OFFSET,
         Stage.FILE,
         409,
@@ -893,7 +900,7 @@ _ROWS: Final = (
             "Fetch the current offset with HEAD and resume from there.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UPLOAD_CHECKSUM,
         Stage.FILE,
         460,
@@ -909,7 +916,7 @@ _ROWS: Final = (
             "Send the part again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UPLOAD_BUSY,
         Stage.FILE,
         423,
@@ -925,7 +932,7 @@ _ROWS: Final = (
             "Wait a few seconds, fetch the current offset and resume.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_TOO_LARGE,
         Stage.FILE,
         413,
@@ -942,7 +949,7 @@ _ROWS: Final = (
             "Make it smaller (such as its pictures) or split it.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_QUOTA,
         Stage.FILE,
         413,
@@ -960,7 +967,7 @@ _ROWS: Final = (
             "Ask the operator for a larger quota.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_TYPE,
         Stage.FILE,
         415,
@@ -977,7 +984,7 @@ _ROWS: Final = (
             "Save it as one of these types, with a matching file extension.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_HASH_MISMATCH,
         Stage.FILE,
         422,
@@ -996,7 +1003,7 @@ _ROWS: Final = (
             "Upload the original file again from its beginning.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_INFECTED,
         Stage.FILE,
         422,
@@ -1012,7 +1019,7 @@ _ROWS: Final = (
             "Scan your computer, recreate the file and upload the new copy.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_UNSCANNED,
         Stage.FILE,
         413,
@@ -1028,7 +1035,7 @@ _ROWS: Final = (
             "Make it smaller or split it, or ask the operator to raise the scanner's limits and send it again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_STORE_FULL,
         Stage.FILE,
         507,
@@ -1045,7 +1052,7 @@ _ROWS: Final = (
         ),
     ),
     # Drafts awaiting a signature: reported to the sender, not logged.
-    _refusal(
+    _define_refusal(
         Code.DRAFT_CHANGED,
         Stage.FILE,
         409,
@@ -1061,7 +1068,7 @@ _ROWS: Final = (
             "See it under “To be signed”, or hand yours over again to replace it.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DRAFT_SIGNED,
         Stage.FILE,
         410,
@@ -1076,7 +1083,7 @@ _ROWS: Final = (
             "See what was signed under “Done”.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DRAFTS_FULL,
         Stage.FILE,
         413,
@@ -1093,7 +1100,7 @@ _ROWS: Final = (
         ),
     ),
     # Schema validation: logged with the hash and error paths only.
-    _refusal(
+    _define_refusal(
         Code.SCHEMA_INVALID,
         Stage.FORM,
         422,
@@ -1109,7 +1116,7 @@ _ROWS: Final = (
             "Correct these fields and send it as a new event. “thidua event validate” lists every error and the allowed values before you send.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TYPE_UNKNOWN,
         Stage.FORM,
         422,
@@ -1125,7 +1132,7 @@ _ROWS: Final = (
             "Look at the catalogue and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TEXT_NOT_NFC,
         Stage.FORM,
         422,
@@ -1141,7 +1148,7 @@ _ROWS: Final = (
             "Normalise the text to Unicode NFC and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.VOTE_IN_PLAIN,
         Stage.FORM,
         422,
@@ -1158,7 +1165,7 @@ _ROWS: Final = (
         ),
     ),
     # Identity, registry and dates.
-    _refusal(
+    _define_refusal(
         Code.DUPLICATE_ID,
         Stage.RULE,
         422,
@@ -1174,7 +1181,7 @@ _ROWS: Final = (
             "Give this event a new id and send it again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ROLE_REQUIRED,
         Stage.RULE,
         422,
@@ -1191,7 +1198,7 @@ _ROWS: Final = (
             "Have the unit with that role send it.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UNIT_UNKNOWN,
         Stage.RULE,
         422,
@@ -1208,7 +1215,7 @@ _ROWS: Final = (
             "Look up the code on the Units page. The subject is never a unit: it is the authority, such as BVHTTDL, or, for an event of one cycle, BVHTTDL/BGPB/2021.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.UNIT_MERGED,
         Stage.RULE,
         422,
@@ -1226,7 +1233,7 @@ _ROWS: Final = (
             "Send with the new code.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NOT_MEMBER,
         Stage.RULE,
         422,
@@ -1243,7 +1250,7 @@ _ROWS: Final = (
             "Check cluster and year; if they are right, ask the authority about the membership.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CYCLE_UNKNOWN,
         Stage.RULE,
         422,
@@ -1259,7 +1266,7 @@ _ROWS: Final = (
             "Check cluster and year; if they are right, wait until the authority opens it.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CYCLE_CLOSED,
         Stage.RULE,
         422,
@@ -1276,7 +1283,7 @@ _ROWS: Final = (
             "Ask the authority if something must be corrected.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DEADLINE_PASSED,
         Stage.RULE,
         422,
@@ -1293,7 +1300,7 @@ _ROWS: Final = (
             "Only the authority can extend it: write to the authority with your reason.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TOO_EARLY,
         Stage.RULE,
         422,
@@ -1310,7 +1317,7 @@ _ROWS: Final = (
             "Send a new event at or after that time.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.STATE_FORBIDS,
         Stage.RULE,
         422,
@@ -1327,7 +1334,7 @@ _ROWS: Final = (
             "Send a new event only once that condition is met.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REASON_REQUIRED,
         Stage.RULE,
         422,
@@ -1342,7 +1349,7 @@ _ROWS: Final = (
             "Write the reason and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ALREADY_DONE,
         Stage.RULE,
         422,
@@ -1358,7 +1365,7 @@ _ROWS: Final = (
             "Nothing more is needed. To change it, send a correcting event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REMEDY_UNAVAILABLE,
         Stage.RULE,
         422,
@@ -1374,7 +1381,7 @@ _ROWS: Final = (
             "Look up the remedy for this event type in the manual, under “Corrections”.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ITEM_INVALID,
         Stage.RULE,
         422,
@@ -1391,7 +1398,7 @@ _ROWS: Final = (
             "Give exactly those fields in item, with the original event's values, and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ITEM_UNKNOWN,
         Stage.RULE,
         422,
@@ -1407,7 +1414,7 @@ _ROWS: Final = (
             "Check the original. If its unit or code is wrong, withdraw it and publish a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REFERENCE_UNKNOWN,
         Stage.RULE,
         422,
@@ -1424,7 +1431,7 @@ _ROWS: Final = (
             "Check the name and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DATE_INVALID,
         Stage.RULE,
         422,
@@ -1441,7 +1448,7 @@ _ROWS: Final = (
             "Correct the date and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.OVERLAP,
         Stage.RULE,
         422,
@@ -1457,7 +1464,7 @@ _ROWS: Final = (
             "Choose another range and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.KEY_USED,
         Stage.RULE,
         422,
@@ -1473,7 +1480,7 @@ _ROWS: Final = (
             "Make a new key with a new name.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.KEY_INVALID,
         Stage.RULE,
         422,
@@ -1491,7 +1498,7 @@ _ROWS: Final = (
             "Make a key of the right kind and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.POSSESSION_UNPROVEN,
         Stage.RULE,
         422,
@@ -1508,7 +1515,7 @@ _ROWS: Final = (
         ),
     ),
     # Rules, reports and scores.
-    _refusal(
+    _define_refusal(
         Code.RULEBOOK_INVALID,
         Stage.RULE,
         422,
@@ -1524,7 +1531,7 @@ _ROWS: Final = (
             "Correct the rulebook and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TABLE_SUM_WRONG,
         Stage.RULE,
         422,
@@ -1541,7 +1548,7 @@ _ROWS: Final = (
             "Correct the maxima or the total and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NOT_REGISTERED,
         Stage.RULE,
         422,
@@ -1557,7 +1564,7 @@ _ROWS: Final = (
             "Register while there is time; otherwise ask the authority.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CRITERION_UNKNOWN,
         Stage.RULE,
         422,
@@ -1573,7 +1580,7 @@ _ROWS: Final = (
             "Use a criterion of the agreed table.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.CRITERION_OUT_OF_RANGE,
         Stage.RULE,
         422,
@@ -1592,7 +1599,7 @@ _ROWS: Final = (
             "Correct the score and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.SCORE_STEP_WRONG,
         Stage.RULE,
         422,
@@ -1610,7 +1617,7 @@ _ROWS: Final = (
             "Round to a step of the table and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.LADDER_MISMATCH,
         Stage.RULE,
         422,
@@ -1628,7 +1635,7 @@ _ROWS: Final = (
             "Write the ladder's points and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.SCORES_INCOMPLETE,
         Stage.RULE,
         422,
@@ -1644,7 +1651,7 @@ _ROWS: Final = (
             "Score every criterion and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.SELF_SCORING,
         Stage.RULE,
         422,
@@ -1660,7 +1667,7 @@ _ROWS: Final = (
             "Leave it to another unit of the cluster; on the chair's protest the deputy decides, and the other way round.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TEAM_OVERLAP,
         Stage.RULE,
         422,
@@ -1676,7 +1683,7 @@ _ROWS: Final = (
             "Rearrange the teams and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EVIDENCE_MISSING,
         Stage.RULE,
         422,
@@ -1693,7 +1700,7 @@ _ROWS: Final = (
         ),
     ),
     # Conference and ballots.
-    _refusal(
+    _define_refusal(
         Code.NOT_ELIGIBLE,
         Stage.RULE,
         422,
@@ -1711,7 +1718,7 @@ _ROWS: Final = (
             "Meet the condition, or ask the authority for a reasoned exception.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NO_QUORUM,
         Stage.RULE,
         422,
@@ -1728,7 +1735,7 @@ _ROWS: Final = (
             "Record further members as present, or convene again.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BALLOT_NOT_OPEN,
         Stage.RULE,
         422,
@@ -1744,7 +1751,7 @@ _ROWS: Final = (
             "Send a new event once it is open.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BALLOT_CLOSED,
         Stage.RULE,
         422,
@@ -1761,7 +1768,7 @@ _ROWS: Final = (
             "Ask the counting board if you need an explanation.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.ALREADY_COUNTED,
         Stage.RULE,
         422,
@@ -1777,7 +1784,7 @@ _ROWS: Final = (
             "Nothing more is needed.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NOT_ON_ROLL,
         Stage.RULE,
         422,
@@ -1793,7 +1800,7 @@ _ROWS: Final = (
             "If you attend, have the presiding unit record it; if the roll is wrong, ask the chair.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.NOT_A_NOMINEE,
         Stage.RULE,
         422,
@@ -1809,7 +1816,7 @@ _ROWS: Final = (
             "Choose among the nominees and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TOO_MANY_CHOICES,
         Stage.RULE,
         422,
@@ -1826,7 +1833,7 @@ _ROWS: Final = (
             "Choose fewer and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.MODE_WRONG,
         Stage.RULE,
         422,
@@ -1843,7 +1850,7 @@ _ROWS: Final = (
             "Use the event type of the ballot's mode.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.COUNT_ARITHMETIC,
         Stage.RULE,
         422,
@@ -1861,7 +1868,7 @@ _ROWS: Final = (
             "Recount issued, returned, valid and each choice, then send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BOARD_INVALID,
         Stage.RULE,
         422,
@@ -1877,7 +1884,7 @@ _ROWS: Final = (
             "Elect a board of the right members and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.COUNTS_DIFFER,
         Stage.RULE,
         422,
@@ -1894,7 +1901,7 @@ _ROWS: Final = (
             "Recount together and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BALLOT_INVALID,
         Stage.RULE,
         422,
@@ -1912,7 +1919,7 @@ _ROWS: Final = (
             "Have your client create the record again, then send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.BALLOT_TOO_LONG,
         Stage.RULE,
         422,
@@ -1929,7 +1936,7 @@ _ROWS: Final = (
             "Split it into several ballots, or use the list format.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TRUSTEES_INVALID,
         Stage.RULE,
         422,
@@ -1946,7 +1953,7 @@ _ROWS: Final = (
             "Rearrange the groups so that there are spare key holders and no holder can decrypt votes alone.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.RANKING_OUTDATED,
         Stage.RULE,
         422,
@@ -1963,7 +1970,7 @@ _ROWS: Final = (
             "Use the current version and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.MINUTES_INCOMPLETE,
         Stage.RULE,
         422,
@@ -1980,7 +1987,7 @@ _ROWS: Final = (
         ),
     ),
     # Proposals and decisions.
-    _refusal(
+    _define_refusal(
         Code.QUOTA_EXCEEDED,
         Stage.RULE,
         422,
@@ -1998,7 +2005,7 @@ _ROWS: Final = (
             "Keep within the quota and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.EXCLUSIVE_TITLE,
         Stage.RULE,
         422,
@@ -2016,7 +2023,7 @@ _ROWS: Final = (
             "Choose one of them and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.REWARD_MISMATCH,
         Stage.RULE,
         422,
@@ -2033,7 +2040,7 @@ _ROWS: Final = (
             "Compute it from the base salary on the decision's date and send a new event.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.DECISION_UNFOUNDED,
         Stage.RULE,
         422,
@@ -2052,7 +2059,7 @@ _ROWS: Final = (
         ),
     ),
     # Pledges.
-    _refusal(
+    _define_refusal(
         Code.SIGNED_ALREADY,
         Stage.RULE,
         422,
@@ -2068,7 +2075,7 @@ _ROWS: Final = (
             "Nothing more is needed; a recorded answer cannot be changed.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.PLEDGE_NOT_OPEN,
         Stage.RULE,
         422,
@@ -2084,7 +2091,7 @@ _ROWS: Final = (
             "Wait until the chair opens it, or ask the chair if it is concluded.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.PLEDGE_TEXT_DIFFERS,
         Stage.RULE,
         422,
@@ -2101,7 +2108,7 @@ _ROWS: Final = (
             "Fetch that version of the pledge and send a new event for it.",
         ),
     ),
-    _refusal(
+    _define_refusal(
         Code.TARGET_UNKNOWN,
         Stage.RULE,
         422,

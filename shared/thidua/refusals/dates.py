@@ -1,4 +1,4 @@
-"""Formatting of the dates and times in refusal facts in the style of Vietnamese official documents."""
+"""Formatting of the dates and times in refusal messages, in the style of Vietnamese official documents."""
 
 from __future__ import annotations
 
@@ -20,7 +20,8 @@ def in_document_form(text: str, *, limit: bool = False) -> str | None:
     """
     Format a date or timestamp in Vietnam time as official documents do; return ``None`` if *text* is neither.
 
-    If *limit* is true, a deadline at midnight is described by the last day that is still on time.
+    If *limit* is true, *text* is a deadline. A deadline at midnight is then shown as the day that ends at
+    that time.
     """
     # A publisher's value may look like a date without being a valid one.
     with suppress(ValueError, OverflowError):

@@ -1,9 +1,9 @@
 """
-Phrases for the expected and actual format of a message, a key, a file or a secret ballot record.
+Phrases with which a refusal describes the expected and actual format of a message, key, file or ballot record.
 
-Each phrase is defined once, here, and used in both directions: code that refuses input puts it into a fact
-(``Shape.AT_MOST_BYTES(64)``), and :mod:`thidua.refusals.fact_words` parses the fact to translate it for
-display.
+Each phrase is defined once, here. Code that refuses input puts the phrase, such as
+``Shape.AT_MOST_BYTES(64)``, into the refusal's details (facts). :mod:`thidua.refusals.fact_words` later
+recognises the phrase and translates it for display.
 """
 
 from __future__ import annotations
@@ -18,9 +18,10 @@ GAP: Final = re.compile(r"\{(\w+)\}")
 
 class Phrase(StrEnum):
     """
-    A phrase used in refusal facts: its permanent logged text, its Vietnamese, and optionally clearer English.
+    A phrase for the details of a refusal: the fixed text stored in the log, and its translations for display.
 
-    A phrase is an ordinary string. Call a phrase that has ``{…}`` placeholders with their values, in order.
+    The Vietnamese translation is required; a clearer English wording is optional. A phrase is an ordinary
+    string. Call a phrase that has ``{…}`` placeholders with their values, in order.
     """
 
     vi: str

@@ -1,9 +1,9 @@
 """
-Phrases for the steps, roles, objects and rules of a cycle, as used in refusal facts.
+Phrases with which a refusal names the steps, roles, objects and rules of a cluster's yearly cycle.
 
-As in :mod:`thidua.refusals.fact_phrases`, each phrase is defined once and used both to write a fact and to
-translate it. Never remove a row or change its first text, because that text is stored in logs. The names of
-event types come from :mod:`thidua.words.events`.
+As in :mod:`thidua.refusals.fact_phrases`, each phrase is defined once and used both to write a refusal's
+details (facts) and to translate them. Never remove a row or change its first text, because that text is
+stored in logs. The names of event types come from :mod:`thidua.words.events`.
 """
 
 from __future__ import annotations
@@ -18,7 +18,11 @@ from thidua.words.codes import WORDS
 # fmt: off
 @unique
 class Fact(Phrase):
-    """The phrases that judges use in refusal facts; the first match wins, so the most general templates come last."""
+    """
+    The phrases that the decision rules use to explain why an event was refused.
+
+    Translation uses the first phrase that matches, so the most general templates come last.
+    """
 
     # Roles.
     AUTHORITY = "authority", "cơ quan chủ trì"

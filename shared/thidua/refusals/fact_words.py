@@ -1,14 +1,13 @@
 """
-Translation of refusal facts into Vietnamese and readable English.
+Translation of the details (facts) of a refusal into Vietnamese and readable English.
 
-Judges (deciders) and the door (ingestion gateway) state a fact as an English phrase or a wire value, and logs
-and problem documents keep it unchanged. It is translated only for display, using the tables in
+The decision rules and the ingestion gateway state a fact as an English phrase or a protocol value. Logs and
+HTTP error responses keep it unchanged. It is translated only for display, using the tables in
 :mod:`thidua.refusals.fact_phrases` (requirements on a message) and :mod:`thidua.refusals.fact_steps` (steps,
 roles and objects of a cycle).
 
-Untrusted input is never partly translated: a text is translated only if all of it matches a known phrase. A
-submitted value is therefore shown either unchanged or as the translation of that exact value. Names, which
-refusals put in quotation marks, are never looked up.
+A text is translated only if all of it matches a known phrase, so untrusted input is never partly translated.
+Names, which refusals put in quotation marks, are never translated.
 """
 
 from __future__ import annotations
@@ -31,7 +30,7 @@ if TYPE_CHECKING:
 
 
 class Said(NamedTuple):
-    """A refusal fact rendered in Vietnamese and in English."""
+    """One detail (fact) of a refusal, rendered in Vietnamese and in English."""
 
     vi: str
     en: str
@@ -41,9 +40,10 @@ def said(
     fact: str, text: str, called: Callable[[str], str] = str, terms: Terms = CLUSTER
 ) -> Said | None:
     """
-    Translate *text*, the value of the refusal fact named *fact*; return ``None`` if it is not a known phrase.
+    Translate one detail of a refusal; return ``None`` if it is not a known phrase.
 
-    *called* maps a name or date inside the phrase to its display form. *terms* is the cluster's terminology.
+    *fact* is the detail's name and *text* its value. *called* maps a name or date inside the phrase to its
+    display form. *terms* is the cluster's terminology.
     """
     exact = _translate_exact(fact, text, terms)
     if exact is not None:
@@ -142,7 +142,7 @@ def _compile_template(text: str) -> re.Pattern[str]:
 
 @cache
 def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
-    """Index the phrases that have placeholders by their first word, or by ``""`` if it is a placeholder."""
+    """Index the phrases that have placeholders by their first word. A phrase that starts with a placeholder is under ``""``."""
     index: defaultdict[str, list[_PhraseTemplate]] = defaultdict(list)
     for text, vi, *en in (*PHRASES, *STEPS):
         if GAP.search(text):
@@ -154,7 +154,11 @@ def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
 
 @cache
 def _exact_phrases() -> dict[tuple[str, str], Said]:
-    """Index the phrases without placeholders by (fact name, text); the fact name is ``""`` if any fact may use the text."""
+    """
+    Index the phrases that have no placeholders by the name of the refusal detail (fact) and the text.
+
+    The name is ``""`` for a phrase that may appear in any detail.
+    """
     events = {
         ("", name.split(".")[2]): Said(name_vi, event_name(name, "en"))
         for name, name_vi in EVENT_NAMES.items()

@@ -17,9 +17,10 @@ class Faults(NamedTuple):
 
 def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Faults:
     """
-    Describe the validation errors that *facts* lists in ``paths`` and ``expected``, or in a single ``path``.
+    Describe in Vietnamese and English the schema validation errors of a refused event.
 
-    *shown* sanitises each value for display.
+    *facts* lists the errors under ``paths`` and ``expected``, or a single error under ``path``. *shown*
+    sanitises each value for display.
     """
     paths, kinds = facts.get("paths"), facts.get("expected")
     if (

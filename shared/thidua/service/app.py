@@ -1,4 +1,4 @@
-"""The ASGI app of a deciding service: consumes its inbox and the log, runs timers and reports health."""
+"""The ASGI app of a service that accepts or refuses events: it reads its inbox and the log, runs timers and reports health."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ GATHER_SECONDS = 0.025
 
 
 class ServiceSettings(Settings):
-    """The settings of a deciding service: the common settings plus its signing key."""
+    """The settings of a service that accepts or refuses events: the common settings plus its signing key."""
 
     signing_key: SecretStr
     """The service's Ed25519 private key, PEM. Set it with ``THIDUA_SIGNING_KEY_FILE``."""
@@ -75,9 +75,9 @@ class ServiceSettings(Settings):
 
 class Deciding:
     """
-    The adapter between a deciding service and Redis: it passes in inbox and log entries and triggers wake-ups.
+    The adapter that feeds a service's decision loop with inbox entries, log entries and timer ticks.
 
-    A lock ensures that the inbox, the log and the timers change the service's state one at a time.
+    A lock ensures that these three sources change the service's state one at a time.
     """
 
     def __init__(self, judging: Judging[Any]) -> None:
@@ -88,7 +88,7 @@ class Deciding:
         self._reply_lost = False
 
     async def start(self) -> None:
-        """Load the state from the log and send the wake-ups that are due."""
+        """Load the service's state from the log and queue a timer wake-up for each deadline that has passed."""
         async with self._lock:
             await self.judging.start()
             self._notified_position = self.judging.position
@@ -108,9 +108,10 @@ class Deciding:
 
     async def from_log(self, entries: list[RawEntry]) -> None:
         """
-        Catch up with the log after a notification of new entries.
+        Read and apply new log entries after being notified of them.
 
-        *entries* serves only as a signal, because most new entries were written by this service itself.
+        The content of *entries* is ignored, because this service wrote most new entries itself and has
+        already applied them.
         """
         async with self._lock:
             if int(entries[-1][0].partition("-")[0]) > self.judging.position:
@@ -121,7 +122,11 @@ class Deciding:
         await asyncio.sleep(CROWD_SECONDS if is_burst else BELL_SECONDS)
 
     async def tick(self) -> None:
-        """Send the wake-ups that are due and, after a lost reply, check whether the append succeeded."""
+        """
+        Queue a timer wake-up for each deadline that has passed.
+
+        If Redis's reply to the last append was lost, also check whether that append succeeded.
+        """
         async with self._lock:
             if self._reply_lost:
                 await self.judging.ask_offset()
@@ -206,13 +211,13 @@ def deciding_app(
         return await why_not_ready(broker, event_log, judging.position, (inbox, entries))
 
     @get
-    async def ready(_scope: object) -> AsgiResponse:
+    async def serve_readiness(_scope: object) -> AsgiResponse:
         errors = await readiness_errors()
         body = f"{service} position={judging.position} offset={judging.offset} {' '.join(errors)}".encode()
         return AsgiResponse(body, 503 if errors else 200)
 
     @get
-    async def measured(_scope: object) -> AsgiResponse:
+    async def serve_metrics(_scope: object) -> AsgiResponse:
         halted = [service] if inbox.halted or entries.halted else []
         errors = await readiness_errors()
         positions = {service: judging.position}
@@ -225,8 +230,8 @@ def deciding_app(
         specification=AsyncAPI(title=f"thidua {service}", version=str(judge.version)),
         asgi_routes=[
             ("/health/live", make_ping_asgi(broker, timeout=1.0)),
-            ("/health/ready", ready),
-            ("/metrics", measured),
+            ("/health/ready", serve_readiness),
+            ("/metrics", serve_metrics),
             *(pages(judging) if pages else ()),
         ],
         asyncapi_path="/asyncapi",

@@ -12,9 +12,10 @@ def collect_seldom() -> None:
     """
     Freeze all existing objects and make cyclic garbage collection run less often.
 
-    Modules and events create almost no reference cycles. Collecting after every 700 allocations took a tenth
-    of the start-up time and of the run time of the deciding and reporting services, and a twentieth of the
-    gateway's. Call this before importing a process's modules and again once it is ready.
+    Modules and events create almost no reference cycles. With Python's default threshold of 700 allocations,
+    collection took about 10% of the start-up time. It also took 10% of the run time of the deciding and
+    reporting services, and 5% of the ingestion gateway's. Call this before importing a process's modules and
+    again once it is ready.
     """
     gc.freeze()
     gc.set_threshold(YOUNG, 20, 20)

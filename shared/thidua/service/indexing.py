@@ -1,7 +1,9 @@
 """
-Indexed access to the log, so that a starting service loads the heads and chains and reads only the subjects it needs.
+Access to the log through its index, so that a service can start without reading every entry.
 
-A log that was created by an earlier release or restored from a backup is indexed first, once, page by page.
+The service loads the last position of each subject and signing key, then reads only the subjects that it
+needs. A log that was created by an earlier release or restored from a backup is indexed first, once, page by
+page.
 """
 
 from __future__ import annotations
@@ -31,7 +33,12 @@ _MULTI_SUBJECT_TYPES: Final = frozenset(
 
 
 class Standing(NamedTuple):
-    """A snapshot of the end of a log: its last position, its latest arrival time, and the subject and chain heads."""
+    """
+    A snapshot of the end of a log.
+
+    It holds the last position, the latest arrival time, and the last entry of each subject and of each
+    signing key.
+    """
 
     position: int
     clock_ms: int
@@ -96,7 +103,7 @@ async def complete(log: RedisLog, index: EntryIndex) -> int | None:
 
 
 def place_of(entry: Entry) -> Place:
-    """Return the key chain that an entry continues and the subjects whose state it changes."""
+    """Return the keys under which a log entry is indexed: its signer's chain of events and the subjects that it changes."""
     service = judged_by(entry)
     if entry.said is not None:
         return Place(f"{service}/{entry.said['kid']}", ())

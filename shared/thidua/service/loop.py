@@ -1,9 +1,10 @@
 """
-The decision loop: reads new log entries, decides on a batch of events and appends it, retrying on conflict.
+The decision loop: it reads new log entries, accepts or refuses a batch of events, and appends the results.
 
-This is the only code that writes decided events. Two replicas of a service cannot both append, because the
-inbox offset must be the expected one. Two services cannot interfere, because the last entry of every subject
-that was read must be the expected one. An append is a single Lua script, so it is atomic.
+This is the only code that writes decided events. An append is a single Lua script, so it is atomic, and it is
+retried on conflict. It succeeds only if the inbox offset is unchanged, so two replicas of a service cannot
+both append the same batch. It also requires that no subject it read has a new entry, so two services cannot
+interfere.
 """
 
 from __future__ import annotations
@@ -73,9 +74,9 @@ class Judging(Generic[S]):
     """
     The decision loop of one service on one log.
 
-    ``position`` is how far it has read the log and ``offset`` how far it has consumed its inbox. All wake-ups
-    have been sent up to position ``settled``. With an *index*, it keeps only open cycles in memory and loads
-    others from the log on demand; without one, it keeps everything.
+    ``position`` is how far it has read the log and ``offset`` how far it has consumed its inbox. ``settled``
+    is the log position up to which all timer wake-ups have been queued. With an *index*, it keeps only
+    unfinished cycles in memory and loads others from the log on demand; without one, it keeps everything.
     """
 
     def __init__(
@@ -144,17 +145,17 @@ class Judging(Generic[S]):
 
     def take(self, entry: Entry) -> None:
         """Apply the next log entry to the state, whichever service wrote it."""
-        self._mark_dirty(self.knowledge.take(entry))
+        self._mark_subjects_for_timer_check(self.knowledge.take(entry))
 
     async def consume(
         self, items: Sequence[InboxItem], traces: Mapping[str, str] | None = None
     ) -> None:
         """
-        Decide on inbox entries in order and append the results to the log.
+        Accept or refuse the events in the given inbox entries, in order, and append the results to the log.
 
-        *traces* is keyed by entry id and is not visible to the judge. Return once all entries have been
-        consumed by this or another replica. Raise ``GateClosedError`` if the log is closed, and
-        ``LogShrunkError`` if it is shorter than what was already read.
+        *traces* holds each entry's tracing context by entry id and does not affect decisions. Return once all
+        entries have been consumed by this or another replica. Raise ``GateClosedError`` if the log is closed,
+        and ``LogShrunkError`` if it is shorter than what was already read.
         """
         size = BATCH
         consumed = order(self.offset)
@@ -165,17 +166,17 @@ class Judging(Generic[S]):
             # A successful append already shows where the log ends, so no read is needed.
             if not (isinstance(answer, Appended) and answer.last == self.position):
                 await self.catch_up()
-            _parse_ahead(ready, waiting, size)
+            _parse_inbox_entries_ahead(ready, waiting, size)
             chunk = ready[: _batch_length(ready, size)]
             last = chunk[-1].item.id
-            spans = self._batch_spans(chunk, traces)
+            spans = self._create_batch_spans(chunk, traces)
             if self._recall is not None:
                 await self._recall.look_up(chunk)
             with self.metrics.judge.time():
                 draft = await self.answered(partial(self.drafting.draft, chunk))
-            request = self._build_request(draft, last, spans)
+            request = self._build_append_request(draft, last, spans)
             with self.metrics.append.time():
-                answer = await self._append(request, ready, waiting)
+                answer = await self._append_batch(request, ready, waiting)
             if spans is not None:
                 spans.answered(answer)
             match answer:
@@ -188,7 +189,7 @@ class Judging(Generic[S]):
                             if response.code and response.trial is None
                         ]
                     )
-                    await self._apply_appended(draft, first)
+                    await self._apply_appended_batch(draft, first)
                     self.offset = last
                     del waiting[: len(chunk)], ready[: len(chunk)]
                     size = min(BATCH, size * 2)
@@ -207,14 +208,14 @@ class Judging(Generic[S]):
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
 
-    def _batch_spans(
+    def _create_batch_spans(
         self, chunk: Sequence[ReadItem], traces: Mapping[str, str] | None
     ) -> Judged | None:
         if self.tracing is None or not traces:
             return None
         return Judged(self.tracing, self.judge.service, chunk, traces)
 
-    async def _append(
+    async def _append_batch(
         self, request: AppendRequest, ready: list[ReadItem], waiting: Sequence[InboxItem]
     ) -> AppendAnswer:
         """Append a batch, parsing the next inbox entries while the server writes."""
@@ -223,28 +224,28 @@ class Judging(Generic[S]):
             # After two turns of the event loop the client has sent the request.
             await asyncio.sleep(0)
             await asyncio.sleep(0)
-            _parse_ahead(ready, waiting, len(ready) + BATCH)
+            _parse_inbox_entries_ahead(ready, waiting, len(ready) + BATCH)
         finally:
             answer = await appending
         return answer
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """Evaluate *question* against the current state, loading closed cycles from the log if it needs them."""
+        """Call *question*, a function that reads the service's state, loading finished cycles from the log as needed."""
         return question() if self._recall is None else await self._recall.answered(question)
 
     async def wake(self, now_ms: int) -> None:
         """
-        Add a wake-up to this service's inbox for every subject that has something due at *now_ms*.
+        Queue a timer wake-up in this service's inbox for every subject that needs an automatic event at *now_ms*.
 
-        A sandbox uses the log's clock instead of *now_ms*. The wake-up for a passed deadline arrives at the
-        time of the deadline, or at the subject's last arrival if that is later.
+        A sandbox (a test log) uses its simulated clock instead of *now_ms*. The wake-up for a passed deadline
+        is dated at the deadline, or at the subject's latest arrival if that is later.
         """
         if self.sandbox:
             now_ms = self.clock_ms()
         self._dirty.update(subject for subject, due_ms in self._alarms.items() if due_ms <= now_ms)
         waiting: set[str] = set()
         for subject in sorted(self._dirty):
-            await self.answered(partial(self._set_alarm, subject))
+            await self.answered(partial(self._schedule_next_deadline, subject))
             head = self.knowledge.heads.get(subject, 0)
             if self._woken.get(subject) != head and await self.answered(
                 partial(self.drafting.owed, subject, now_ms)
@@ -263,18 +264,22 @@ class Judging(Generic[S]):
             self.settled = self.position
 
     def clock_ms(self) -> int:
-        """Return the sandbox clock: the latest arrival in the log, or the time to which an authority has advanced it."""
+        """
+        Return the simulated time of a sandbox (a test log), in milliseconds.
+
+        This is the latest arrival time in the log, or the time to which an authority has advanced the clock.
+        """
         clock = self.knowledge.clock_ms
-        for authority in self._authorities():
+        for authority in self._authority_subjects():
             advanced = self.knowledge.fold.registry(authority).clock
             if advanced is not None:
                 clock = max(clock, to_ms(advanced))
         return clock
 
-    def _authorities(self) -> set[str]:
+    def _authority_subjects(self) -> set[str]:
         return {subject for subject in self.knowledge.heads if "/" not in subject}
 
-    def _mark_dirty(self, subjects: Iterable[str]) -> None:
+    def _mark_subjects_for_timer_check(self, subjects: Iterable[str]) -> None:
         for subject in subjects:
             if "/" in subject:
                 self._dirty.add(subject)
@@ -283,14 +288,14 @@ class Judging(Generic[S]):
                     s for s in self.knowledge.fold.active() if s.startswith(f"{subject}/")
                 )
 
-    def _set_alarm(self, subject: str) -> None:
+    def _schedule_next_deadline(self, subject: str) -> None:
         due = self.judge.alarm(self.knowledge.fold.view(), subject)
         if due is None:
             self._alarms.pop(subject, None)
         else:
             self._alarms[subject] = to_ms(due)
 
-    def _build_request(
+    def _build_append_request(
         self, draft: Draft[S], new_offset: str, spans: Judged | None
     ) -> AppendRequest:
         service = self.judge.service
@@ -313,7 +318,7 @@ class Judging(Generic[S]):
                 UnloggedAnswer(
                     answer.publisher.rpartition("/")[2],
                     answer.hash,
-                    _answer_text(answer),
+                    _serialise_unlogged_response(answer),
                 )
                 for answer in draft.answers
             ],
@@ -323,7 +328,7 @@ class Judging(Generic[S]):
         )
 
     def _clock_corrections(self, draft: Draft[S]) -> dict[str, int]:
-        """Return, per service, the time from which arrivals continue if *draft* contains a clock correction."""
+        """Return the time to which each service's arrival clock is reset, if the batch *draft* contains a clock correction."""
         corrections = [
             e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected
         ]
@@ -332,7 +337,7 @@ class Judging(Generic[S]):
         right_ms, wrong_ms = to_ms(corrections[-1].time), to_ms(corrections[-1].rx)
         return self.knowledge.arrivals.going_on(right_ms, wrong_ms, SERVICES)
 
-    async def _apply_appended(self, draft: Draft[S], first: int) -> None:
+    async def _apply_appended_batch(self, draft: Draft[S], first: int) -> None:
         """Apply an appended batch to the state, after reading any entries that other services wrote before it."""
         knowledge = self.knowledge
         if not draft.entries:
@@ -349,12 +354,12 @@ class Judging(Generic[S]):
                 knowledge.note(event, new.subjects, position, new.id_key or "")
                 knowledge.clock_ms = max(knowledge.clock_ms, rx_ms)
                 changed.update(new.subjects)
-        self._mark_dirty(changed)
+        self._mark_subjects_for_timer_check(changed)
         knowledge.position = first + len(draft.entries) - 1
 
 
 def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
-    """Return how many of *ready* fit in one batch: at most *size* events and ``CHUNK_BYTES`` bytes."""
+    """Return how many inbox items from *ready* fit in one batch: at most *size* events and ``CHUNK_BYTES`` bytes."""
     total = 0
     for number, read in enumerate(ready[:size]):
         total += len(read.item.jws or b"")
@@ -363,12 +368,14 @@ def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
     return min(size, len(ready))
 
 
-def _parse_ahead(ready: list[ReadItem], waiting: Sequence[InboxItem], count: int) -> None:
-    """Extend *ready* with parsed entries until it covers the first *count* entries of *waiting*."""
+def _parse_inbox_entries_ahead(
+    ready: list[ReadItem], waiting: Sequence[InboxItem], count: int
+) -> None:
+    """Parse inbox entries from *waiting* and add them to *ready*, until the first *count* entries are parsed."""
     ready += [read_item(item) for item in waiting[len(ready) : count]]
 
 
-def _answer_text(answer: DraftAnswer) -> str:
+def _serialise_unlogged_response(answer: DraftAnswer) -> str:
     if answer.trial is None and answer.code is not None:
         return json.dumps(problem(answer.code, answer.facts, event=answer.hash), ensure_ascii=False)
     return json.dumps({"code": answer.code or "", "facts": answer.facts, "trial": answer.trial})

@@ -1,9 +1,9 @@
 """
 Prometheus metrics, with one registry per app, no global state and no personal data.
 
-The hot path counts per batch, never per event, at a cost of a few microseconds each. Values that can be
-queried (the log's last position, the write gate, the server's memory) are read at scrape time. Metric names
-are permanent because other people's alerts and dashboards depend on them.
+Counters are updated once per batch of events, which costs a few microseconds. Values that can be queried are
+read at scrape time: the log's last position, whether it is open for writing, and the server's memory. Metric
+names are permanent because other people's alerts and dashboards depend on them.
 """
 
 from __future__ import annotations
@@ -56,8 +56,8 @@ class Figures:
         free = self.gauge("disk_free_bytes", "free space on the disk that holds a folder", "folder")
         size = self.gauge("disk_size_bytes", "size of the disk that holds a folder", "folder")
         for name, folder in folders.items():
-            free.labels(name).set_function(partial(_free_bytes, folder))
-            size.labels(name).set_function(partial(_total_bytes, folder))
+            free.labels(name).set_function(partial(_free_disk_bytes, folder))
+            size.labels(name).set_function(partial(_total_disk_bytes, folder))
 
     def page(self) -> bytes:
         """Render all metrics in the Prometheus text format."""
@@ -66,7 +66,7 @@ class Figures:
 
 class Metrics(Figures):
     """
-    The metrics of a process that uses the log: its last position, its write gate and the consumers' progress.
+    The metrics of a process that uses the log: its last position, whether it is writable, and its consumers' progress.
 
     Call ``look`` to refresh them.
     """
@@ -169,14 +169,14 @@ class DecidingMetrics(Metrics):
         self._retried.labels(type(answer).__name__.lower()).inc()
 
 
-def _free_bytes(folder: Path) -> float:
-    return shutil.disk_usage(_nearest_existing(folder)).free
+def _free_disk_bytes(folder: Path) -> float:
+    return shutil.disk_usage(_nearest_existing_folder(folder)).free
 
 
-def _total_bytes(folder: Path) -> float:
-    return shutil.disk_usage(_nearest_existing(folder)).total
+def _total_disk_bytes(folder: Path) -> float:
+    return shutil.disk_usage(_nearest_existing_folder(folder)).total
 
 
-def _nearest_existing(folder: Path) -> Path:
+def _nearest_existing_folder(folder: Path) -> Path:
     absolute = folder.absolute()
     return next(path for path in (absolute, *absolute.parents) if path.exists())

@@ -1,8 +1,8 @@
 """
-Batched reporting of log consumers' positions to Redis.
+Periodic reporting to Redis of how far each consumer has read the log.
 
-Each report is a write that the server syncs to disk before it does anything else. Reporting after every entry
-would delay the following entries by as much as they cost themselves.
+Each report is a write that Redis syncs to disk before it does anything else. A report costs about as much as
+appending an entry, so reporting after every entry would delay the entries that follow.
 """
 
 from __future__ import annotations
@@ -29,10 +29,10 @@ ASK_EVERY: Final = 25
 
 class Telling:
     """
-    A reporter that keeps Redis up to date with the positions of one process's log consumers.
+    A reporter that stores in Redis how far each of this process's consumers has read the log.
 
-    ``keep`` runs alongside the consumers. An entry is processed before its position is reported, and is not
-    delivered again if the server fails in between.
+    ``keep`` runs in the background. A position is reported only after its entry has been processed. If Redis
+    fails before the report, the entry is not processed again.
     """
 
     def __init__(self, event_log: EventLog, positions: Mapping[str, Callable[[], int]]) -> None:
@@ -49,7 +49,7 @@ class Telling:
         await self._report_changes()
 
     async def keep(self) -> None:
-        """Report positions periodically until cancelled."""
+        """Report the consumers' log positions periodically until cancelled."""
         for poll in count(1):
             await asyncio.sleep(LOOK_SECONDS)
             with suppress(RedisError, OSError):

@@ -35,7 +35,7 @@ SPARE: Final = 8
 
 
 class NotRecalledError(RetryError):
-    """A trimmed part of the log is needed, but the archive that holds it is unreachable."""
+    """Log entries are needed that were removed from Redis, but the archive that holds them is unreachable."""
 
     remedy = (
         "Sự kiện đó chờ đến khi đọc được kho lưu. / The event waits until the archive can be read."
@@ -65,7 +65,7 @@ class Recall(Generic[S]):
 
     async def begin(self) -> Collection[str] | None:
         """
-        Replay the registries and unfinished cycles up to the end of the log, and return their subjects.
+        Load the state of every authority's registry and every unfinished cycle from the log, and return their subjects.
 
         Return ``None`` if the log has no usable index, in which case the caller must replay the whole log.
         """
@@ -90,7 +90,7 @@ class Recall(Generic[S]):
         return open_subjects
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """Evaluate *question* against the state, first replaying any closed cycles that it needs."""
+        """Call *question*, a function that reads the service's state, loading finished cycles from the log as needed."""
         fold, recalled = self._knowledge.fold, list[str]()
         try:
             while True:
@@ -107,7 +107,11 @@ class Recall(Generic[S]):
                     fold.rest(subject, self._cache_size)
 
     async def look_up(self, items: Sequence[ReadItem]) -> None:
-        """Prefetch the old data that a batch needs to decide on duplicate events, dry runs and clock corrections."""
+        """
+        Load the old log data that is needed to decide on a batch of inbox items.
+
+        Only resent events, dry runs and clock corrections need such data.
+        """
         knowledge = self._knowledge
         knowledge.recalled.clear()
         links, ids = list[tuple[str, int]](), list[str]()
@@ -122,15 +126,19 @@ class Recall(Generic[S]):
                 ids.append(id_key(envelope.source, envelope.id))
             if event is not None and isinstance(event.data, ClockCorrected):
                 with _retry_if_archive_unreachable():
-                    await self._load_arrivals()
+                    await self._load_arrival_times()
         if links:
             with _retry_if_archive_unreachable():
-                await self._load_links(links)
+                await self._load_chain_links(links)
         if ids:
             knowledge.ids |= await self._log.used(ids)
 
     async def rest(self, subjects: AbstractSet[str]) -> None:
-        """Mark the finished cycles among *subjects* as closed so that they can be evicted. None may have a pending timer."""
+        """
+        Mark the finished cycles among *subjects* as closed, so that their state can be evicted from memory.
+
+        The caller must not pass a subject that has a pending timer.
+        """
         fold, heads = self._knowledge.fold, self._knowledge.heads
         active = subjects & set(fold.active())
         finished = {cycle: heads[cycle] for cycle in active if self._judge.over(fold.cycle(cycle))}
@@ -140,7 +148,7 @@ class Recall(Generic[S]):
                 fold.rest(subject, self._cache_size)
 
     def forget(self) -> None:
-        """Drop the cached event ids and chain links of older entries."""
+        """Drop the cached ids and hashes of older events from memory."""
         if self._knowledge.position - self._forgot_at >= LATEST:
             self._forgot_at = self._knowledge.position
             self._knowledge.forget()
@@ -159,7 +167,7 @@ class Recall(Generic[S]):
                 folded.refold(entry, (subject,))
         self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
 
-    async def _load_links(self, links: Sequence[tuple[str, int]]) -> None:
+    async def _load_chain_links(self, links: Sequence[tuple[str, int]]) -> None:
         """Load the hash and position of the logged events with the given (key id, sequence number) pairs."""
         await complete(self._log, self._index)
         service = self._judge.service
@@ -172,7 +180,7 @@ class Recall(Generic[S]):
             event_hash = str(summary["hash"]) if summary is not None else parse_jws(jws or b"").hash
             self._knowledge.recalled[link] = Link(event_hash, position)
 
-    async def _load_arrivals(self) -> None:
+    async def _load_arrival_times(self) -> None:
         """Rebuild all arrival times by reading the whole log. This is needed only for a clock correction, which is rare."""
         if not self._has_arrivals:
             replayed = Knowledge(self._judge)

@@ -24,7 +24,9 @@ class _FileSettingsSource(PydanticBaseSettingsSource):
 
     def __call__(self) -> dict[str, Any]:
         """Return the value of every setting for which a file is configured."""
-        named = ((name, self.get_field_value(field, name)) for name, field in self._fields())
+        named = (
+            (name, self.get_field_value(field, name)) for name, field in self._settings_fields()
+        )
         return {name: value for name, (value, _, _) in named if value is not None}
 
     def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[Any, str, bool]:  # noqa: ARG002 - required by the base class
@@ -38,7 +40,7 @@ class _FileSettingsSource(PydanticBaseSettingsSource):
         except (OSError, UnicodeDecodeError) as error:
             raise SettingsError(variable, fault=f"cannot read {path}: {error}") from error
 
-    def _fields(self) -> list[tuple[str, FieldInfo]]:
+    def _settings_fields(self) -> list[tuple[str, FieldInfo]]:
         return list(self.settings_cls.model_fields.items())
 
 

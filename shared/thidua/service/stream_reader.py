@@ -1,10 +1,10 @@
 """
-The only code that depends on FastStream's details: a broker, and followers that read one stream in order.
+Readers (followers) that consume one Redis stream in order; the only code that depends on FastStream's details.
 
-FastStream 0.7.8 keeps the position of a stream without a consumer group in memory, advances it before the handler
-runs, and continues after an error. So each follower here knows its own ``position`` and returns to it when its
-handler fails. ``last_id`` and ``running`` are public attributes of FastStream's subscribers;
-tests/shared/test_stream_reader.py checks this behaviour.
+Without a consumer group, FastStream 0.7.8 keeps its stream position in memory, advances it before the handler
+runs, and continues after an error. That would skip entries, so each follower tracks its own ``position`` and
+returns to it when its handler fails. ``last_id`` and ``running`` are public attributes of FastStream's
+subscribers; tests/shared/test_stream_reader.py checks this behaviour.
 """
 
 from __future__ import annotations
@@ -132,7 +132,7 @@ class Follower:
                 polling_interval=POLL_MS,
                 no_ack=True,
             ),
-            parser=self._parse,
+            parser=self._parse_batch_message,
             no_reply=True,
             title=f"{who}:{stream}",
             description="Plain stream entries, read in order without a consumer group.",
@@ -140,7 +140,7 @@ class Follower:
 
         async def handle() -> None:
             # Not as a parameter: FastStream would fill that in on another thread, for every batch.
-            await self._handle(broker.context.get_local("message").raw_message)
+            await self._handle_batch(broker.context.get_local("message").raw_message)
 
         self.subscriber(handle)
 
@@ -154,8 +154,8 @@ class Follower:
         """
         The error from the last failed batch, or ``None`` once that batch has been processed.
 
-        The check uses the position because another replica may process the batch, after which no new entry
-        may arrive for a long time.
+        Another replica may process the batch, and this reader may then receive nothing for a long time.
+        Recovery is therefore detected from the stream position and not from the next successful batch.
         """
         if self._last_error is None or order(self._position()) >= order(self._failed_up_to):
             return None
@@ -165,7 +165,7 @@ class Follower:
         """Reset the subscriber to the last position that was actually processed."""
         self.subscriber.last_id = self._position()
 
-    async def _parse(self, raw: Any, _original: Any) -> RedisBatchStreamMessage:
+    async def _parse_batch_message(self, raw: Any, _original: Any) -> RedisBatchStreamMessage:
         last = raw["message_ids"][-1].decode()
         return RedisBatchStreamMessage(
             raw,
@@ -176,7 +176,7 @@ class Follower:
             correlation_id=last,
         )
 
-    async def _handle(self, raw: Any) -> None:
+    async def _handle_batch(self, raw: Any) -> None:
         if self.halted is not None:
             await asyncio.sleep(BACK_OFF[-1])
             self.rewind()
@@ -185,10 +185,10 @@ class Follower:
             (name.decode(), fields)
             for name, fields in zip(raw["message_ids"], raw["data"], strict=True)
         ]
-        with in_trace(_trace_of(entries)):
-            await self._deliver(entries)
+        with in_trace(_single_entry_traceparent(entries)):
+            await self._deliver_entries(entries)
 
-    async def _deliver(self, entries: list[RawEntry]) -> None:
+    async def _deliver_entries(self, entries: list[RawEntry]) -> None:
         try:
             await self._take(entries)
         except StopError as error:
@@ -225,7 +225,7 @@ class Follower:
                 await asyncio.sleep(self._gather)
 
 
-def _trace_of(entries: list[RawEntry]) -> str | None:
+def _single_entry_traceparent(entries: list[RawEntry]) -> str | None:
     """Return the ``traceparent`` of a single-entry batch, or ``None`` for a larger batch."""
     return next(iter(traces_of(entries).values()), None) if len(entries) == 1 else None
 
@@ -241,7 +241,7 @@ def traces_of(entries: list[RawEntry]) -> dict[str, str]:
 
 async def wait_for_redis(client: Redis, *, seconds: float = 60.0) -> None:
     """
-    Wait until Redis responds. A FastStream app that starts earlier never receives anything.
+    Wait until Redis responds, because a FastStream app that starts before Redis never receives anything.
 
     Raise ``TimeoutError`` after *seconds* without a response, not counting the time that Redis spends loading
     its data. Raise :class:`StoreRefusedError` at once if Redis rejects the login.

@@ -58,10 +58,10 @@ _PROPAGATOR: Final = TraceContextTextMapPropagator()
 
 class Tracing:
     """
-    The tracer of one process. *exporter* sends spans in the background, so nothing waits for the collector.
+    The OpenTelemetry tracer of one process.
 
-    *sampler* selects among new and external traces. Only the gateway has one; the other services follow its
-    choice.
+    *exporter* sends spans in the background, so nothing waits for the collector. *sampler* decides which
+    traces are recorded. Only the ingestion gateway has a sampler; the other services follow its decision.
     """
 
     def __init__(
@@ -159,7 +159,7 @@ def about(event_id: str, kind: str, subject: str, service: str) -> Facts:
 
 
 class Judged:
-    """The spans of one batch in a deciding service: a ``judge`` and an ``append`` span for each traced event."""
+    """The tracing spans for one batch of events: for each traced event, one for the decision and one for the append."""
 
     def __init__(
         self, tracing: Tracing, service: str, chunk: Sequence[ReadItem], traces: Mapping[str, str]
@@ -175,9 +175,10 @@ class Judged:
 
     def drafted(self, draft: Draft[Any]) -> dict[int, str]:
         """
-        Record the ``judge`` spans, start the ``append`` spans, and return each entry's ``traceparent`` by entry number.
+        Record the tracing spans for a batch's decisions and start those for its append.
 
-        A derived event belongs to the trace of the event that caused it.
+        Return each log entry's ``traceparent`` by entry number. An event that the service generated belongs
+        to the trace of the event that caused it.
         """
         now = self._tracing.now()
         codes = {answer.hash: answer.code for answer in draft.answers if answer.trial is None}
@@ -224,14 +225,18 @@ class Judged:
 
 
 class Followed:
-    """The spans of a log consumer: one span named *done* for each traced entry that it processes."""
+    """The tracing spans of a log consumer: one for each traced entry that it processes. *done* is the name of the spans."""
 
     def __init__(self, tracing: Tracing, event_log: EventLog, done: str) -> None:
         self._tracing, self._log, self._done = tracing, event_log, done
 
     @asynccontextmanager
     async def over(self, positions: Sequence[int]) -> AsyncIterator[None]:
-        """Trace the block as the processing of the entries at *positions*. Spans are recorded only if it succeeds."""
+        """
+        Trace the ``with`` block as the processing of the log entries at *positions*.
+
+        Spans are recorded only if the block succeeds.
+        """
         traces: dict[int, str] = {}
         # A consumer keeps working even if the trace context cannot be read.
         with suppress(RedisError, OSError, ValueError):

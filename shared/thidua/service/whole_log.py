@@ -29,7 +29,7 @@ class Sealed(Protocol):
     """A source of archived log entries. Read failures raise ``ArchiveUnreadableError`` or ``ArchiveFaultError``."""
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the entries archived so far in the bundle with this index."""
+        """Return the log entries that are archived so far in bundle file number *index*."""
 
 
 class SealedFolder:
@@ -46,10 +46,10 @@ class SealedFolder:
         return subfolder if subfolder.is_dir() else self._base_folder
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the entries archived so far in the bundle with this index."""
-        return await asyncio.to_thread(self._bundle, index)
+        """Return the log entries that are archived so far in bundle file number *index*."""
+        return await asyncio.to_thread(self._read_entry_bundle, index)
 
-    def _bundle(self, index: int) -> list[bytes]:
+    def _read_entry_bundle(self, index: int) -> list[bytes]:
         size = _checkpoint_size(read_inside(self.folder, CHECKPOINT, MOST_NOTE_BYTES), self.origin)
         return TileFolder(self.folder, size).bundle(index) if index * WIDTH < size else []
 
@@ -65,31 +65,33 @@ class SealedSite:
         self._transport = transport
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the entries archived so far in the bundle with this index."""
+        """Return the log entries that are archived so far in bundle file number *index*."""
         import httpx  # noqa: PLC0415 - most processes read a folder and start faster without it
 
         try:
             async with httpx.AsyncClient(timeout=SECONDS, transport=self._transport) as client:
-                size = _checkpoint_size(await self._get(client, CHECKPOINT), self.origin)
+                size = _checkpoint_size(
+                    await self._download_archive_file(client, CHECKPOINT), self.origin
+                )
                 width = min(WIDTH, size - index * WIDTH)
                 if width <= 0:
                     return []
                 path = bundle_path(index, width)
-                return read_bundle(await self._get(client, path), width, path)
+                return read_bundle(await self._download_archive_file(client, path), width, path)
         except httpx.HTTPError as error:
             raise ArchiveUnreadableError(str(error.request.url), str(error)) from None
 
-    async def _get(self, client: httpx.AsyncClient, path: str) -> bytes:
+    async def _download_archive_file(self, client: httpx.AsyncClient, path: str) -> bytes:
         response = await client.get(f"{self.url}/{path}")
         return response.raise_for_status().content
 
 
 class WholeLog(RedisLog):
     """
-    A Redis log that reads trimmed entries from the archive.
+    A Redis log that falls back on the archive for old entries that were trimmed from Redis.
 
-    ``read`` raises :class:`LogTrimmedError` if it needs trimmed entries and *sealed* is missing or
-    unreadable.
+    *sealed* is the archive. ``read`` raises :class:`LogTrimmedError` if it needs the archive and that is
+    missing or unreadable.
     """
 
     def __init__(self, client: Redis, names: Names, sealed: Sealed | None) -> None:
@@ -109,7 +111,7 @@ class WholeLog(RedisLog):
             return page
         entries: list[Entry] = []
         while after + 1 < begins and len(entries) < most:
-            fresh = (await self._read_archived(after, begins))[: most - len(entries)]
+            fresh = (await self._read_archived_entries(after, begins))[: most - len(entries)]
             entries += fresh
             after = fresh[-1].position
         return [*entries, *page[: most - len(entries)]]
@@ -126,7 +128,7 @@ class WholeLog(RedisLog):
                     found[position] = read_entry(position, raw)
         return [found[position] for position in positions if position in found]
 
-    async def _read_archived(self, after: int, begins: int) -> list[Entry]:
+    async def _read_archived_entries(self, after: int, begins: int) -> list[Entry]:
         """Return at least one archived entry after position *after*, all from the same bundle."""
         entries = (await self._bundle_containing(after + 1, begins))[after % WIDTH :]
         return [
@@ -139,12 +141,12 @@ class WholeLog(RedisLog):
         """Return the archive bundle that contains *position*, refetching it if the cached copy ends earlier."""
         index, offset = divmod(position - 1, WIDTH)
         if self._held[0] != index or len(self._held[1]) <= offset:
-            self._held = (index, await self._bundle(index, begins))
+            self._held = (index, await self._read_entry_bundle(index, begins))
         if len(self._held[1]) <= offset:
             raise LogTrimmedError(begins, f"the archive ends before position {position}")
         return self._held[1]
 
-    async def _bundle(self, index: int, begins: int) -> list[bytes]:
+    async def _read_entry_bundle(self, index: int, begins: int) -> list[bytes]:
         if self.sealed is None:
             raise LogTrimmedError(begins)
         try:

@@ -63,7 +63,7 @@ EMPTY_HASH: Final = event_hash(b"")
 """The ``prev`` value of the first event in a chain."""
 
 
-class _Header(NamedTuple):
+class _JwsHeader(NamedTuple):
     alg: Algorithm
     kid: str
 
@@ -142,9 +142,9 @@ def parse_jws(token: bytes | str, typ: str = TYP) -> ParsedJws:
 
 def believe_jws(token: bytes) -> tuple[str, str, bytes]:
     """
-    Return the key id, event hash and payload of a token that :func:`parse_jws` has already accepted.
+    Return the key id, event hash and payload of a JWS that :func:`parse_jws` has already accepted.
 
-    The signature is not read. Raise MalformedError as that function does.
+    The signature is ignored. Raise MalformedError if the token is malformed.
     """
     signing_input = token[: token.rfind(b".")]
     header, _, payload = signing_input.partition(b".")
@@ -205,7 +205,7 @@ def _encoding_error(path: str) -> MalformedError:
 
 # A publisher's header is always the same, so it is cached; headers that fail are not.
 @lru_cache(maxsize=4096)
-def _parse_header(segment: bytes, expected_typ: str) -> _Header:
+def _parse_header(segment: bytes, expected_typ: str) -> _JwsHeader:
     if len(segment) > _MAX_HEADER:
         raise _header_error(
             field="",
@@ -237,7 +237,7 @@ def _parse_header(segment: bytes, expected_typ: str) -> _Header:
         raise _header_error(field="kid", given=_safe_repr(kid), expected=_KID.pattern)
     if not isinstance(alg, str) or alg not in _ALGORITHMS:
         raise _header_error(field="alg", given=_safe_repr(alg), expected=", ".join(_ALGORITHMS))
-    return _Header(_ALGORITHMS[alg], kid)
+    return _JwsHeader(_ALGORITHMS[alg], kid)
 
 
 _ALGORITHMS: Final = {str(alg): alg for alg in Algorithm}

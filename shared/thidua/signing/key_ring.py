@@ -1,8 +1,8 @@
 """
 The key ring of a log, built from its events: who owns each key and whether it may currently sign.
 
-Validity depends on log order, never on a clock. A ring is the state just before an entry: a key registered by
-an entry may sign from the next entry on, and a key replaced or revoked by an entry may sign nothing after it.
+Validity depends on log order, never on a clock. A key may sign from the entry after the one that registers
+it. It may sign nothing after the entry that replaces or revokes it.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ class KeyStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ChainEnd:
-    """The last ``seq`` and event hash of a retired or revoked key's chain with one service."""
+    """The sequence number and hash of the last event that a retired or revoked key sent to one service."""
 
     service: str
     seq: int
@@ -41,8 +41,8 @@ class Key:
     """
     A public key registered in the log.
 
-    *owner* is the ``source`` that its events must have. *suspect_from* flags events from that day on for
-    review, but does not remove them.
+    Events signed with the key must name *owner* as their ``source``. If *suspect_from* is set, the key's
+    events from that day on are flagged for review, but not removed.
     """
 
     kid: str
@@ -126,7 +126,7 @@ class KeyRing(Mapping[str, Key]):
         """Return a ring in which *kid* is retired and its successor is registered for the same owner."""
         old = self._keys[kid]
         retired = replace(old, status=KeyStatus.RETIRED, replaced_by=new_kid, ends=ends)
-        return self._with_updated(retired).with_key(
+        return self._with_updated_key(retired).with_key(
             kid=new_kid, owner=old.owner, alg=alg, spki=spki, registered_by=kid
         )
 
@@ -140,7 +140,7 @@ class KeyRing(Mapping[str, Key]):
     ) -> KeyRing:
         """Return a ring in which *kid* is revoked by the key *revoked_by*. A retired key can also be revoked."""
         old = self._keys[kid]
-        return self._with_updated(
+        return self._with_updated_key(
             replace(
                 old,
                 status=KeyStatus.REVOKED,
@@ -150,5 +150,5 @@ class KeyRing(Mapping[str, Key]):
             )
         )
 
-    def _with_updated(self, key: Key) -> KeyRing:
+    def _with_updated_key(self, key: Key) -> KeyRing:
         return KeyRing({**self._keys, key.kid: key}, self._material)

@@ -191,7 +191,12 @@ class SigningKey:
         )
 
     def sign(self, message: bytes) -> bytes:
-        """Return the signature over *message* in JWS format, which for ES256 is ``r || s`` with low ``s``."""
+        """
+        Return the signature over *message* in JWS format.
+
+        An ES256 signature is ``r`` followed by ``s``, where ``s`` is normalised to the lower of its two valid
+        values.
+        """
         match self._private:
             case EllipticCurvePrivateKey() as private:
                 r, s = decode_dss_signature(private.sign(message, _ECDSA))

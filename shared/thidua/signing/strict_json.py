@@ -48,7 +48,7 @@ def parse_payload(raw: bytes) -> dict[str, Any]:
     if document is not None:
         return document
     # The number of opening brackets is an upper bound for the depth, so the exact depth is rarely needed.
-    if raw.count(b"{") + raw.count(b"[") > MAX_DEPTH and _depth(raw) > MAX_DEPTH:
+    if raw.count(b"{") + raw.count(b"[") > MAX_DEPTH and _json_nesting_depth(raw) > MAX_DEPTH:
         raise MalformedError(
             Code.NESTING_TOO_DEEP,
             "",
@@ -65,21 +65,23 @@ def parse_payload(raw: bytes) -> dict[str, Any]:
         raise _invalid_json_error(
             given=f"{error.msg} at character {error.pos}", expected="JSON"
         ) from None
-    except _DecimalError:
+    except _NonIntegerNumberError:
         raise _decimal_error(raw.decode()) from None
     if not isinstance(document, dict):
         raise _invalid_json_error(given=Shape.OTHER_VALUE, expected=Shape.JSON_OBJECT)
-    if _UNSAFE_ESCAPE.search(raw) and not all(map(_is_storable, _iter_strings(document))):
+    if _UNSAFE_ESCAPE.search(raw) and not all(
+        map(_has_no_nul_or_surrogate, _iter_strings(document))
+    ):
         raise _invalid_json_error(given=Shape.SURROGATE_OR_NUL, expected=Shape.STORABLE_TEXT)
     return document
 
 
 def _parse_canonical(raw: bytes) -> dict[str, Any] | None:
     """
-    Parse *raw* on the fast path if serialising the result reproduces the same bytes.
+    Parse JSON quickly if it is in canonical form; return ``None`` if the full parser is needed.
 
-    Such input is unambiguous: it has no duplicate keys, escapes or whitespace. Most publishers send this
-    form. ``None`` means that the full parser is needed, at three times the cost.
+    The input is canonical if serialising the parsed value gives the same bytes. It then has no duplicate
+    keys, escapes or whitespace. Most publishers send this form, and the full parser is three times slower.
     """
     if _BACKSLASH in raw:
         return None
@@ -114,7 +116,7 @@ def _invalid_json_error(given: str, expected: str) -> MalformedError:
     return MalformedError(Code.JSON_INVALID, "", given=given, expected=expected)
 
 
-def _depth(raw: bytes) -> int:
+def _json_nesting_depth(raw: bytes) -> int:
     brackets = _STRINGS.sub(b"", raw).translate(None, _NOT_BRACKETS)
     return max(accumulate(1 if bracket in _OPENING else -1 for bracket in brackets), default=0)
 
@@ -139,12 +141,12 @@ def _parse_integer(digits: str) -> int:
     return number
 
 
-class _DecimalError(Exception):
-    """A non-integer number was found. Locating it requires a second pass."""
+class _NonIntegerNumberError(Exception):
+    """A non-integer number was found in the JSON. A second parse is needed to find out where."""
 
 
 def _reject_decimal(_: str) -> NoReturn:
-    raise _DecimalError
+    raise _NonIntegerNumberError
 
 
 def _decimal_error(text: str) -> MalformedError:
@@ -190,7 +192,7 @@ def _iter_strings(value: object) -> Iterator[str]:
             yield from _iter_strings(item)
 
 
-def _is_storable(text: str) -> bool:
+def _has_no_nul_or_surrogate(text: str) -> bool:
     return "\0" not in text and not any("\ud800" <= char <= "\udfff" for char in text)
 
 

@@ -71,13 +71,13 @@ def new_postgres_database(
     with psycopg.connect(plain, autocommit=True) as admin:
         [run] = admin.execute("SELECT pg_backend_pid()").fetchone() or (0,)
 
-        def new() -> str:
+        def create_database() -> str:
             name = f"thidua_test_{run}_{len(databases)}"
             admin.execute(f'CREATE DATABASE "{name}"'.encode())
             databases.append(name)
             return url.set(database=name).render_as_string(hide_password=False)
 
-        yield new
+        yield create_database
         for name in databases:
             admin.execute(f'DROP DATABASE "{name}" WITH (FORCE)'.encode())
 

@@ -50,7 +50,7 @@ def entry(number: int, *subjects: str, key: str | None = None) -> NewEntry:
 
 
 def request(**given: Any) -> AppendRequest:
-    """Build an append request for the log that :meth:`LogContract.founded` creates, with the *given* fields overridden."""
+    """Build a request to append to the test log of :meth:`LogContract.founded`; *given* overrides the default fields."""
     defaults = {"service": "units", "expected_offset": "0-0", "new_offset": "1-0", "followed": 2}
     return AppendRequest(**{**defaults, **given})
 

@@ -92,7 +92,7 @@ def redis_server() -> Iterator[Server]:
     if configured_url:
         yield Server(configured_url, NAMED)
     elif in_containers():
-        with _redis_container() as server:
+        with _run_redis_container() as server:
             yield server
     else:
         with own_redis() as own:
@@ -123,7 +123,7 @@ def postgres_server() -> Iterator[Server]:
     if configured_url:
         yield Server(configured_url, NAMED)
     elif in_containers():
-        with _postgres_container() as server:
+        with _run_postgres_container() as server:
             yield server
     else:
         with own_postgres() as server:
@@ -137,7 +137,7 @@ def own_postgres(**settings: str) -> Iterator[Server]:
 
     *settings* are configuration parameters. ``fsync`` is off unless they turn it on.
     """
-    binaries, kind = _postgres_binaries()
+    binaries, kind = _find_postgres_binaries()
     folder = Path(tempfile.mkdtemp(prefix="thidua-postgres-"))
     user = _unprivileged_user()
     if user is not None:
@@ -145,19 +145,19 @@ def own_postgres(**settings: str) -> Iterator[Server]:
     data, port = folder / "data", free_port()
     try:
         init_options = ("-U", "thidua", "--auth=trust", "--no-sync", "--no-locale", "-E", "UTF8")
-        _run_as(user, binaries / "initdb", "-D", data, *init_options)
+        _run_as_user(user, binaries / "initdb", "-D", data, *init_options)
         addresses = {"listen_addresses": LOOPBACK, "unix_socket_directories": str(folder)}
         parameters = {**addresses, "fsync": "off", **settings}
         options = " ".join(
             (f"-p {port}", *(f"-c {name}={value}" for name, value in parameters.items()))
         )
         control = (binaries / "pg_ctl", "-D", data, "-w", "-t", f"{START_SECONDS:.0f}")
-        _run_as(user, *control, "-l", folder / "log", "-o", options, "start")
+        _run_as_user(user, *control, "-l", folder / "log", "-o", options, "start")
         try:
             url = f"postgresql+psycopg://thidua@{LOOPBACK}:{port}/postgres"
             yield Server(url, kind)
         finally:
-            _run_as(user, *control, "-m", "immediate", "stop")
+            _run_as_user(user, *control, "-m", "immediate", "stop")
     finally:
         shutil.rmtree(folder, ignore_errors=True)
 
@@ -182,8 +182,8 @@ def engine_answers() -> bool:
 
 
 @contextmanager
-def _redis_container() -> Iterator[Server]:
-    with _container(REDIS_IMAGE, 6379, command="redis-server --appendonly yes") as port:
+def _run_redis_container() -> Iterator[Server]:
+    with _run_container(REDIS_IMAGE, 6379, command="redis-server --appendonly yes") as port:
         url = f"redis://{LOOPBACK}:{port}/0"
         with redis.Redis.from_url(url) as client:
             _wait_until_ready(client.ping, redis.RedisError, REDIS_IMAGE)
@@ -191,7 +191,7 @@ def _redis_container() -> Iterator[Server]:
 
 
 @contextmanager
-def _postgres_container() -> Iterator[Server]:
+def _run_postgres_container() -> Iterator[Server]:
     import psycopg  # noqa: PLC0415 - most runs do not use PostgreSQL
 
     environment = {
@@ -199,7 +199,7 @@ def _postgres_container() -> Iterator[Server]:
         "POSTGRES_DB": "postgres",
         "POSTGRES_HOST_AUTH_METHOD": "trust",
     }
-    with _container(POSTGRES_IMAGE, 5432, **environment) as port:
+    with _run_container(POSTGRES_IMAGE, 5432, **environment) as port:
         address = f"thidua@{LOOPBACK}:{port}/postgres"
         _wait_until_ready(
             lambda: psycopg.connect(f"postgresql://{address}").close(),
@@ -210,7 +210,9 @@ def _postgres_container() -> Iterator[Server]:
 
 
 @contextmanager
-def _container(image: str, port: int, *, command: str = "", **environment: str) -> Iterator[int]:
+def _run_container(
+    image: str, port: int, *, command: str = "", **environment: str
+) -> Iterator[int]:
     """Run a container with testcontainers and yield the loopback port mapped to its *port*."""
     from testcontainers.core.config import testcontainers_config  # noqa: PLC0415 - a development package
     from testcontainers.core.container import DockerContainer  # noqa: PLC0415 - a development package
@@ -240,7 +242,7 @@ def _wait_until_ready(probe: Callable[[], object], error: type[Exception], what:
             return
 
 
-def _postgres_binaries() -> tuple[Path, str]:
+def _find_postgres_binaries() -> tuple[Path, str]:
     """Return the folder of ``initdb`` and ``pg_ctl``, and a description of that installation."""
     configured = os.environ.get(POSTGRES_FOLDER)
     if configured:
@@ -254,14 +256,18 @@ def _postgres_binaries() -> tuple[Path, str]:
 
 
 def _unprivileged_user() -> pwd.struct_passwd | None:
-    """Return the account to run PostgreSQL as if the current user is root, which it refuses; otherwise ``None``."""
+    """
+    Return the account under which to run PostgreSQL, or ``None`` for the current user.
+
+    Another account is needed only if the current user is root, because PostgreSQL refuses to run as root.
+    """
     if os.geteuid() != 0:
         return None
     accounts = {account.pw_name: account for account in pwd.getpwall()}
     return accounts.get("postgres") or accounts["nobody"]
 
 
-def _run_as(user: pwd.struct_passwd | None, *command: str | Path) -> None:
+def _run_as_user(user: pwd.struct_passwd | None, *command: str | Path) -> None:
     """Run a PostgreSQL command as *user*, or as the current user if that is ``None``."""
     arguments = [str(word) for word in command]
     result = subprocess.run(

@@ -86,9 +86,9 @@ class Story(Generic[S]):
         *,
         correction: str | None = None,
     ) -> Event:
-        """Record an event without asking the judge. It may belong to another service."""
+        """Add an event to the test's history without applying the decision rules. The event may belong to another service."""
         event = self.event(at, source, data, subject)._replace(correction=correction)
-        self._record(event)
+        self._record_event(event)
         return event
 
     def when(
@@ -101,22 +101,24 @@ class Story(Generic[S]):
         correction: str | None = None,
     ) -> Judgement:
         """
-        Submit an event to the judge and return the decision.
+        Submit an event to the service's decision rules and return the decision.
 
-        As in the real service, any derived events that are due are recorded first. If the event is accepted,
-        it and the events derived from it are added to the story.
+        As in the real service, events that the service must generate by that time are recorded first. If the
+        submitted event is accepted, it is added to the history together with the events that it triggers.
         """
         event = self.event(at, source, data, subject)._replace(correction=correction)
         self.due(event.subject, event.rx)
         judgement = self.judge.judge(event, self.fold.view(), event.rx)
         if isinstance(judgement, Recorded):
-            self._record(event)
+            self._record_event(event)
             for derived in judgement.follows:
-                self._record(self._derived_event(derived, event.rx, derived.cause or event.hash))
+                self._record_event(
+                    self._build_derived_event(derived, event.rx, derived.cause or event.hash)
+                )
         return judgement
 
     def due(self, subject: str | None = None, at: str | datetime | None = None) -> list[EventData]:
-        """Record and return all derived events that are due for *subject* at time *at*, until none remain."""
+        """Record and return all events that the service must generate for *subject* by the time *at*."""
         due_subject = subject or self.cycle
         rx = local(at) if isinstance(at, str) else (at or self.events[-1].rx)
         recorded: list[EventData] = []
@@ -126,42 +128,42 @@ class Story(Generic[S]):
             if not owed:
                 return recorded
             for derived in owed:
-                self._record(self._derived_event(derived, rx, derived.cause))
+                self._record_event(self._build_derived_event(derived, rx, derived.cause))
                 recorded.append(derived.data)
         msg = f"{due_subject} still owes events after 100 rounds: {owed}"
         raise AssertionError(msg)
 
     @property
     def state(self) -> S:
-        """The service's current state for the story's cycle."""
+        """The service's current state for the cycle that the test scenario covers."""
         return self.fold.cycle(self.cycle)
 
     def told(self, kind: type[EventData]) -> list[EventData]:
         """Return the data of all recorded events of one type, in order."""
         return [event.data for event in self.events if isinstance(event.data, kind)]
 
-    def _derived_event(self, derived: Own, rx: datetime, cause: str) -> Event:
+    def _build_derived_event(self, derived: Own, rx: datetime, cause: str) -> Event:
         return self.event(
             rx, f"/services/{self.judge.service}", derived.data, derived.subject, cause
         )
 
-    def _record(self, event: Event) -> None:
+    def _record_event(self, event: Event) -> None:
         self.fold.apply(event)
         self.events.append(event)
 
 
 def told_once(tell: Callable[P, Story[S]]) -> Callable[P, Story[S]]:
     """
-    Cache a story builder that many tests start from, and give each caller its own copy.
+    Decorate a function that builds a test scenario, so that it runs once and each caller gets a copy of the result.
 
-    The cache is bypassed if any argument is not ``None``.
+    The cache is used only if all arguments are ``None``.
     """
     cached = cache(tell)
 
     @wraps(tell)
-    def stage(*args: P.args, **kwargs: P.kwargs) -> Story[S]:
+    def copy_cached_story(*args: P.args, **kwargs: P.kwargs) -> Story[S]:
         if any(argument is not None for argument in (*args, *kwargs.values())):
             return tell(*args, **kwargs)
         return cached().branch()
 
-    return stage
+    return copy_cached_story

@@ -41,7 +41,7 @@ def wait_until(look: Callable[[], T], what: What) -> T:
 async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
     """Poll like :func:`wait_until` from a coroutine. *look* may be synchronous or asynchronous."""
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
-    while not (result := await _resolve(look())):
+    while not (result := await _await_if_needed(look())):
         if time.monotonic() > deadline:
             raise AssertionError(_timeout_message(what))
         await asyncio.sleep(pause)
@@ -53,16 +53,16 @@ def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply
     """Submit an event repeatedly, which is idempotent, until it has been decided, and return the gateway's reply."""
     last: list[Reply] = []
 
-    def answer() -> Reply | None:
+    def send_and_get_decision() -> Reply | None:
         last[:] = [door.send(jws, arrival=arrival)]
         return None if last[0].is_pending else last[0]
 
-    reply = wait_until(answer, lambda: f"a judgement: {last[0].document}")
+    reply = wait_until(send_and_get_decision, lambda: f"a judgement: {last[0].document}")
     assert reply is not None
     return reply
 
 
-async def _resolve(value: Awaitable[T] | T) -> T:
+async def _await_if_needed(value: Awaitable[T] | T) -> T:
     return await value if isinstance(value, Awaitable) else value
 
 

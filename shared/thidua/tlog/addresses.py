@@ -18,9 +18,10 @@ _NOTE: Final = re.compile(rf"({KEPT}|{PRINTS})/([0-9]{{12}})")
 
 def read_address(archive: Path, address: str) -> bytes:
     """
-    Return the content at an archive path, from its own file or else from a full tile or a pack of notes.
+    Return the content of the archive file at a path, even if compaction has since merged that file into a larger one.
 
-    Raises ``ArchiveUnreadableError`` if the path never existed or cannot be read.
+    The larger file is a full tile or a pack of signed notes. Raises ``ArchiveUnreadableError`` if the path
+    never existed or cannot be read.
     """
     if note := _NOTE.fullmatch(address):
         return KeptNotes(archive, note[1]).read(int(note[2]))

@@ -33,7 +33,7 @@ class ArchiveUnreadableError(StopError):
 
 
 class ArchiveCutError(ArchiveUnreadableError):
-    """An archive file is truncated. For a bundle, ``entries`` holds the complete entries before the truncation."""
+    """An archive file is truncated. If it is a bundle of log entries, ``entries`` holds those that are complete."""
 
     def __init__(self, where: str, expected: str, entries: tuple[bytes, ...] = ()) -> None:
         super().__init__(where, f"bị cắt / is cut: {expected}")

@@ -57,26 +57,33 @@ class KeptNotes:
 
     def alone(self) -> list[int]:
         """Return the sorted positions of the notes that are stored as separate files."""
-        return sorted(int(name) for name in self._file_names() if _is_position(name))
+        return sorted(int(name) for name in self._list_file_names() if _is_log_position(name))
 
     def read(self, position: int) -> bytes:
         """Return the note for a log position, from its own file or from a pack."""
         try:
-            return read_inside(self._archive, self._path(position), MOST_NOTE_BYTES)
+            return read_inside(self._archive, self._note_path(position), MOST_NOTE_BYTES)
         except ArchiveUnreadableError:
-            note = self.packed(_pack_start(position)).get(position)
+            note = self.packed(_pack_start_position(position)).get(position)
             if note is None:
                 raise
             return note
 
     def every(self, *, newest_first: bool = False) -> Iterator[KeptNote]:
-        """Yield all notes in order. A note that is being packed concurrently may appear twice, but none is skipped."""
+        """
+        Yield all signed notes in order of log position.
+
+        If another process is moving notes into a pack file meanwhile, a note may appear twice, but none is
+        skipped.
+        """
         unpacked: dict[int, list[int]] = {}
         for position in self.alone():
-            unpacked.setdefault(_pack_start(position), []).append(position)
-        for first in sorted(self._pack_starts() | unpacked.keys(), reverse=newest_first):
+            unpacked.setdefault(_pack_start_position(position), []).append(position)
+        for first in sorted(
+            self._list_pack_start_positions() | unpacked.keys(), reverse=newest_first
+        ):
             notes = [
-                KeptNote(position, self.read(position), self._path(position))
+                KeptNote(position, self.read(position), self._note_path(position))
                 for position in unpacked.get(first, ())
             ]
             where = self.pack_path(first)
@@ -87,17 +94,22 @@ class KeptNotes:
             yield from sorted(notes, reverse=newest_first)
 
     def addresses(self, until: int) -> Iterator[str]:
-        """Yield the paths of the notes up to position *until*: packs that contain no later note, then single notes."""
+        """
+        Yield the paths of the files that hold the signed notes up to log position *until*.
+
+        Pack files come first; a pack is listed only if its whole range lies within that limit. The paths of
+        the remaining individual notes follow.
+        """
         single = set(self.alone())
-        for first in sorted(self._pack_starts()):
+        for first in sorted(self._list_pack_start_positions()):
             if first + PACKED <= until + 1:
                 yield self.pack_path(first)
             else:
                 single |= self.packed(first).keys()
-        yield from (self._path(position) for position in sorted(single) if position <= until)
+        yield from (self._note_path(position) for position in sorted(single) if position <= until)
 
     def packed(self, first: int) -> dict[int, bytes]:
-        """Return the notes in the pack that starts at position *first*; empty if there is no such pack."""
+        """Return the signed notes in the pack file that starts at log position *first*; empty if there is no such file."""
         where = self.pack_path(first)
         if not os.path.lexists(self._archive / where):
             return {}
@@ -105,33 +117,34 @@ class KeptNotes:
 
     def pack(self, positions: Sequence[int]) -> None:
         """
-        Move the notes at *positions*, which must belong to one pack, into that pack and delete their files.
+        Move the signed notes at *positions* from their own files into one ``.tar.gz`` pack file.
 
-        The pack is written to disk before any file is deleted, so a crash leaves a note in both places.
+        All positions must lie in the range of the same pack. The pack is written to disk before any file is
+        deleted, so a crash may duplicate a note but cannot lose it.
         """
-        first = _pack_start(positions[0])
+        first = _pack_start_position(positions[0])
         notes = self.packed(first)
         for position in positions:
-            notes[position] = read_inside(self._archive, self._path(position), MOST_NOTE_BYTES)
+            notes[position] = read_inside(self._archive, self._note_path(position), MOST_NOTE_BYTES)
         write_whole(self._archive / self.pack_path(first), write_pack(notes))
         if self.packed(first) != notes:
             raise ArchiveFaultError(self.pack_path(first), "the notes just written", "others")
         for position in positions:
-            (self._archive / self._path(position)).unlink()
+            (self._archive / self._note_path(position)).unlink()
 
     def pack_path(self, first: int) -> str:
-        """Return the path of the pack that starts at position *first*."""
+        """Return the path of the pack file for the signed notes from log position *first* on."""
         return f"{self._folder}/{first:0{_DIGITS}d}{PACK}"
 
-    def _path(self, position: int) -> str:
+    def _note_path(self, position: int) -> str:
         return f"{self._folder}/{position:0{_DIGITS}d}"
 
-    def _pack_starts(self) -> set[int]:
-        """Return the first position of each existing pack."""
-        names = (name.removesuffix(PACK) for name in self._file_names() if name.endswith(PACK))
-        return {int(name) for name in names if _is_position(name)}
+    def _list_pack_start_positions(self) -> set[int]:
+        """Return the log position at which each existing pack file of signed notes starts."""
+        names = (name.removesuffix(PACK) for name in self._list_file_names() if name.endswith(PACK))
+        return {int(name) for name in names if _is_log_position(name)}
 
-    def _file_names(self) -> list[str]:
+    def _list_file_names(self) -> list[str]:
         try:
             return [path.name for path in (self._archive / self._folder).iterdir()]
         except FileNotFoundError:
@@ -181,9 +194,9 @@ def _tar_header(position: int, size: int) -> bytes:
     return b"%b%06o\0 %b" % (head, sum(head) + sum(b" " * 8) + sum(tail), tail)
 
 
-def _pack_start(position: int) -> int:
+def _pack_start_position(position: int) -> int:
     return position - position % PACKED
 
 
-def _is_position(name: str) -> bool:
+def _is_log_position(name: str) -> bool:
     return name.isascii() and name.isdecimal()

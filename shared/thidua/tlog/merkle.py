@@ -1,4 +1,4 @@
-"""The Merkle tree of RFC 6962 section 2.1 over entry bytes, and the two proofs of RFC 9162 section 2.1."""
+"""The Merkle tree of log entries (RFC 6962 section 2.1), with inclusion and consistency proofs (RFC 9162 section 2.1)."""
 
 from __future__ import annotations
 
@@ -44,12 +44,12 @@ def root_of(hashes: Sequence[bytes]) -> bytes:
 
 
 def split(width: int) -> int:
-    """Return the largest power of two below *width*, where RFC 6962 splits a range of several leaves."""
+    """Return the largest power of two below *width*: the size of the left subtree of *width* leaves in RFC 6962."""
     return 1 << ((width - 1).bit_length() - 1)
 
 
 def included(leaf: bytes, index: int, size: int, proof: Sequence[bytes], root: bytes) -> bool:
-    """Return whether *proof* shows that *leaf* is at *index* in the tree of *size* (RFC 9162 2.1.3.2)."""
+    """Return whether *proof* shows that *leaf* is at *index* in a Merkle tree of *size* leaves (RFC 9162 2.1.3.2)."""
     if not 0 <= index < size or not _are_hashes(leaf, root, *proof):
         return False
     first, last, computed = index, size - 1, leaf

@@ -32,16 +32,16 @@ _ID_BYTES: Final = 4
 _DASH: Final = "— "
 
 
-def _b64(raw: bytes) -> str:
+def _encode_base64(raw: bytes) -> str:
     return base64.b64encode(raw).decode()
 
 
-def _decode_b64(text: str, where: str) -> bytes:
+def _decode_base64(text: str, where: str) -> bytes:
     try:
         raw = base64.b64decode(text, validate=True)
     except (binascii.Error, ValueError):
         raise ArchiveFaultError(where, "base64", ascii(text[:40])) from None
-    if _b64(raw) != text:
+    if _encode_base64(raw) != text:
         raise ArchiveFaultError(where, "canonical base64", ascii(text[:40]))
     return raw
 
@@ -61,7 +61,7 @@ class NoteKey(NamedTuple):
     @property
     def vkey(self) -> str:
         """The key as a ``vkey`` string, suitable for printing on paper."""
-        return f"{self.name}+{self.id.hex()}+{_b64(bytes([self.kind]) + self.public)}"
+        return f"{self.name}+{self.id.hex()}+{_encode_base64(bytes([self.kind]) + self.public)}"
 
     @classmethod
     def parse(cls, vkey: str) -> NoteKey:
@@ -70,7 +70,7 @@ class NoteKey(NamedTuple):
         key_id, second, body = rest.partition("+")
         if not first or not second or not _NAME.fullmatch(name):
             raise ArchiveFaultError("vkey", "name+id+key", ascii(vkey[:80]))
-        raw = _decode_b64(body, "vkey")
+        raw = _decode_base64(body, "vkey")
         if len(raw) != 1 + HASH_SIZE or raw[0] not in (LOG, COSIGNATURE):
             raise ArchiveFaultError("vkey", "an Ed25519 key of type 1 or 4", ascii(vkey[:80]))
         key = cls(name, raw[0], raw[1:])
@@ -122,7 +122,7 @@ class NoteSigner:
             stamp = time.to_bytes(_TIME_BYTES, "big")
             message = b"cosignature/v1\ntime %d\n%b" % (time, message)
         blob = self.public.id + stamp + self.key.sign(message)
-        return f"{_DASH}{self.name} {_b64(blob)}\n"
+        return f"{_DASH}{self.name} {_encode_base64(blob)}\n"
 
 
 class Signature(NamedTuple):
@@ -135,7 +135,7 @@ class Signature(NamedTuple):
     @property
     def line(self) -> str:
         """The signature formatted as a line of a signed note."""
-        return f"{_DASH}{self.name} {_b64(self.key_id + self.payload)}\n"
+        return f"{_DASH}{self.name} {_encode_base64(self.key_id + self.payload)}\n"
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,7 +159,7 @@ class Checkpoint:
 
     @property
     def short(self) -> str:
-        """An abbreviation for printed documents: the size and the first ten bytes of the root."""
+        """The checkpoint abbreviated for printed documents: the tree size and the first ten bytes of the root hash."""
         return f"{self.size} · {' '.join(re.findall('.{4}', self.root[:10].hex()))}"
 
     def signed_by(self, key: NoteKey) -> tuple[bool, int | None]:
@@ -214,8 +214,8 @@ class Checkpoint:
 
 
 def unsigned(origin: str, size: int, root: bytes) -> Checkpoint:
-    """Return an unsigned checkpoint for a tree."""
-    return Checkpoint(origin, size, root, f"{origin}\n{size}\n{_b64(root)}\n")
+    """Return a checkpoint for a Merkle tree, without any signatures yet."""
+    return Checkpoint(origin, size, root, f"{origin}\n{size}\n{_encode_base64(root)}\n")
 
 
 def read_note(note: bytes | str, what: str = "note") -> tuple[str, tuple[Signature, ...]]:
@@ -248,7 +248,7 @@ def read_checkpoint(note: bytes | str) -> Checkpoint:
         raise ArchiveFaultError("checkpoint", "origin, size and root", ascii(text[:80]))
     if not _SIZE.fullmatch(lines[1]):
         raise ArchiveFaultError("checkpoint", "a size in decimal", ascii(lines[1][:40]))
-    root = _decode_b64(lines[2], "checkpoint")
+    root = _decode_base64(lines[2], "checkpoint")
     if len(root) != HASH_SIZE:
         raise ArchiveFaultError("checkpoint", "a root of 32 bytes", f"{len(root)} bytes")
     return Checkpoint(lines[0], int(lines[1]), root, text, signatures)
@@ -258,7 +258,7 @@ def _parse_signature_line(line: str) -> Signature:
     name, space, blob = line.removeprefix(_DASH).partition(" ")
     if not line.startswith(_DASH) or not space or not _NAME.fullmatch(name):
         raise ArchiveFaultError("checkpoint", "a signature line", ascii(line[:80]))
-    raw = _decode_b64(blob, "checkpoint")
+    raw = _decode_base64(blob, "checkpoint")
     if len(raw) <= _ID_BYTES:
         raise ArchiveFaultError("checkpoint", "a key id and a signature", f"{len(raw)} bytes")
     return Signature(name, raw[:_ID_BYTES], raw[_ID_BYTES:])

@@ -1,7 +1,8 @@
 """
-Deletion of partial tiles that a full tile has superseded (C2SP tlog-tiles), and serving them from the full tile.
+Clean-up of partial tiles, the files that hold the still incomplete end of the Merkle tree (C2SP tlog-tiles).
 
-Without deletion, an archive sealed one entry at a time would store each bundle about 128 times.
+Once a tile is full, its earlier partial versions are deleted, and requests for them are served from the full
+tile. Without deletion, an archive that grows one entry at a time would store each entry about 128 times.
 """
 
 from __future__ import annotations
@@ -36,9 +37,10 @@ _ADDRESS: Final = re.compile(
 
 def read_tile(archive: Path, address: str) -> bytes:
     """
-    Return the tile or bundle at an archive path. A deleted partial tile is cut from the full tile.
+    Return the content of the hash tile or entry bundle at an archive path.
 
-    Raises ``ArchiveUnreadableError`` if neither exists, or if the path is not a tile path.
+    If the path names a partial tile that was deleted, the first part of the full tile is returned instead.
+    Raises ``ArchiveUnreadableError`` if neither file exists, or if the path is not a tile path.
     """
     match = _ADDRESS.fullmatch(address)
     if match is None:
@@ -57,10 +59,11 @@ def read_tile(archive: Path, address: str) -> bytes:
 
 def delete_partials(archive: Path, size: int) -> int:
     """
-    Delete the partial tiles that have a full tile in the tree of *size*; return the number of files deleted.
+    Delete the partial versions of tiles that are now full, and return the number of files deleted.
 
-    Each full tile is first read back and checked against the tree, and ``ArchiveFaultError`` is raised if it
-    differs. Files left behind by an error or a crash are deleted on the next run.
+    *size* is the number of entries in the Merkle tree. Each full tile is first read back and checked against
+    the tree, and ``ArchiveFaultError`` is raised if it differs. Files left behind by an error or a crash are
+    deleted on the next run.
     """
     files, deleted = TileFolder(archive, size), 0
     for kind, index, folder in list(_partial_tile_folders(archive)):
@@ -84,7 +87,7 @@ def _partial_tile_folders(archive: Path) -> Iterator[tuple[str, int, Path]]:
 
 
 def _verify_full_tile(files: TileFolder, kind: str, index: int) -> None:
-    """Check a full hash tile against its parent tile, or a full bundle against its leaf hashes."""
+    """Check a full tile of Merkle hashes against its parent tile, or a full bundle of entries against their leaf hashes."""
     if kind == ENTRIES:
         if [*map(leaf_hash, files.bundle(index))] != files.tile(0, index):
             raise ArchiveFaultError(bundle_path(index), "the entries of its leaves", "others")

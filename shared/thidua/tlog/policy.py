@@ -56,7 +56,8 @@ class Policy:
     """
     A trust policy: a log's key, its witnesses, and the combinations of witnesses that form a quorum.
 
-    ``urls`` are the witnesses' endpoints. ``root_spki`` is the event log's root key, obtained on paper.
+    ``urls`` are the witnesses' endpoints. ``root_spki`` is the event log's root public key, which the
+    verifier receives on paper and not from the server.
     """
 
     log: NoteKey
@@ -86,13 +87,16 @@ class Policy:
 
     def suffices(self, names: set[str]) -> bool:
         """Return whether the named witnesses form a quorum."""
-        return self.quorum == NONE or self._is_satisfied(self.quorum, names)
+        return self.quorum == NONE or self._has_witness_or_group_signed(self.quorum, names)
 
-    def _is_satisfied(self, name: str, names: set[str]) -> bool:
+    def _has_witness_or_group_signed(self, name: str, names: set[str]) -> bool:
         group = self.groups.get(name)
         if group is None:
             return name in names
-        return sum(self._is_satisfied(member, names) for member in group.members) >= group.least
+        return (
+            sum(self._has_witness_or_group_signed(member, names) for member in group.members)
+            >= group.least
+        )
 
 
 def read_policy(text: str) -> Policy:

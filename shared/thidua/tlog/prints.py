@@ -1,9 +1,9 @@
 """
-Read-model fingerprints at a log position, which the operator publishes as a signed note.
+Fingerprints (SHA-256 hashes) of the read models at a log position, which the operator publishes as a signed note.
 
-Each line is ``<name>-<version> <sha256>``. Notes written before versions were introduced have ``<name>
-<sha256>``. The release is not stated; it is identified by matching the full set of versions against each
-release's list.
+Each line is ``<name>-<version> <sha256>``. Notes written before read models had versions have ``<name>
+<sha256>``. A note does not name the software release that wrote it. The release is found by comparing the
+note's versions with the known versions of each release.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ RELEASES: Final = "releases.json"
 
 @cache
 def releases() -> Mapping[str, Mapping[str, str]]:
-    """Return the read-model versions that each release published. Releases that changed none are omitted."""
+    """Return the read-model versions of each software release, omitting releases that changed no read model."""
     versions: dict[str, dict[str, str]] = json.loads(
         files("thidua.tlog").joinpath(RELEASES).read_bytes()
     )
@@ -61,10 +61,10 @@ class PublishedPrints:
     @property
     def release(self) -> str | None:
         """
-        The release that publishes exactly these read models and versions, or ``None`` if no known release does.
+        The software release that has exactly these read models and versions, or ``None`` if no known release does.
 
-        A note that omits or adds a model matches no release, so an operator cannot pick versions that hide a
-        wrong figure.
+        The match must be exact. Otherwise an operator could hide a wrong figure by omitting a read model or
+        by claiming a different version for it.
         """
         if self.prints.keys() != self.versions.keys():
             return None
@@ -144,11 +144,12 @@ def compare(
     published: PublishedPrints, rebuilt: Mapping[str, str], versions: Mapping[str, str]
 ) -> Compared:
     """
-    Compare the published fingerprints with those *rebuilt* by projections of the given *versions*.
+    Compare the published read-model fingerprints with those that the verifier *rebuilt* from the log.
 
-    A model counts as differing only if both sides use the same projection version. Without a published
-    version, equal fingerprints still prove equal rows, but unequal ones prove nothing because the projection
-    may have changed. A model that a known release did not have yet is not reported as missing.
+    *versions* holds the version of each rebuilt model. A model is reported as different only if both sides
+    have the same version. If no version was published, equal fingerprints still prove equal rows, but unequal
+    ones prove nothing, because the code may have changed. A model is not reported as missing if the
+    publishing release predates it.
     """
     equal: list[str] = []
     differing: list[str] = []
@@ -177,7 +178,7 @@ def compare(
 def _mismatch_reason(
     release: str | None, published_version: str | None, local_version: str | None
 ) -> Words:
-    """Return the reason why a published read model has no comparable version in this release."""
+    """Return the reason why a published read model cannot be compared with the one that this software release builds."""
     if local_version is None:
         if release is None:
             return Words("chỉ bản công bố có", "published only")

@@ -41,7 +41,7 @@ def bundle_path(index: int, width: int = WIDTH) -> str:
 
 
 def kept_path(size: int) -> str:
-    """Return the path of the stored checkpoint for the tree of *size*."""
+    """Return the path of the checkpoint that was stored when the log had *size* entries."""
     return f"{KEPT}/{size:012d}"
 
 
@@ -57,7 +57,7 @@ def _partial_suffix(width: int) -> str:
 
 
 def write_bundle(entries: Iterable[bytes]) -> bytes:
-    """Serialise entries as a bundle, each prefixed with its two-byte length. No entry exceeds that length."""
+    """Serialise log entries as a bundle file, each prefixed with its length in two bytes, which is enough for any entry."""
     return b"".join(len(entry).to_bytes(_LENGTH_PREFIX_BYTES, "big") + entry for entry in entries)
 
 
@@ -99,7 +99,7 @@ class TileFolder:
         return read_inside(self.folder, relative, most)
 
     def tile(self, level: int, index: int) -> list[bytes]:
-        """Return the hashes of a tile, limited to the tree's size."""
+        """Return the Merkle hashes in one tile file, omitting any that lie beyond this reader's tree size."""
         key = (level, index)
         cached = self._tiles.get(key)
         if cached is None:
@@ -107,7 +107,7 @@ class TileFolder:
             width = min(WIDTH, count - index * WIDTH)
             if width <= 0:
                 raise ArchiveFaultError(tile_path(level, index), f"a tree of {self.size}", "beyond")
-            relative, data, stored_count = self._read_full_or_partial(
+            relative, data, stored_count = self._read_full_or_partial_tile(
                 tile_path(level, index), width, WIDTH * HASH_SIZE
             )
             if len(data) < stored_count * HASH_SIZE:
@@ -124,20 +124,20 @@ class TileFolder:
         return cached
 
     def bundle(self, index: int) -> list[bytes]:
-        """Return the entries of a bundle, limited to the tree's size."""
+        """Return the log entries in one bundle file, omitting any that lie beyond this reader's tree size."""
         width = min(WIDTH, self.size - index * WIDTH)
-        relative, data, stored_count = self._read_full_or_partial(
+        relative, data, stored_count = self._read_full_or_partial_tile(
             bundle_path(index), width, MOST_BUNDLE_BYTES
         )
         return read_bundle(data, stored_count, relative)[:width]
 
     def bundles(self, first: int = 0, last: int | None = None) -> Iterator[tuple[int, list[bytes]]]:
-        """Yield bundles *first* to *last* (exclusive), each with the position that precedes its first entry."""
+        """Yield the entry bundles numbered *first* to *last* (exclusive), each with the number of log entries before it."""
         for index in range(first, -(-self.size // WIDTH) if last is None else last):
             yield index * WIDTH, self.bundle(index)
 
     def entries(self, after: int = 0, until: int | None = None) -> Iterator[tuple[int, bytes]]:
-        """Yield the 1-based position and bytes of each entry after *after*, up to *until*."""
+        """Yield the 1-based position and bytes of each log entry after position *after*, up to position *until*."""
         end = self.size if until is None else min(until, self.size)
         for before, bundle in self.bundles(after // WIDTH, -(-end // WIDTH)):
             for position, entry in enumerate(bundle, before + 1):
@@ -145,26 +145,26 @@ class TileFolder:
                     yield position, entry
 
     def leaf(self, position: int) -> bytes:
-        """Return the leaf hash that the tiles store for a position."""
+        """Return the stored Merkle leaf hash of the entry at a log position."""
         index = position - 1
         return self.tile(0, index // WIDTH)[index % WIDTH]
 
     def root(self, size: int | None = None) -> bytes:
-        """Return the Merkle root of the tree of *size*."""
+        """Return the Merkle root of the first *size* log entries."""
         size = self.size if size is None else size
-        return self._range_root(0, size) if size else EMPTY_ROOT
+        return self._merkle_root_of_range(0, size) if size else EMPTY_ROOT
 
     def inclusion(self, position: int, size: int | None = None) -> list[bytes]:
-        """Return the inclusion proof for a position in the tree of *size* (RFC 9162 section 2.1.3.1)."""
+        """Return the proof that the entry at a position is among the first *size* log entries (RFC 9162 section 2.1.3.1)."""
         index, low, high = position - 1, 0, self.size if size is None else size
         proof: list[bytes] = []
         while high - low > 1:
             middle = low + split(high - low)
             if index < middle:
-                proof.append(self._range_root(middle, high))
+                proof.append(self._merkle_root_of_range(middle, high))
                 high = middle
             else:
-                proof.append(self._range_root(low, middle))
+                proof.append(self._merkle_root_of_range(low, middle))
                 low = middle
         return proof[::-1]
 
@@ -178,27 +178,33 @@ class TileFolder:
         while high != old:
             middle = low + split(high - low)
             if old <= middle:
-                proof.append(self._range_root(middle, high))
+                proof.append(self._merkle_root_of_range(middle, high))
                 high = middle
             else:
-                proof.append(self._range_root(low, middle))
+                proof.append(self._merkle_root_of_range(low, middle))
                 low, whole = middle, False
         if not whole:
-            proof.append(self._range_root(low, high))
+            proof.append(self._merkle_root_of_range(low, high))
         return proof[::-1]
 
-    def _range_root(self, start: int, end: int) -> bytes:
-        """Return the root of leaves *start* to *end*, which must be a range produced by the RFC 6962 split."""
+    def _merkle_root_of_range(self, start: int, end: int) -> bytes:
+        """Return the Merkle root of leaves *start* to *end*, which must form a subtree as RFC 6962 defines it."""
         width = end - start
         if width & (width - 1) == 0 and start % width == 0:
             level, rest = divmod(width.bit_length() - 1, LEVEL_BITS)
             if end >> (LEVEL_BITS * level) <= self.size >> (LEVEL_BITS * level):
                 return self._subtree_root(start, level, rest)
         middle = start + split(width)
-        return node_hash(self._range_root(start, middle), self._range_root(middle, end))
+        return node_hash(
+            self._merkle_root_of_range(start, middle), self._merkle_root_of_range(middle, end)
+        )
 
     def _subtree_root(self, start: int, level: int, rest: int) -> bytes:
-        """Return the root of ``1 << rest`` hashes on a level. It is cached because trees of similar size share most."""
+        """
+        Return the Merkle root of ``2 ** rest`` consecutive hashes on one tile level.
+
+        Results are cached, because trees of similar size have most of their subtrees in common.
+        """
         first = start >> (LEVEL_BITS * level)
         key = (level, first, rest)
         root = self._roots.get(key)
@@ -210,7 +216,7 @@ class TileFolder:
             self._roots[key] = root
         return root
 
-    def _read_full_or_partial(
+    def _read_full_or_partial_tile(
         self, full: str, width: int, max_bytes: int
     ) -> tuple[str, bytes, int]:
         """Read the full tile if it exists, or else the partial one; return its path, content and item count."""
@@ -224,7 +230,7 @@ class TileFolder:
 
 
 def check_levels(folder: TileFolder) -> None:
-    """Check every hash tile against the tiles below it; :class:`ArchiveFaultError` names the first mismatch."""
+    """Check that each level of stored Merkle hashes matches the level below; :class:`ArchiveFaultError` names a mismatch."""
     for level, above in pairwise(range(MOST_LEVELS)):
         for index in range(folder.size >> (LEVEL_BITS * above)):
             stored = folder.tile(above, index // WIDTH)[index % WIDTH]

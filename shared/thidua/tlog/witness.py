@@ -58,7 +58,7 @@ class Witness:
 
     def seen(self, origin: str) -> Seen:
         """Return the last size and root signed for the log *origin*; raise :class:`ArchiveFaultError` if the state is corrupt."""
-        path = self._path(origin)
+        path = self._state_file_path(origin)
         if not path.exists():
             return Seen()
         checkpoint = read_checkpoint(path.read_bytes())
@@ -97,10 +97,10 @@ class Witness:
         line = self.signer.line(checkpoint.text, time=now)
         head = unsigned(checkpoint.origin, checkpoint.size, checkpoint.root)
         cosigned = Checkpoint(head.origin, head.size, head.root, checkpoint.text).signed(line)
-        write_whole(self._path(checkpoint.origin), cosigned.note.encode())
+        write_whole(self._state_file_path(checkpoint.origin), cosigned.note.encode())
         return Answer(HTTPStatus.OK, line)
 
-    def _path(self, origin: str) -> Path:
+    def _state_file_path(self, origin: str) -> Path:
         return self.folder / hashlib.sha256(origin.encode()).hexdigest()
 
 

@@ -50,10 +50,10 @@ def sync_folders(folders: Iterable[Path]) -> None:
 
 class TileWriter:
     """
-    The single writer of an archive's tiles, which appends after the first *size* entries.
+    The only writer of an archive's Merkle tree files (tiles); it appends after the first *size* entries.
 
     ``add`` buffers entries in memory. ``write`` stores every file that the larger tree needs and reads it
-    back. Only a size that has been written may be signed.
+    back. A checkpoint may be signed only after ``write`` has stored all the entries that it covers.
     """
 
     def __init__(self, folder: Path, size: int = 0) -> None:
@@ -85,11 +85,11 @@ class TileWriter:
                     (bundle_path(self.size // WIDTH), write_bundle(self._bundle))
                 )
                 self._bundle = []
-            self._push(0, leaf_hash(entry), self.size)
+            self._append_hash_to_level(0, leaf_hash(entry), self.size)
             self.size += 1
         self._unwritten_entries += entries
 
-    def _push(self, level: int, digest: bytes, index: int) -> None:
+    def _append_hash_to_level(self, level: int, digest: bytes, index: int) -> None:
         if level == len(self._levels):
             self._levels.append([])
         tile = self._levels[level]
@@ -97,7 +97,7 @@ class TileWriter:
         if len(tile) == WIDTH:
             self._completed_files.append((tile_path(level, index // WIDTH), b"".join(tile)))
             self._levels[level] = []
-            self._push(level + 1, root_of(tile), index // WIDTH)
+            self._append_hash_to_level(level + 1, root_of(tile), index // WIDTH)
 
     def root(self) -> bytes:
         """Return the Merkle root of the tree, computed upwards from the partial tiles."""
@@ -125,11 +125,11 @@ class TileWriter:
             write_whole(self.folder / relative, data, folders=folders)
         sync_folders(folders)
         root = self.root()
-        self._verify_written(root)
+        self._verify_written_files(root)
         self._completed_files, self._unwritten_entries = [], []
         return root
 
-    def _verify_written(self, root: bytes) -> None:
+    def _verify_written_files(self, root: bytes) -> None:
         files = TileFolder(self.folder, self.size)
         if files.root() != root:
             raise ArchiveFaultError("tiles", "the root just written", "another")

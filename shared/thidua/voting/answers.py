@@ -28,7 +28,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """An encrypted answer: a ciphertext and 0-or-1 proof per choice, a proof for their sum, and an optional blank proof."""
+    """
+    An encrypted answer to one question of a ballot.
+
+    It has a ciphertext for each choice, a proof that each choice is 0 or 1, and a proof that their sum is
+    allowed. If the question permits a blank answer, there is also a proof for that.
+    """
 
     choices: tuple[Ciphertext, ...]
     individual: tuple[tuple[Proof, ...], ...]
@@ -49,7 +54,11 @@ class Answer:
 
 @dataclass(frozen=True, slots=True)
 class Statements:
-    """The statements that an answer's proofs establish, with the hash prefixes that prover and verifier share."""
+    """
+    The statements that the zero-knowledge proofs of an encrypted answer establish.
+
+    It also builds the text prefixes that the prover and the verifier must both hash for each proof.
+    """
 
     group: Group
     key: int
@@ -79,7 +88,7 @@ class Statements:
         return f"{self.bound}|{','.join(map(str, self.choices))}"
 
     def sums(self) -> range:
-        """Return the range of the number of choices that the question allows a voter to select."""
+        """Return the allowed numbers of selected choices for the question, as a range."""
         return range(self.question.least, self.question.most + 1)
 
 
@@ -97,11 +106,11 @@ def make_answer(
     ciphertexts = tuple(encrypt(group, key, opening) for opening in openings)
     statements = Statements(group, key, question, bound, ciphertexts)
 
-    def prove(prefix: str, branches: Sequence[tuple[Opening, int]]) -> tuple[Proof, ...]:
+    def prove_statement(prefix: str, branches: Sequence[tuple[Opening, int]]) -> tuple[Proof, ...]:
         return prove_one_of(group, key, prefix, branches, chance)
 
     individual = tuple(
-        prove(statements.individual_prefix(index), [(opening, 0), (opening, 1)])
+        prove_statement(statements.individual_prefix(index), [(opening, 0), (opening, 1)])
         for index, opening in enumerate(openings)
     )
     counted = openings[1:] if question.blank else openings
@@ -110,12 +119,14 @@ def make_answer(
     )
     overall = [(total, number) for number in statements.sums()]
     if not question.blank:
-        return Answer(ciphertexts, individual, prove(statements.overall_prefix, overall), None)
+        return Answer(
+            ciphertexts, individual, prove_statement(statements.overall_prefix, overall), None
+        )
     return Answer(
         ciphertexts,
         individual,
-        prove(statements.overall_prefix, [(openings[0], 1), *overall]),
-        prove(statements.blank_prefix, [(openings[0], 0), (total, 0)]),
+        prove_statement(statements.overall_prefix, [(openings[0], 1), *overall]),
+        prove_statement(statements.blank_prefix, [(openings[0], 0), (total, 0)]),
     )
 
 
@@ -156,7 +167,7 @@ def check_answer(
     """Verify all proofs of *answer*, and raise BallotFaultError naming the first invalid one."""
     statements = Statements(group, key, question, bound, answer.choices)
 
-    def verify(
+    def verify_proof(
         prefix: str, branches: Sequence[tuple[Ciphertext, int]], proofs: Sequence[Proof], name: str
     ) -> None:
         if not one_of_holds(group, key, prefix, branches, proofs):
@@ -166,7 +177,9 @@ def check_answer(
 
     for index, (cipher, proofs) in enumerate(zip(answer.choices, answer.individual, strict=True)):
         branches = [(cipher, 0), (cipher, 1)]
-        verify(statements.individual_prefix(index), branches, proofs, f"individual_proofs/{index}")
+        verify_proof(
+            statements.individual_prefix(index), branches, proofs, f"individual_proofs/{index}"
+        )
     counted = answer.choices[1:] if question.blank else answer.choices
     total = added(group, counted)
     overall = [(total, number) for number in statements.sums()]
@@ -174,8 +187,8 @@ def check_answer(
         blank = answer.choices[0]
         overall = [(blank, 1), *overall]
         blank_branches = [(blank, 0), (total, 0)]
-        verify(statements.blank_prefix, blank_branches, answer.blank or (), "blank_proof")
-    verify(statements.overall_prefix, overall, answer.overall, "overall_proof")
+        verify_proof(statements.blank_prefix, blank_branches, answer.blank or (), "blank_proof")
+    verify_proof(statements.overall_prefix, overall, answer.overall, "overall_proof")
 
 
 def _proofs_to_json(proofs: Sequence[Proof]) -> list[dict[str, str]]:

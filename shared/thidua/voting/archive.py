@@ -91,7 +91,7 @@ class ArchiveWriter:
         self._append_event("EncryptedTally", self._append_data(tally.sized_text))
 
     def partial_decryption(self, owner: int, decryption: PartialDecryption) -> None:
-        """Append the partial decryption of trustee number *owner*."""
+        """Append the partial decryption made by the trustee whose number is *owner*."""
         self._append_data(decryption.text)
         self._append_event("PartialDecryption", self._append_data(owned_text(owner, decryption)))
 

@@ -26,11 +26,11 @@ class Arithmetic:
     secret_power: Callable[[int, int, int], int]
 
 
-def _power(base: int, exponent: int, modulus: int) -> int:
+def _python_modular_power(base: int, exponent: int, modulus: int) -> int:
     return pow(base, exponent, modulus)
 
 
-PURE: Final = Arithmetic("python", int, _power, _power)
+PURE: Final = Arithmetic("python", int, _python_modular_power, _python_modular_power)
 FAST: Arithmetic | None
 
 try:
@@ -39,15 +39,15 @@ except ImportError:
     FAST = None
 else:
 
-    def _fast_power(base: int, exponent: int, modulus: int) -> int:
+    def _gmpy2_modular_power(base: int, exponent: int, modulus: int) -> int:
         return int(gmpy2.powmod(base, exponent, modulus))
 
-    def _fast_secret_power(base: int, exponent: int, modulus: int) -> int:
+    def _gmpy2_constant_time_power(base: int, exponent: int, modulus: int) -> int:
         # powmod_sec accepts only positive exponents; a random secret is practically never zero.
         power = gmpy2.powmod_sec if exponent > 0 else gmpy2.powmod
         return int(power(base, exponent, modulus))
 
-    FAST = Arithmetic("gmpy2", gmpy2.mpz, _fast_power, _fast_secret_power)
+    FAST = Arithmetic("gmpy2", gmpy2.mpz, _gmpy2_modular_power, _gmpy2_constant_time_power)
 
 BEST: Final = FAST or PURE
 

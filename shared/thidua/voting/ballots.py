@@ -67,7 +67,11 @@ def make_ballot(
 def make_answers(
     election: Election, credential: int, choices: Sequence[Choice], chance: Chance
 ) -> tuple[Answer, ...]:
-    """Encrypt and prove a vote's answers for the public *credential*; the result is deterministic given *chance*."""
+    """
+    Encrypt a vote's answers and add validity proofs that are bound to the voter's public *credential*.
+
+    The same values from the random number function *chance* always give the same result.
+    """
     if len(choices) != len(election.questions):
         raise BallotFaultError("choices", f"{len(election.questions)} choices", f"{len(choices)}")
     bound = f"{election.fingerprint}|{credential}"
@@ -83,8 +87,8 @@ def sign_ballot(
     """
     Sign *answers* with the voter's credential and return the complete encrypted vote.
 
-    Never reveal the randomness from *chance*, even for a discarded vote: it would expose the secret
-    credential.
+    *chance* is the random number function. Never reveal its output, even for a discarded vote: that would
+    expose the secret credential.
     """
     group = election.group
     unsigned = _unsigned_json(election, credential.public, answers)

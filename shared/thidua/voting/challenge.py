@@ -44,7 +44,12 @@ class Prepared:
 def prepare_ballot(
     election: Election, credential: Credential, choices: Sequence[Choice], chance: Chance
 ) -> Prepared:
-    """Prepare a vote that can be challenged: a fresh seed supplies the randomness of the answers, but not of the signature."""
+    """
+    Encrypt a vote in such a way that the voter can later have it audited (challenged) instead of casting it.
+
+    A fresh seed, which an audit reveals, supplies the randomness for the answers. The signature uses separate
+    randomness.
+    """
     seed = bytes(chance(256) for _ in range(SEED_BYTES))
     answers = make_answers(election, credential.public, choices, seeded(seed))
     return Prepared(sign_ballot(election, credential, answers, chance), seed)

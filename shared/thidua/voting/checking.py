@@ -19,7 +19,7 @@ _MIN_BALLOTS_PER_PROCESS: Final = 32
 
 
 def jobs_for(ballots: int) -> int:
-    """Return the number of processes worth starting to verify that many votes on this machine."""
+    """Return how many processes to start on this machine to verify a given number of encrypted votes."""
     return max(1, min(os.cpu_count() or 1, ballots // _MIN_BALLOTS_PER_PROCESS))
 
 

@@ -63,7 +63,11 @@ def open_credential(group: Group, uuid: str, text: str) -> Credential:
 def prove_registration(
     group: Group, uuid: str, member: str, credential: Credential, chance: Chance
 ) -> Proof:
-    """Prove that *member* knows the secret of the *credential* that it registers, and so has not copied another's."""
+    """
+    Prove that the voter *member* knows the secret of the *credential* that it registers.
+
+    This prevents a voter from registering a copy of another voter's public credential.
+    """
     prefix = _registration_prefix(uuid, member, credential.public)
     return prove_knowledge(group, prefix, [group.g], credential.secret, chance)
 

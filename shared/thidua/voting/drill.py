@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Drill:
     """
-    A trustee's decryption factor for the drill's test value, with the proof that the trustee's key produced it.
+    A trustee's partial decryption of a test value, with the proof that the trustee's key produced it.
 
-    The test value is ``g^r`` for a publicly computable r, so decrypting it reveals nothing and a vote's
-    ciphertext cannot be substituted for it.
+    The test value is ``g^r`` for an r that anybody can compute. Decrypting it therefore reveals nothing, and
+    nobody can substitute a real vote for it.
     """
 
     factor: int
@@ -34,7 +34,7 @@ class Drill:
 
 
 def pass_drill(group: Group, uuid: str, trustees: Trustees, secret: int, chance: Chance) -> Drill:
-    """Compute the decryption drill response of the trustee with the key *secret* for the election *uuid*."""
+    """Decrypt the test value of the election *uuid* with a trustee's key *secret*, to prove that the trustee has its key."""
     element = _test_element(group, uuid, trustees)
     prefix = _proof_prefix(uuid, trustees, group.secret_power(group.g, secret))
     proof = prove_knowledge(group, prefix, [group.g, element], secret, chance)
@@ -43,9 +43,9 @@ def pass_drill(group: Group, uuid: str, trustees: Trustees, secret: int, chance:
 
 def read_drill(group: Group, uuid: str, trustees: Trustees, owner: int, text: str) -> Drill:
     """
-    Parse and verify the decryption drill response of trustee number *owner*.
+    Parse and verify the test decryption made by the trustee whose number is *owner*.
 
-    Raise BallotFaultError, with a path that starts with the trustee's number, if the response is invalid.
+    Raise BallotFaultError, with a path that starts with the trustee's number, if it is invalid.
     """
     path, keys = f"trustee {owner}", trustees.keys()
     if not 1 <= owner <= len(keys):

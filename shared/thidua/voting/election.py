@@ -33,7 +33,12 @@ _OPTIONAL_FIELDS: Final = ("administrator", "credential_authority")
 
 @dataclass(frozen=True, slots=True)
 class Election:
-    """An election's parameters, fixed before the first vote (invariant I2); any change to *text* makes a new election."""
+    """
+    An election's parameters, which are fixed before the first vote.
+
+    *text* is their exact JSON serialisation. Its hash identifies the election, so any change makes a
+    different election.
+    """
 
     text: str
     fingerprint: str

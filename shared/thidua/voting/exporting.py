@@ -1,4 +1,4 @@
-"""Deterministic export of a log's secret ballots as Belenios ``.bel`` archives (invariant I9)."""
+"""Export of a log's secret ballots as Belenios ``.bel`` archives; the same log always gives the same bytes."""
 
 from __future__ import annotations
 

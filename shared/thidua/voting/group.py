@@ -47,7 +47,7 @@ class Group:
         return self.arithmetic.power(base, exponent % self.q, self.p)
 
     def secret_power(self, base: int, exponent: int) -> int:
-        """Raise *base* to a long-lived secret exponent, or to a nonce that masks one, without using lookup tables."""
+        """Raise *base* to a secret exponent, such as a private key or a proof's nonce, without using lookup tables."""
         return self.arithmetic.secret_power(base, exponent % self.q, self.p)
 
     def product(self, elements: Iterable[int]) -> int:

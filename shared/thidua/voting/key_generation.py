@@ -32,10 +32,12 @@ _SEED_LENGTH: Final = 22
 @dataclass(frozen=True, slots=True)
 class Party:
     """
-    The key generation secrets of trustee *index* (from 1) in a group of *size*, of whom *threshold* can decrypt.
+    The secrets with which one trustee takes part in distributed key generation.
 
+    The trustee is number *index* (from 1) in a group of *size* trustees, any *threshold* of whom can decrypt.
     The secrets are never printed. The result of `share_for` must be sent over an authenticated, confidential
-    channel. Everything else is published, the certificate and commitment only after their hashes.
+    channel. All other results are public, but the hashes of the certificate and commitment must be published
+    before their content.
     """
 
     group: Group
@@ -69,16 +71,18 @@ class Party:
             group.secret_power(group.g, self.reading_secret),
         )
         shape = (self.size, self.threshold, self.index)
-        return self._sign(written(certificate_document(group, keys, *shape)), chance)
+        return self._sign_as_trustee(written(certificate_document(group, keys, *shape)), chance)
 
     def commitment(self, chance: Chance) -> Signed:
         """Return the signed commitment to the trustee's polynomial, against which each share can be verified."""
         exponents = [str(coefficient) for coefficient in self.exponents()]
-        return self._sign(written({"coefexps": exponents}), chance)
+        return self._sign_as_trustee(written({"coefexps": exponents}), chance)
 
     def approval(self, certificates: Sequence[Signed], chance: Chance) -> Proof:
         """Sign the *certificates* of all group members, given in member order."""
-        return self._sign(approval_message(certificates, self.exponents()), chance).signature
+        return self._sign_as_trustee(
+            approval_message(certificates, self.exponents()), chance
+        ).signature
 
     def share_for(self, index: int) -> int:
         """Return the private share for trustee *index*, which is this trustee's polynomial evaluated at *index*."""
@@ -103,11 +107,11 @@ class Party:
         return sum(shares) % group.q
 
     def member_key(self, secret_key: int, chance: Chance) -> MemberKey:
-        """Return the signed public key for *secret_key*, with a proof of knowledge."""
+        """Return the trustee's signed public key, with a proof that the trustee knows the matching *secret_key*."""
         key = public_key_of(self.group, secret_key, chance)
-        return MemberKey(key, self._sign(str(key.public), chance).signature)
+        return MemberKey(key, self._sign_as_trustee(str(key.public), chance).signature)
 
-    def _sign(self, message: str, chance: Chance) -> Signed:
+    def _sign_as_trustee(self, message: str, chance: Chance) -> Signed:
         signature = sign_message(self.group, self.signing_secret, message, chance)
         return Signed(message, signature)
 

@@ -45,7 +45,11 @@ def read_proofs(group: Group, value: object, path: str, count: int) -> tuple[Pro
 def prove_knowledge(
     group: Group, prefix: str, bases: Sequence[int], secret: int, chance: Chance
 ) -> Proof:
-    """Prove knowledge of *secret* as the common exponent of all *bases* (Belenios specification 4.5, 4.16)."""
+    """
+    Prove knowledge of the exponent *secret* without revealing it (Belenios specification 4.5, 4.16).
+
+    With several *bases*, the proof also shows that the same exponent was applied to each.
+    """
     mask = chance(group.q)
     challenge = group.challenge(prefix, [group.secret_power(base, mask) for base in bases])
     return Proof(challenge, (mask - secret * challenge) % group.q)
@@ -54,7 +58,7 @@ def prove_knowledge(
 def knowledge_holds(
     group: Group, prefix: str, powers: Sequence[tuple[int, int]], proof: Proof
 ) -> bool:
-    """Return whether *proof* shows that all (base, power) pairs in *powers* have the same, known exponent."""
+    """Return whether *proof* shows that the prover knows one exponent that fits every (base, power) pair in *powers*."""
     commitments = [
         group.product((group.power(base, proof.response), group.power(public, proof.challenge)))
         for base, public in powers
@@ -108,9 +112,10 @@ def prove_one_of(
     chance: Chance,
 ) -> tuple[Proof, ...]:
     """
-    Prove that one of the (opening, claimed number) *branches* is true, without revealing which.
+    Prove that at least one of several ciphertexts contains the number claimed for it, without revealing which one.
 
-    See Belenios specification 4.11. Raise ValueError if no branch is true.
+    Each of the *branches* pairs a ciphertext's plaintext and randomness (its opening) with the claimed
+    number. See Belenios specification 4.11. Raise ValueError if no claim is true.
     """
     true_index = next(
         (index for index, (opening, claim) in enumerate(branches) if opening.number == claim), None
@@ -146,7 +151,7 @@ def one_of_holds(
     branches: Sequence[tuple[Ciphertext, int]],
     proofs: Sequence[Proof],
 ) -> bool:
-    """Return whether *proofs* show that at least one of the (ciphertext, claimed number) *branches* is true."""
+    """Return whether *proofs* show that at least one ciphertext in *branches* contains the number that is paired with it."""
     if len(branches) != len(proofs):
         return False
     commitments: list[int] = []

@@ -26,9 +26,10 @@ DEPUTY: Final = "Bầu Cụm phó"
 @dataclass(frozen=True, slots=True)
 class Question:
     """
-    A question on which a voter selects *least* to *most* of the *answers* or, if *blank* is true, explicitly none.
+    A ballot question on which a voter selects between *least* and *most* of the *answers*.
 
-    The blank option is encoded as an extra choice before the answers.
+    If *blank* is true, the voter may instead vote blank. That option is encoded as an extra choice before the
+    answers.
     """
 
     text: str
@@ -58,7 +59,7 @@ class Question:
 
 
 def on_each(nominees: Sequence[str]) -> tuple[Question, ...]:
-    """Build one question per nominee, answered with agree, disagree or blank, for a full breakdown in the minutes."""
+    """Build one question per nominee, answered with agree, disagree or blank, so that the minutes can report all three counts."""
     return tuple(Question(name, (AGREE, DISAGREE), 1, 1, blank=True) for name in nominees)
 
 

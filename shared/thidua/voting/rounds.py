@@ -35,10 +35,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Place:
     """
-    A trustee's position in an election.
+    The position of a trustee (key holder) in an election.
 
-    *owner* is its number among all trustees, and *index* its number within its group. The group has *size*
-    members, numbered from *first* among all trustees.
+    *owner* is the trustee's number among all trustees, and *index* its number within its group. The group has
+    *size* members, and *first* is the trustee number of its first member.
     """
 
     owner: int
@@ -82,9 +82,11 @@ def check_published(
     group: Group, place: Place, committed: s.TrusteeCommitted, data: s.TrusteePublished
 ) -> None:
     """
-    Verify a trustee's published certificate and coefficients: signatures, group membership and *committed* hashes.
+    Verify the certificate and polynomial coefficients that a trustee published during key generation.
 
-    Like all checks in this module, raise BallotFaultError with a path that starts with the trustee's number.
+    The signatures and group elements must be valid, and the texts must match the hashes in *committed*, which
+    the trustee published earlier. Like all checks in this module, raise BallotFaultError with a path that
+    starts with the trustee's number.
     """
     path = f"trustee {place.owner}"
     parsed = {}
@@ -138,7 +140,12 @@ def check_shares(
 def check_confirmed(
     group: Group, place: Place, peers: Sequence[Published], data: s.TrusteeKeyConfirmed
 ) -> None:
-    """Raise BallotFaultError unless a trustee's public key matches the *peers'* commitments and is proven and signed."""
+    """
+    Verify the public key that a trustee announces at the end of key generation, or raise BallotFaultError.
+
+    The key must match the polynomial commitments of the group members in *peers*, and its proof and signature
+    must be valid.
+    """
     path = f"trustee {place.owner}"
     key = read_key(group, {"public_key": data.public_key, "pok": data.proof.model_dump()}, path)
     if key.public != group.product(

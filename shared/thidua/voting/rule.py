@@ -23,7 +23,11 @@ _MAX_VALUE: Final = 1000
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """An election's decision rule: the *threshold* share of *base* needed to pass, the quorum and the tie-breaker."""
+    """
+    An election's decision rule: the share of votes needed to pass, the quorum and the tie-breaker.
+
+    *threshold* is the required share, and *base* selects the total from which that share is calculated.
+    """
 
     base: Base
     threshold: Share

@@ -39,7 +39,11 @@ class SealedShare:
 def seal_share(
     group: Group, uuid: str, route: tuple[int, int], reading_key: int, share: int, chance: Chance
 ) -> SealedShare:
-    """Encrypt *share* for the holder of *reading_key*, bound to the election *uuid* and the (sender, recipient) *route*."""
+    """
+    Encrypt a key *share* for the trustee whose public encryption key is *reading_key*.
+
+    The ciphertext is valid only for the election *uuid* and for *route*, the pair of sender and recipient.
+    """
     secret = chance(group.q)
     ephemeral = group.secret_power(group.g, secret)
     key = _derive_key(group, uuid, route, ephemeral, group.secret_power(reading_key, secret))

@@ -34,9 +34,9 @@ _PLACEHOLDER_NAME: Final = "X" * 16
 @dataclass(frozen=True, slots=True)
 class Frozen:
     """
-    The logged values, besides the draft, that are frozen into an election once its keys are complete.
+    The values from the log that become part of an election's fixed parameters once the trustees have generated its keys.
 
-    *names* maps each nominee's code to its name.
+    They supplement the ballot's draft. *names* maps each nominee's code to its name.
     """
 
     subject: str
@@ -62,7 +62,7 @@ def questions_of(
 
 
 def fitting(form: str, question: r.Question, nominees: int, places: int) -> int:
-    """Return the largest number of nominees, up to *nominees*, for which a vote in this form fits the size limit."""
+    """Return how many nominees a ballot can list before an encrypted vote exceeds the size limit; at most *nominees*."""
     for number in range(nominees, 0, -1):
         questions = questions_of(
             form, question, [f"{_PLACEHOLDER_NAME}{index}" for index in range(number)], places
@@ -74,7 +74,7 @@ def fitting(form: str, question: r.Question, nominees: int, places: int) -> int:
 
 def election_of(draft: s.ElectionDrafted, frozen: Frozen, key: int) -> Election:
     """
-    Build an election from its *draft*, the *frozen* values and the trustees' public *key*.
+    Build an election from the ballot's *draft*, the logged values in *frozen* and the trustees' public *key*.
 
     Raise BallotFaultError if they do not yield valid questions.
     """

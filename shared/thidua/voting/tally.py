@@ -76,7 +76,7 @@ class PartialDecryption:
 
 
 def last_of_each(ballots: Sequence[Ballot]) -> list[Ballot]:
-    """Return the votes that count: the last one cast with each credential (invariant I1)."""
+    """Return the votes that count: the last one cast with each credential, so that each voter is counted once."""
     return list({ballot.credential: ballot for ballot in ballots}.values())
 
 
@@ -130,8 +130,8 @@ def decrypt_partially(
     """
     Compute the partial decryption of *tally* by the trustee with the key *secret*.
 
-    The caller must have recomputed *tally* from the cast votes and must never decrypt another tally of this
-    election: two tallies that differ by one vote would reveal that vote (invariant I5).
+    The caller must have recomputed *tally* from the cast votes. It must never decrypt another tally of this
+    election, because two tallies that differ by one vote would reveal that vote.
     """
     group = election.group
     prefix = _proof_prefix(election, group.secret_power(group.g, secret))

@@ -28,7 +28,11 @@ MOST_MEMBERS: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Single:
-    """A trustee's public key with a proof of knowledge of its secret; a single trustee is required for every decryption."""
+    """
+    The public key of a trustee who belongs to no group, with a proof that the trustee knows the private key.
+
+    Such a trustee must take part in every decryption.
+    """
 
     proof: Proof
     public: int
@@ -90,7 +94,11 @@ Item: TypeAlias = Single | Pedersen
 
 @dataclass(frozen=True, slots=True)
 class Trustees:
-    """All trustees of an election, numbered from 1 in order; every single trustee and group must take part in decryption."""
+    """
+    All trustees (key holders) of an election, numbered from 1.
+
+    Decryption needs every individual trustee and the threshold number of members from every group.
+    """
 
     items: tuple[Item, ...]
 
@@ -166,7 +174,7 @@ def read_coefficients(group: Group, signed: Signed) -> list[int]:
 
 def read_trustees(group: Group, text: str) -> Trustees:
     """
-    Parse a trustees record and verify all its signatures, proofs and group elements (rules S3 and S6).
+    Parse the record of an election's trustees and verify all its signatures, proofs and group elements.
 
     Raise BallotFaultError naming the trustee whose data is invalid.
     """

@@ -78,7 +78,7 @@ def verify_archive(raw: bytes, *, jobs: int = 1) -> Verified:
     archive = read_archive(raw)
     data = {record.digest: record.text for record in archive.records if record.kind == "data"}
     events = [record for record in archive.records if record.kind == "event"]
-    replay = _Replay(
+    replay = _ElectionArchiveReplay(
         ArchiveWriter(archive.timestamp), data, many=len(events) > _MIN_EVENTS_FOR_TABLES, jobs=jobs
     )
     for index, event in enumerate(events):
@@ -119,7 +119,7 @@ def read_roll(election: Election, text: str) -> frozenset[int]:
     return frozenset(credentials)
 
 
-class _Replay:
+class _ElectionArchiveReplay:
     """A replay of an archive's events that verifies each one and rewrites it, for a final byte-for-byte comparison."""
 
     election: Election

@@ -28,10 +28,11 @@ class FieldWords(NamedTuple):
     """
     The label, help text and input options of one form field.
 
-    ``known`` is the kind of object whose names are offered as choices, and ``codes`` is the kind of code that
-    the field contains. ``given`` marks a prefilled, read-only field of a row, such as the criterion in a
-    score sheet. ``made`` is the prefix of the identifier that the form generates for each new row; combined
-    with ``known``, the choices are the rows of the same table.
+    - ``known``: the kind of object whose names are offered as choices.
+    - ``codes``: the kind of code that the field contains.
+    - ``given``: marks a prefilled, read-only field of a table row, such as the criterion in a score sheet.
+    - ``made``: the prefix of the identifier that the form generates for each new table row. If ``known`` is
+      also set, the choices are the rows of the same table.
     """
 
     vi: str
@@ -657,9 +658,10 @@ PAPERS: Final = {
 
 def field_words(event: str, path: tuple[str, ...]) -> FieldWords:
     """
-    Return the label and help text of the field at *path* in *event*, such as ``score-sheet-submitted``.
+    Return the label and help text of the field at *path* in the event type *event*, such as ``score-sheet-submitted``.
 
-    *path* contains no list indexes. A field that has no row is labelled with its name in the contract.
+    *path* contains no list indexes. A field without a label of its own is labelled with its name in the
+    event's schema.
     """
     names = [
         *(f"{event}/{'/'.join(path)}",),

@@ -11,11 +11,12 @@ _DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụ
 
 class Terms(NamedTuple):
     """
-    The Vietnamese terms a cluster uses for itself, its officers, its year and the head of each member unit.
+    The Vietnamese terms that a cluster uses for itself, its officers, its year and the head of each member unit.
 
-    Messages are written once, in the terms of a *cụm*, and :meth:`say` substitutes the cluster's own. Apply
-    it to message templates only, before names or user input are filled in. A year that does not begin in
-    January is named after two calendar years; ``year_word`` gives its kind, such as *học* for a school year.
+    Messages are written once, with the default terms for a *cụm* (cluster), and :meth:`say` substitutes the
+    cluster's own terms. Apply it to message templates only, before names or user input are filled in. A year
+    that does not begin in January is named after two calendar years; ``year_word`` gives its kind, such as
+    *học* for a school year.
     """
 
     cluster: str = "Cụm"
@@ -68,5 +69,5 @@ BLOCK: Final = Terms("Khối", "Trưởng khối", "Phó Trưởng khối")
 
 
 def by_name(name_vi: str) -> Terms:
-    """Infer a cluster's terms from its registered name; used until the authority sets them."""
+    """Infer a cluster's Vietnamese terminology from its registered name, as a default until its authority sets the terms."""
     return BLOCK if name_vi.startswith(BLOCK.cluster) else CLUSTER
