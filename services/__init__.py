@@ -1,1 +1,1 @@
-"""The application: deciding services and reporting, one image, never uploaded."""
+"""The application's services, which are shipped as one container image and never uploaded to a package index."""

@@ -133,17 +133,17 @@ def provision(
     ] = "",
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.tools.operations.provision import Provision, check_name  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.provision import Provision, check_log_name  # noqa: PLC0415 - not needed to run a service
     from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
     try:
         if origin:
-            check_name(folder, origin)
+            check_log_name(folder, origin)
         stores = redis_address(redis), postgres_address(postgres)
     except RejectError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(1) from None
-    for name in Provision(folder, owned, *stores).complete():
+    for name in Provision(folder, owned, *stores).create_missing_secrets():
         typer.echo(name)
 
 

@@ -130,9 +130,9 @@ _MANUAL_OPERATIONS: Final = (
 """The operations that FastStream cannot derive: writes by Lua scripts and reads of future publishers' streams."""
 
 
-def document() -> Json:
+def build_asyncapi_document() -> Json:
     """Build the combined AsyncAPI document of all processes. The result is deterministic."""
-    specs = {name: _process_spec(broker) for name, broker in _brokers().items()}
+    specs = {name: _process_spec(broker) for name, broker in _create_brokers().items()}
     operations = [
         *(
             operation
@@ -147,21 +147,21 @@ def document() -> Json:
         "info": door["info"],
         "defaultContentType": door["defaultContentType"],
         "servers": {"redis": {**door["servers"]["development"], "description": SERVER_DESCRIPTION}},
-        "channels": {name: _channel(*definition) for name, definition in _CHANNELS.items()},
+        "channels": {name: _build_channel(*definition) for name, definition in _CHANNELS.items()},
         "operations": {
-            f"{process}-{action}-{channel}": _operation(action, channel, sentence)
+            f"{process}-{action}-{channel}": _build_operation(action, channel, sentence)
             for process, action, channel, sentence in sorted(operations)
         },
-        "components": {"messages": _messages(), "schemas": _schemas()},
+        "components": {"messages": _build_messages(), "schemas": _build_schemas()},
     }
 
 
-def document_text() -> str:
+def asyncapi_json_text() -> str:
     """Return the AsyncAPI document as the JSON text that is committed to the repository."""
-    return json.dumps(document(), ensure_ascii=False, indent=1) + "\n"
+    return json.dumps(build_asyncapi_document(), ensure_ascii=False, indent=1) + "\n"
 
 
-def _brokers() -> dict[str, Any]:
+def _create_brokers() -> dict[str, Any]:
     """Create each process's broker as it is configured at run time, without connecting."""
     key = SecretStr(KEY.to_pem().decode())
     deciding = ServiceSettings(origin=ORIGIN, signing_key=key)
@@ -202,12 +202,12 @@ def _reader_operations(process: str, spec: Json) -> Iterable[tuple[str, str, str
         )
 
 
-def _channel(key: str, description: str, messages: tuple[str, ...]) -> Json:
+def _build_channel(key: str, description: str, messages: tuple[str, ...]) -> Json:
     """
-    Build an AsyncAPI channel.
+    Build the AsyncAPI channel for a Redis key.
 
-    The braces of the key's hash tag would be read as a parameter, so the whole tag becomes a parameter's
-    value.
+    The key contains a Redis hash tag in braces, and AsyncAPI reads braces as a parameter. The tag is
+    therefore replaced with a ``partition`` parameter whose value is the tag.
     """
     parameters: Json = {
         "partition": {
@@ -230,15 +230,15 @@ def _channel(key: str, description: str, messages: tuple[str, ...]) -> Json:
     }
 
 
-def _operation(action: str, channel: str, summary: str) -> Json:
+def _build_operation(action: str, channel: str, summary: str) -> Json:
     return {"action": action, "channel": {"$ref": f"#/channels/{channel}"}, "summary": summary}
 
 
-def _message(
+def _build_message(
     title: str, summary: str, fields: Json, *examples: Json, optional: Json | None = None
 ) -> Json:
     """Build an AsyncAPI message from the required *fields* of a stream entry and any *optional* ones."""
-    payload = _object(fields)
+    payload = _object_schema(fields)
     payload["properties"] |= optional or {}
     return {
         "title": title,
@@ -248,7 +248,7 @@ def _message(
     }
 
 
-def _messages() -> Json:
+def _build_messages() -> Json:
     jws = {"$ref": "#/components/schemas/Jws"}
     rx = {"type": "string", "pattern": "^[0-9]+$", "description": "Arrival, ms since 1970."}
     event_hash = {"$ref": "#/components/schemas/EventHash"}
@@ -270,29 +270,29 @@ def _messages() -> Json:
         }
     }
     return {
-        "event": _message(
+        "event": _build_message(
             "Sự kiện / event", "One signed event.", {"e": jws}, {"e": JWS}, optional=trace
         ),
-        "arrival": _message(
+        "arrival": _build_message(
             "Sự kiện đến / arrival",
             "An event that the door admitted, with its arrival time.",
             {"rx": rx, "jws": jws},
             {"rx": str(RX_MS), "jws": JWS},
             optional=trace,
         ),
-        "wake-up": _message(
+        "wake-up": _build_message(
             "Đến hạn / wake-up",
             "Something is due for this subject; the message is unsigned, and a duplicate has no effect.",
             {"rx": rx, "wake": {"type": "string", "description": "The subject."}},
             {"rx": str(RX_MS), "wake": "BVHTTDL/BGPB/2020"},
         ),
-        "entry": _message(
+        "entry": _build_message(
             "Mục nhật ký / entry",
             "One position of the log; the bytes of `e` are what is hashed.",
-            {"e": _json_text("Entry")},
+            {"e": _json_string_schema("Entry")},
             *({"e": entry.decode()} for entry in entries),
         ),
-        "receipt": _message(
+        "receipt": _build_message(
             "Biên nhận / receipt",
             "The event is stored in the log, recorded or refused.",
             {
@@ -306,16 +306,16 @@ def _messages() -> Json:
             },
             {"hash": HASH, "position": "131", "outcome": "recorded", "code": ""},
         ),
-        "answer": _message(
+        "answer": _build_message(
             "Trả lời / answer",
             "The event did not enter the log: the problem document that a request would get; all codes are listed at /v1/refusals.",
-            {"hash": event_hash, "answer": _json_text("Answer")},
+            {"hash": event_hash, "answer": _json_string_schema("Answer")},
             {"hash": HASH, "answer": json.dumps(answer, ensure_ascii=False)},
         ),
     }
 
 
-def _json_text(schema: str) -> Json:
+def _json_string_schema(schema: str) -> Json:
     """Return the schema of a string that contains JSON matching one of this document's schemas."""
     return {
         "type": "string",
@@ -324,7 +324,7 @@ def _json_text(schema: str) -> Json:
     }
 
 
-def _schemas() -> Json:
+def _build_schemas() -> Json:
     envelope = Envelope.model_json_schema(ref_template="#/components/schemas/{model}")
     nested = envelope.pop("$defs")
     types = {
@@ -337,13 +337,13 @@ def _schemas() -> Json:
         "type": "object",
         "description": "Machine-readable details, by name; never values that failed schema validation.",
     }
-    refused = _object({"code": code, "facts": facts})
+    refused = _object_schema({"code": code, "facts": facts})
     head = {
         "v": {"const": 1},
         "rx": {"type": "string", "format": "date-time", "examples": [format_ms(RX_MS)]},
         "by": {"type": "string", "pattern": "^[a-z]{2,20}/[0-9]{1,4}$"},
     }
-    said = _object(
+    said = _object_schema(
         {name: {"type": "integer" if name == "seq" else "string"} for name in _EXAMPLE_ENVELOPE}
     )
     jws = {"$ref": "#/components/schemas/Jws"}
@@ -366,9 +366,9 @@ def _schemas() -> Json:
         "Entry": {
             "description": "A recorded event, an event refused by a rule, or an event that failed schema validation (stored without its values).",
             "oneOf": [
-                _object({**head, "jws": jws}),
-                _object({**head, "refused": refused, "jws": jws}),
-                _object({**head, "refused": refused, "said": said}),
+                _object_schema({**head, "jws": jws}),
+                _object_schema({**head, "refused": refused, "jws": jws}),
+                _object_schema({**head, "refused": refused, "said": said}),
             ],
         },
         "Answer": {
@@ -379,7 +379,7 @@ def _schemas() -> Json:
     }
 
 
-def _object(properties: Json) -> Json:
+def _object_schema(properties: Json) -> Json:
     return {
         "type": "object",
         "required": list(properties),
@@ -389,4 +389,4 @@ def _object(properties: Json) -> Json:
 
 
 if __name__ == "__main__":
-    DOCUMENT_PATH.write_text(document_text(), encoding="utf-8")
+    DOCUMENT_PATH.write_text(asyncapi_json_text(), encoding="utf-8")

@@ -41,7 +41,7 @@ ROUTES: Final = (
 PROXY: Final = Path(__file__).parents[1] / "deploy" / "proxy" / "routes.conf"
 
 
-def process_of(path: str) -> Process | None:
+def process_for_path(path: str) -> Process | None:
     """Return the process that serves *path*, or ``None`` if the path is not public."""
     for route in ROUTES:
         prefix = route.path.rstrip("/")

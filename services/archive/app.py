@@ -18,7 +18,7 @@ from services.archive.sealing import Sealer
 from services.archive.self_check import verify_when_idle
 from services.archive.settings import ReportingSettings
 from services.archive.store import Archive
-from services.reporting.database import all_generations, is_prepared, read_transaction
+from services.reporting.database import all_generations, has_bookkeeping_tables, read_transaction
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
@@ -35,7 +35,11 @@ POLL_SECONDS: Final = 0.5
 
 
 def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
-    """Create the app of the standalone archive process, which runs the write gate and only reads the read models."""
+    """
+    Create the app of the standalone archive process.
+
+    The process controls the gate that blocks writes to the log. It has read-only access to the read models.
+    """
     settings = settings or ReportingSettings.from_environment()
     side, engine, metrics = (
         LogConnections.from_settings(settings, "archive"),
@@ -72,7 +76,7 @@ class ReadModelPositionPoller:
             return
 
     def _query_position(self) -> int:
-        if not is_prepared(self._engine):
+        if not has_bookkeeping_tables(self._engine):
             return 0
         with read_transaction(self._engine) as connection:
             return max(
@@ -111,7 +115,7 @@ class ArchiveComponent:
             settings.archive_dir, settings.signer(), lambda: Authenticity(settings.origin)
         )
         self._metrics, self._engine = metrics, engine
-        self._own_policy = settings.own_policy(policy)
+        self._own_policy = settings.self_verification_policy(policy)
         self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
         recent = settings.redis_entries
         self._cosigners = [] if policy is None else [_create_cosigner(self.archive, policy)]
@@ -123,12 +127,12 @@ class ArchiveComponent:
             {
                 "the projector": projected or self._projected_position,
                 "a witness": lambda: max(
-                    (cosigner.seen for cosigner in self._cosigners), default=0
+                    (cosigner.largest_size_ahead for cosigner in self._cosigners), default=0
                 ),
             },
             lambda: check_read_model_history(engine, side.log, self.archive),
             metrics,
-            spans=side.spans("seal"),
+            spans=side.tracer_for_step("seal"),
             trimming=AutoTrimmer(self.archive, side.log, self._own_policy, recent)
             if recent
             else None,
@@ -137,12 +141,12 @@ class ArchiveComponent:
 
     @property
     def position(self) -> int:
-        """The last sealed log position."""
+        """The position of the last log entry that is sealed (stored in the archive under a signed checkpoint)."""
         return self.sealing.position
 
     @property
     def faults(self) -> list[str]:
-        """The reasons why the archive cannot seal entries or the write gate is closed."""
+        """The reasons why entries cannot be archived or writes to the log are blocked."""
         return self.sealing.faults
 
     @property
@@ -150,15 +154,15 @@ class ArchiveComponent:
         """Whether the archive has stopped after a fatal error."""
         return bool(self.follower.halted or self.sealing.fault)
 
-    async def begin(self) -> None:
-        """Become the archive's only writer, and open the write gate if the log matches the archive."""
+    async def prepare_to_consume(self) -> None:
+        """Become the archive's only writer, and allow writes to the log if the log matches the archive."""
         # Query the witnesses first: an archive that was restored from an old copy must not be continued.
         await asyncio.gather(*(cosigner.query_witnesses() for cosigner in self._cosigners))
         if self._position_poller is not None:
             await self._position_poller.refresh()
-        await self.sealing.begin()
+        await self.sealing.try_become_writer()
 
-    def work(self) -> Sequence[Coroutine[None, None, None]]:
+    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
         """Return the background tasks: write gate, fingerprint publication, self-check, compaction and cosigning."""
         polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
         return (
@@ -170,13 +174,13 @@ class ArchiveComponent:
             *polling,
         )
 
-    async def end(self) -> None:
+    async def release_resources(self) -> None:
         """Close the witness connections and release the archive's writer lock."""
         await asyncio.gather(*(cosigner.close() for cosigner in self._cosigners))
         self.archive.stop()
 
-    async def measure(self) -> None:
-        """Update the gauge of the last sealed position."""
+    async def update_metrics(self) -> None:
+        """Update the Prometheus gauge that shows the last archived log position."""
         self._metrics.sealed.set(self.position)
 
     def _projected_position(self) -> int:

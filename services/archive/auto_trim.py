@@ -1,8 +1,8 @@
 """
 Automatic trimming of the log, so that Redis keeps only recent entries while the archive keeps all of them.
 
-The rules are those of ``thidua log trim``. The extent of the last backup is read from a note that ``thidua
-backup`` stores in Redis.
+The same safety rules apply as for the ``thidua log trim`` command. Only backed-up entries are trimmed;
+``thidua backup`` records in Redis how far its last backup reaches.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ from services.archive.trimming import (
     NotTrimmedError,
     TrimLimit,
     latest_final_checkpoint,
-    trim,
     trim_limits,
+    trim_log_to,
 )
 from thidua.errors import ThiduaError
 from thidua.tlog.notes import read_checkpoint
@@ -69,12 +69,16 @@ class AutoTrimmer:
                 f"chỉ cắt được đến {tightest.position}: {tightest.vi}",
                 f"at most to {tightest.position}: {tightest.en}",
             )
-        return await trim(
+        return await trim_log_to(
             self._log, files, min(to, tightest.position, outline.first + MAX_ENTRIES_PER_TRIM)
         )
 
-    async def step(self, now: float) -> None:
-        """Trim one batch and log the result. After a failure, wait for an hour from *now* or until the next backup."""
+    async def trim_or_back_off(self, now: float) -> None:
+        """
+        Trim one batch of old entries from Redis and log the result.
+
+        After a failure, further calls do nothing until an hour has passed or a new backup has been made.
+        """
         if now < self._paused_until and await self._log.backed_up() == self._backup:
             return
         try:
@@ -89,9 +93,9 @@ class AutoTrimmer:
 
     def _read_trim_limits(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, TrimLimit]]:
         """
-        Return the archive's files, its latest final checkpoint, and the trim limit set by the last backup.
+        Return the archive's files, its latest checkpoint that enough witnesses cosigned, and the last backup's trim limit.
 
-        Raise :class:`NotTrimmedError` if the backup is of a different history.
+        Raise :class:`NotTrimmedError` if the backup's entries differ from the archive's.
         """
         final = latest_final_checkpoint(self._archive.public, self._policy)
         files, copy = self._archive.files(), read_checkpoint(note)

@@ -1,4 +1,4 @@
-"""The stored results of the archive's self-verification, and the three status indicators that pages show for the latest."""
+"""The stored results of the archive's self-verification, and the status indicators that summarise them on web pages."""
 
 from __future__ import annotations
 
@@ -93,7 +93,11 @@ def check_from_report(document: dict[str, Any], at: str, witnesses: tuple[str, .
 
 
 def status_indicators(check: Check | None) -> list[StatusIndicator]:
-    """Return the three status indicators for *check*. Without a verification, they are ``stored``, not verified."""
+    """
+    Return the three status indicators that summarise the verification *check*.
+
+    If no verification has run yet, each has the state ``stored``.
+    """
     if check is None:
         return [StatusIndicator(name, "stored") for name in INDICATOR_CHECKS]
     by_code = {result["check"]: result for result in check.results}

@@ -1,8 +1,9 @@
 """
-Compaction of the growing archive: deletes superseded partial files after an hour, and packs old signed notes.
+Compaction of the archive: deletes superseded partial files after an hour, and packs old checkpoints together.
 
-A log that is sealed one event at a time writes every bundle 128 times and one checkpoint per entry. Every
-path that was ever published remains readable through :func:`thidua.tlog.addresses.read_address`.
+When events arrive one at a time, each file of entries is written 128 times as it grows, and every entry gets
+its own checkpoint file. Every path that was ever published remains readable through
+:func:`thidua.tlog.addresses.read_address`.
 """
 
 from __future__ import annotations
@@ -50,8 +51,8 @@ class ArchiveCompactor:
         self._position_history: deque[tuple[float, int]] = deque()
         self._packed_until = dict.fromkeys((KEPT, PRINTS), 0)
 
-    def shrink(self) -> int:
-        """Compact what was sealed and read back at least an hour ago, and return the number of files removed."""
+    def compact_old_files(self) -> int:
+        """Compact the files of entries that were archived at least an hour ago, and return the number of files removed."""
         now = self._seconds()
         self._position_history.append((now, self._archive.position))
         while len(self._position_history) > 1 and self._position_history[1][0] <= now - AGE_SECONDS:
@@ -60,7 +61,7 @@ class ArchiveCompactor:
         if moment > now - AGE_SECONDS:
             return 0
         removed = delete_partials(self._archive.public, until)
-        return removed + sum(self._pack(folder, until) for folder in self._packed_until)
+        return removed + sum(self._pack_notes(folder, until) for folder in self._packed_until)
 
     async def run(self, *, every: float = EVERY_SECONDS) -> None:
         """Compact periodically until cancelled, whenever this process is the archive's writer."""
@@ -70,19 +71,25 @@ class ArchiveCompactor:
                 self._position_history.clear()
                 continue
             try:
-                removed = await asyncio.to_thread(self.shrink)
+                removed = await asyncio.to_thread(self.compact_old_files)
             except (ThiduaError, OSError) as error:
                 log.warning("archive_not_shrunk", reason=str(error))
             else:
                 if removed:
                     log.info("archive_shrunk", files=removed)
 
-    def _pack(self, folder: str, until: int) -> int:
-        """Pack the notes in *folder* up to position *until*, except the last of each day, and return how many were packed."""
+    def _pack_notes(self, folder: str, until: int) -> int:
+        """
+        Merge the signed notes in *folder* up to log position *until* into pack files, and return how many were merged.
+
+        The last note of each day remains a separate file.
+        """
         notes, removed = KeptNotes(self._archive.public, folder), 0
         unprocessed = range(self._packed_until[folder], self._archive.position + 1)
         unpacked = [position for position in notes.alone() if position in unprocessed]
-        for positions in _group_by_pack(_not_last_of_a_day(self._archive.files(), unpacked, until)):
+        for positions in _group_by_pack(
+            _skip_last_of_each_day(self._archive.files(), unpacked, until)
+        ):
             self._archive.pack(notes, positions)
             removed += len(positions)
         self._packed_until[folder] = max(
@@ -91,8 +98,8 @@ class ArchiveCompactor:
         return removed
 
 
-def _not_last_of_a_day(files: TileFolder, positions: list[int], until: int) -> Iterator[int]:
-    """Yield the *positions* up to *until* that are not the last of their day, by arrival time in Vietnam."""
+def _skip_last_of_each_day(files: TileFolder, positions: list[int], until: int) -> Iterator[int]:
+    """Yield the log *positions* up to *until*, skipping the last one of each day. Days follow Vietnamese time."""
     bundle = lru_cache(maxsize=2)(files.bundle)
 
     @lru_cache(maxsize=2)

@@ -1,4 +1,8 @@
-"""Collection of witness cosignatures, by proving to each witness that the latest checkpoint extends the last one it saw."""
+"""
+Collection of cosignatures from witnesses, which are independent servers that confirm that the log only grows.
+
+Each witness receives a proof that the latest checkpoint extends the last one that it saw.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ class WitnessPoller:
         self._seen: dict[str, int] = {}
 
     @property
-    def seen(self) -> int:
+    def largest_size_ahead(self) -> int:
         """The largest log size reported by a witness that is ahead of the archive, or 0 if none is."""
         return max(self.ahead.values(), default=0)
 
@@ -155,7 +159,11 @@ class CosignatureCollector(WitnessPoller):
         return cosigned
 
     async def run(self, *, every: float = POLL_SECONDS) -> None:
-        """Request cosignatures for each new checkpoint, retrying until it has a quorum, and daily if the log is idle."""
+        """
+        Request witness cosignatures for each new checkpoint, retrying until enough witnesses have signed.
+
+        While the log is idle, the cosignatures are renewed daily.
+        """
         last_size, final, idle_seconds = -1, False, 0.0
         while True:
             checkpoint = (

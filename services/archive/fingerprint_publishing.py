@@ -1,4 +1,4 @@
-"""Publication of the read models' signed fingerprints next to the sealed log, whenever the log is idle."""
+"""Publication of signed fingerprints (hashes) of the read models in the archive, whenever the log is idle."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.fingerprint import (
     IDLE_TIME_RATIO,
-    fingerprints_of,
+    fingerprints_of_snapshot,
     is_built_by_this_release,
     versions,
 )
@@ -31,45 +31,57 @@ IDLE_SECONDS: Final = 2.0
 
 
 async def publish_when_idle(engine: Engine, archive: Archive) -> None:
-    """Publish the fingerprints once for each position at which the log is idle, sealed and projected. Run until cancelled."""
+    """
+    Publish the read models' fingerprints whenever the log is idle, until cancelled.
+
+    They are published once per log position, after both the archive and the read models have reached it.
+    """
     last = -1
     while True:
         await asyncio.sleep(IDLE_SECONDS)
         position = archive.position
-        if archive.is_writer and 0 < position == last and not is_published(archive, position):
+        if (
+            archive.is_writer
+            and 0 < position == last
+            and not are_fingerprints_published(archive, position)
+        ):
             began = time.monotonic()
             prints = await asyncio.to_thread(live_fingerprints_at, engine, position)
             if prints is not None:
-                await asyncio.to_thread(publish, archive, position, prints)
+                await asyncio.to_thread(publish_fingerprints, archive, position, prints)
             await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
         last = position
 
 
-def is_published(archive: SealedLog, position: int) -> bool:
+def are_fingerprints_published(archive: SealedLog, position: int) -> bool:
     """Return whether the fingerprints for the latest *position* were published, possibly by an earlier process."""
     return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
 def live_fingerprints_at(engine: Engine, position: int) -> dict[str, str] | None:
     """
-    Return the fingerprints of the live read models, or ``None`` if they are unreadable or not at *position*.
+    Return the fingerprints of the live read models at log *position*.
 
-    Also return ``None`` if another release built them, so that they are not published under this release's
-    versions.
+    Return ``None`` if the read models are unreadable or at another position. Also return ``None`` if another
+    software release built them, because their fingerprints would be attributed to this release.
     """
     try:
         with read_snapshot(engine) as read:
             is_current_release = is_built_by_this_release(read)
             return (
-                fingerprints_of(read) if is_current_release and read.position == position else None
+                fingerprints_of_snapshot(read)
+                if is_current_release and read.position == position
+                else None
             )
     except (SQLAlchemyError, NoReadModelsError) as error:
         log.warning("figures_not_published", error=type(error).__name__)
         return None
 
 
-def publish(archive: Archive, position: int, prints: dict[str, str]) -> PublishedPrints:
-    """Write the signed note with the fingerprints and current projection versions. *position* must be sealed."""
+def publish_fingerprints(
+    archive: Archive, position: int, prints: dict[str, str]
+) -> PublishedPrints:
+    """Write a signed file with the read models' fingerprints and versions at *position*, which must be archived already."""
     published = PublishedPrints(archive.signer.name, position, prints, versions())
     path = archive.public / published.path
     if not path.exists():

@@ -1,8 +1,8 @@
 """
-The controller of the write gate, which allows writes after each Redis start once the log matches the archive.
+The controller of the write gate, which blocks writes to the log until the log is known to match the archive.
 
-Redis can silently lose the end of the log in a restart. The gate is therefore opened for only one run of the
-server, after all sealed entries have been compared byte for byte with the log.
+Redis can silently lose the end of the log in a restart. The gate therefore closes whenever Redis restarts. It
+reopens after all archived entries have been compared byte for byte with the log.
 """
 
 from __future__ import annotations
@@ -35,10 +35,10 @@ CLOSED: Final = "closed by the archive"
 
 async def compare_log_with_archive(archive: SealedLog, event_log: EventLog) -> str | None:
     """
-    Return why the write gate must stay closed, or ``None`` if the log contains every untrimmed sealed entry.
+    Compare the log in Redis with the archive. Return the reason to keep blocking writes, or ``None`` if they match.
 
-    The log may be longer than the archive, because the remainder is sealed next. Its beginning may be
-    missing, because sealed entries can be trimmed.
+    The log may be longer than the archive, because its newest entries are not archived yet. Its beginning may
+    be missing, because archived entries can be trimmed from Redis.
     """
     try:
         first = await event_log.read(0, 1)
@@ -54,12 +54,14 @@ async def compare_log_with_archive(archive: SealedLog, event_log: EventLog) -> s
             entries = await event_log.read(after, len(sealed))
         except EntryError as error:
             return f"the log differs: {error}"
-        if (differing_position := _first_difference(after, entries, sealed)) is not None:
+        if (differing_position := _first_differing_position(after, entries, sealed)) is not None:
             return f"position {differing_position} of the log is not what was sealed"
     return None
 
 
-def _first_difference(after: int, entries: Sequence[Entry], sealed: Sequence[bytes]) -> int | None:
+def _first_differing_position(
+    after: int, entries: Sequence[Entry], sealed: Sequence[bytes]
+) -> int | None:
     raw_by_position = {entry.position: entry.raw for entry in entries}
     for differing_position, raw in enumerate(sealed, after + 1):
         if raw_by_position.get(differing_position) != raw:
@@ -71,7 +73,7 @@ class Gatekeeper:
     """
     The controller that opens and closes the write gate of the log that this process archives.
 
-    ``check`` is called frequently, and costs two Redis requests while nothing has changed. ``patrol``
+    ``check`` is called frequently, and costs two Redis requests while nothing has changed. ``compare_next_slice``
     compares a slice of the sealed entries on each call, to detect changes while the server runs.
 
     *followers* provides the positions that other processes have reached. If the log ends before one of them,
@@ -95,7 +97,7 @@ class Gatekeeper:
         self._patrol_position = 0
 
     async def check(self) -> bool:
-        """Open the write gate if that is safe, and return whether it is open."""
+        """Open the gate that blocks writes to the log if that is safe, and return whether it is open."""
         gate = await self.log.gate()
         stored_gate = self.archive.gate()
         is_verified = gate.is_open and stored_gate.is_open and stored_gate.run_id == gate.run_id
@@ -105,7 +107,11 @@ class Gatekeeper:
         return await self.compare_and_open(gate.run_id)
 
     async def compare_and_open(self, run_id: str) -> bool:
-        """Run the full comparison, then open the gate for this Redis run, or close it and record the reason."""
+        """
+        Compare the whole log with the archive, and allow writes until Redis next restarts if they match.
+
+        Otherwise block writes and record the reason.
+        """
         reason = (
             self.archive.alarm()
             or await self._truncation_reason()
@@ -142,8 +148,8 @@ class Gatekeeper:
                 return f"the log ends at position {tail}, but {name} has followed to {end}"
         return None
 
-    async def patrol(self) -> bool:
-        """Compare the next slice of sealed entries with the log, and close the gate if one was changed or removed."""
+    async def compare_next_slice(self) -> bool:
+        """Compare the next range of archived entries with the log, and block writes if one was changed or removed."""
         sealed, after = self.archive.position, self._patrol_position
         outline = await self.log.outline()
         after = max(after if after < sealed else 0, outline.first - 1)
@@ -164,12 +170,20 @@ class Gatekeeper:
         return not mismatch or await self.compare_and_open((await self.log.gate()).run_id)
 
     async def run(self, *, every: float = 0.5) -> None:
-        """Check, patrol and trim periodically until cancelled, continuing while Redis is unreachable."""
+        """
+        Periodically update the write gate, look for altered entries and trim the log, until cancelled.
+
+        The loop continues while Redis is unreachable.
+        """
         while True:
             try:
                 # Run these in sequence: entries trimmed during a comparison would appear to be lost.
-                if await self.check() and await self.patrol() and self._trimming is not None:
-                    await self._trimming.step(asyncio.get_running_loop().time())
+                if (
+                    await self.check()
+                    and await self.compare_next_slice()
+                    and self._trimming is not None
+                ):
+                    await self._trimming.trim_or_back_off(asyncio.get_running_loop().time())
             except (RedisError, OSError, RetryError) as error:
                 log.warning("gate_check_failed", error=type(error).__name__, reason=str(error))
             await asyncio.sleep(every)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.reporting.database import is_prepared
+from services.reporting.database import has_bookkeeping_tables
 from services.reporting.projections.timeline import timeline
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
@@ -24,10 +24,10 @@ async def check_read_model_history(
     engine: Engine, event_log: EventLog, archive: SealedLog
 ) -> str | None:
     """
-    Return an error message if the read models were projected from a different log, otherwise ``None``.
+    Return an error message if the read models were built from a different log, otherwise ``None``.
 
-    After data loss, a restored log may have a different entry at a position that the read models projected
-    but that was never sealed.
+    This can happen after data loss. The read models may include an entry that was never archived, and the
+    restored log may have another entry at that position.
     """
     try:
         last = await asyncio.to_thread(_last_projected_entry, engine)
@@ -59,7 +59,7 @@ async def check_read_model_history(
 
 
 def _last_projected_entry(engine: Engine) -> tuple[int, str] | None:
-    if not is_prepared(engine):
+    if not has_bookkeeping_tables(engine):
         return None
     try:
         with read_snapshot(engine) as read:

@@ -1,5 +1,5 @@
 """
-The archive writer's on-disk cache of verification state: the event ids in use and the head of each key's chain.
+An on-disk cache of what the archive needs to verify new entries: the event ids in use and each key's last event.
 
 The cache is derived from the archive. It may be deleted while no writer runs, in which case all entries are
 read again. It is trusted only for the Merkle tree that it was written for.
@@ -33,7 +33,11 @@ CREATE TABLE IF NOT EXISTS state (format INTEGER PRIMARY KEY, tree BLOB NOT NULL
 
 
 class SealedState:
-    """The SQLite file that caches the verification state. It also serves as the id set of an :class:`Authenticity`."""
+    """
+    The SQLite file that caches the state needed to verify new log entries.
+
+    It also acts as the set of used event ids for the entry verifier, :class:`Authenticity`.
+    """
 
     def __init__(self, folder: Path) -> None:
         self._path = folder / FILE
@@ -42,13 +46,13 @@ class SealedState:
         self._saved_position = 0
 
     def __contains__(self, used: object) -> bool:
-        """Return whether a sealed event has this id."""
+        """Return whether an archived event has this id."""
         if used in self._unsaved_ids:
             return True
         assert isinstance(used, int)  # noqa: S101 - ids are numbers
         query = "SELECT 1 FROM used WHERE id = ?"
         with _sqlite_errors_as_os_errors():
-            connection = self._open()
+            connection = self._open_database()
             if not connection.in_transaction:
                 # Keep one transaction open until the next write. Otherwise SQLite locks the file for every
                 # lookup.
@@ -60,7 +64,11 @@ class SealedState:
         self._unsaved_ids.add(used)
 
     def resume(self, authentic: Authenticity, files: TileFolder) -> None:
-        """Restore the saved state into *authentic* if it matches *files*, and become the id set of *authentic*."""
+        """
+        Load the cached state into the entry verifier *authentic*, if the cache matches the archive's *files*.
+
+        From then on, the verifier stores and looks up used event ids in this cache.
+        """
         self.close()
         try:
             document = self._load_matching_state(files)
@@ -75,10 +83,14 @@ class SealedState:
         authentic.ids = self
 
     def save(self, authentic: Authenticity, tree: bytes, *, at_once: bool = False) -> None:
-        """Save the state of *authentic*, if *at_once* is set or enough entries have passed. *tree* is the current root hash."""
+        """
+        Save the state of the entry verifier *authentic* if enough entries were added since the last save.
+
+        *at_once* forces a save. *tree* is the current Merkle root hash.
+        """
         if authentic.position - self._saved_position < (1 if at_once else SAVE_INTERVAL):
             return
-        with _sqlite_errors_as_os_errors(), self._open() as connection:
+        with _sqlite_errors_as_os_errors(), self._open_database() as connection:
             connection.executemany(
                 "INSERT INTO used VALUES (?)",
                 sorted((_encode_id(used),) for used in self._unsaved_ids),
@@ -97,7 +109,7 @@ class SealedState:
             self._connection = None
         self._unsaved_ids.clear()
 
-    def _open(self) -> sqlite3.Connection:
+    def _open_database(self) -> sqlite3.Connection:
         if self._connection is None:
             # The archive's lock serialises the threads that seal.
             self._connection = sqlite3.connect(self._path, check_same_thread=False)
@@ -106,7 +118,7 @@ class SealedState:
 
     def _load_matching_state(self, files: TileFolder) -> dict[str, Any] | None:
         query = "SELECT tree, document FROM state WHERE format = ?"
-        row = self._open().execute(query, (_FORMAT,)).fetchone()
+        row = self._open_database().execute(query, (_FORMAT,)).fetchone()
         if row is None:
             return None
         document: dict[str, Any] = json.loads(row[1])

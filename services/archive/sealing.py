@@ -1,4 +1,8 @@
-"""The sealing loop: the archive's writer consumes the log and runs the write gate, while replicas stand by."""
+"""
+The loop that seals new log entries: copies them to the archive and signs a checkpoint that covers them.
+
+One process does this and controls the gate that blocks writes to the log. Its replicas stand by.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +70,7 @@ class Sealer:
 
     @property
     def faults(self) -> list[str]:
-        """The reasons why this process cannot seal or the write gate is closed."""
+        """The reasons why this process cannot archive entries or writes to the log are blocked."""
         gate = self.archive.gate()
         gate_reason = None if gate.is_open else f"gate: {gate.reason}"
         reasons = (self.fault, gate_reason, self.follower.halted, self.follower.failing)
@@ -74,14 +78,14 @@ class Sealer:
 
     @property
     def position(self) -> int:
-        """The last sealed position, whichever replica sealed it."""
+        """The position of the last archived log entry, whichever replica archived it."""
         if self.archive.is_writer:
             return self.archive.position
         newest = self.archive.checkpoint()
         return newest.size if newest is not None else 0
 
-    async def begin(self) -> None:
-        """Become the writer unless another process is, and open the write gate if that is safe."""
+    async def try_become_writer(self) -> None:
+        """Become the archive's writer unless another process is, and allow writes to the log if that is safe."""
         try:
             await asyncio.to_thread(self.archive.start)
         except ArchiveLockedError:
@@ -97,20 +101,24 @@ class Sealer:
         await self._gatekeeper.check()
 
     async def run(self) -> None:
-        """Run the write gate until cancelled. A standby replica first waits until it can take over as the writer."""
+        """
+        Control the gate that blocks writes to the log, until cancelled.
+
+        A standby replica first waits until it can take over as the archive's writer.
+        """
         while not self.archive.is_writer:
             if self.fault is not None:
                 return
             await asyncio.sleep(STANDBY_SECONDS)
             with suppress(RedisError, OSError):
-                await self.begin()
+                await self.try_become_writer()
         await self._gatekeeper.run()
 
     async def _seal_batch(self, entries: list[RawEntry]) -> None:
         """
-        Seal a batch, or on a standby replica wait until the writer has sealed it.
+        Archive a batch of log entries. A standby replica instead waits until the writer has archived them.
 
-        Pause after a partial batch, so that entries that arrive slowly are sealed together.
+        Pause after a batch that is not full, so that entries that arrive slowly are archived together.
         """
         batch = [(int(name.partition("-")[0]), fields[b"e"]) for name, fields in entries]
         while not self.archive.is_writer:

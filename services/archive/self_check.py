@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 import structlog
 
 from services.archive.check_results import check_from_report, read_checks, store_check
-from services.archive.fingerprint_publishing import is_published
+from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.reporting.fingerprint import IDLE_TIME_RATIO
 from thidua.clock import format_instant, parse_instant
 from thidua.tlog.faults import ArchiveFaultError
@@ -45,16 +45,17 @@ class SelfCheckError(Exception):
 
 async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], datetime]) -> None:
     """
-    Verify the archive whenever the log is idle and its fingerprints are published, and periodically after that.
+    Verify the archive whenever the log is idle, and again periodically, until cancelled.
 
-    Run until cancelled. Only the archive's writer verifies; replicas display its results.
+    Verification waits until the read models' fingerprints have been published. Only the archive's writer
+    verifies; replicas display its results.
     """
     last = -1
     while True:
         await asyncio.sleep(IDLE_SECONDS)
         position = archive.position
-        is_idle = position == last and is_published(archive, position)
-        if archive.is_writer and is_idle and _is_due(archive, position, now()):
+        is_idle = position == last and are_fingerprints_published(archive, position)
+        if archive.is_writer and is_idle and _is_verification_due(archive, position, now()):
             began = time.monotonic()
             try:
                 check = await verify_archive(archive, policy, now)
@@ -100,7 +101,7 @@ async def verify_archive(archive: SealedLog, policy: Policy, now: Callable[[], d
     return check
 
 
-def _is_due(archive: SealedLog, position: int, now: datetime) -> bool:
+def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bool:
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True

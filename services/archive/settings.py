@@ -17,7 +17,7 @@ from thidua.tlog.policy import Policy, read_policy
 
 
 class ReportingSettings(ArchiveReaderSettings):
-    """The settings of a process that seals the log: the read-only settings plus the signing key and the witnesses."""
+    """The settings of the process that writes the archive: those of a reader, plus the signing key and the witnesses."""
 
     signing_key: SecretStr
     """The Ed25519 private key (PEM) that signs checkpoints. Set it with ``THIDUA_SIGNING_KEY_FILE``."""
@@ -73,7 +73,7 @@ class ReportingSettings(ArchiveReaderSettings):
             raise SettingsError("THIDUA_WITNESSES", f"expected: log {log_key.vkey}")
         return parsed
 
-    def own_policy(self, policy: Policy | None) -> Policy:
-        """Return the policy for self-verification: *policy* if given, otherwise one with only the log's own key."""
+    def self_verification_policy(self, policy: Policy | None) -> Policy:
+        """Return the trust policy that the archive verifies itself against: *policy*, or else one with only the log's key."""
         effective = policy or Policy(self.signer().public)
         return replace(effective, root_spki=effective.root_spki or self.root_spki)

@@ -74,9 +74,9 @@ class ForeignArchiveError(StopError):
 @dataclass(frozen=True, slots=True)
 class GateState:
     """
-    The state of the write gate: whether it is open, and for which run of the Redis server.
+    The state of the gate that blocks writes to the log: whether it is open, and for which run of the Redis server.
 
-    ``alarm`` is an error that no later comparison clears: an operator must investigate it.
+    ``alarm`` is an error that keeps the gate closed until an operator has investigated it.
     """
 
     run_id: str | None = None
@@ -100,17 +100,17 @@ class SealedLog:
 
     @property
     def position(self) -> int:
-        """The last sealed position."""
+        """The position of the last log entry in the archive."""
         newest = self.checkpoint()
         return newest.size if newest else 0
 
     def files(self, size: int | None = None) -> TileFolder:
-        """Return the tile files covered by the latest checkpoint, or by a smaller tree *size*."""
+        """Return the Merkle tree files (tiles) for the latest checkpoint, or for the first *size* entries if given."""
         newest = self.checkpoint()
         return TileFolder(self.public, (newest.size if newest else 0) if size is None else size)
 
     def gate(self) -> GateState:
-        """Return the last stored state of the write gate."""
+        """Return the last stored state of the gate that blocks writes to the log."""
         try:
             return GateState(**json.loads((self.folder / _GATE_FILE).read_bytes()))
         except FileNotFoundError:
@@ -127,10 +127,11 @@ class SealedLog:
 
     def lift_alarm(self, lifted: Mapping[str, object]) -> None:
         """
-        Clear the alarm after an operator has investigated. The next comparison decides whether the gate opens.
+        Clear the archive's alarm after an operator has investigated it.
 
-        *lifted* records who investigated and what they found, and is stored permanently next to the archive.
-        Call this only while no process is writing.
+        Writes to the log stay blocked until the log next matches the archive. *lifted* records who
+        investigated and what they found, and is stored permanently next to the archive. Call this only while
+        no process is writing.
         """
         journal = Journal(self.folder / ALARMS)
         with journal.locked():
@@ -163,7 +164,7 @@ class Archive(SealedLog):
 
     @property
     def position(self) -> int:
-        """The last sealed position."""
+        """The position of the last log entry in the archive."""
         return self._status.position
 
     @property
@@ -199,11 +200,11 @@ class Archive(SealedLog):
 
     def seal(self, entries: Sequence[tuple[int, bytes]]) -> None:
         """
-        Seal the next entries, skipping any that are already sealed.
+        Add the next log entries to the archive and sign a checkpoint for them. Entries already archived are skipped.
 
-        Raise :class:`NotAuthenticError` at an entry with an invalid signature, key or chain, after sealing
-        the entries before it. Raise ``LogCorruptError`` if entries are missing. Both set an alarm that an
-        operator must clear.
+        Raise :class:`NotAuthenticError` at an entry with an invalid signature, key or link to the previous
+        event, after archiving the entries before it. Raise ``LogCorruptError`` if entries are missing. Both
+        set an alarm that an operator must clear.
         """
         with self._thread_lock:
             writer = self._writer
@@ -232,12 +233,12 @@ class Archive(SealedLog):
                 raise fault
 
     def store_gate_state(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
-        """Store the write gate's state after a comparison of log and archive."""
+        """Store whether writes to the log are allowed, after a comparison of the log with the archive."""
         with self._thread_lock:
             self._set_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
 
     def alarm(self) -> str | None:
-        """Return the error that an operator must investigate before the write gate can reopen, or ``None``."""
+        """Return the error that blocks writes to the log until an operator has investigated it, or ``None``."""
         return self._gate.alarm
 
     def store_cosigned(self, checkpoint: Checkpoint) -> None:
@@ -326,7 +327,7 @@ def _acquire_writer_lock(folder: Path) -> int:
 
 @dataclass(frozen=True, slots=True)
 class SealedHead:
-    """The last sealed position and the Merkle root hash at that position."""
+    """The position of the last archived log entry, and the Merkle root hash at that position."""
 
     position: int
     root: bytes
@@ -335,7 +336,7 @@ class SealedHead:
 def sealed_pages(
     archive: SealedLog, page: int, begins: int = 0
 ) -> Iterator[tuple[int, list[bytes]]]:
-    """Yield the sealed entries after position *begins* in pages, each with the position before its first entry."""
+    """Yield the archived entries after position *begins* in pages, each with the position before its first entry."""
     files = archive.files()
     for after in range(begins, files.size, page):
         yield after, [raw for _, raw in files.entries(after, after + page)]

@@ -1,8 +1,8 @@
 """
 Safe trimming of the log in Redis.
 
-An entry may be removed only if it is sealed, final, backed up, processed by every service, and identical to
-its archived copy.
+An entry may be removed only if it is archived, cosigned by enough witnesses, backed up, processed by every
+service, and identical to its archived copy.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ class TrimLimit:
 
 
 def latest_final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
-    """Return the latest checkpoint that has a witness quorum, searching the stored ones from newest to oldest."""
+    """Return the newest stored checkpoint that enough witnesses have cosigned."""
     newest = read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)
     stored = (note.raw for note in KeptNotes(folder, KEPT).every(newest_first=True))
     for raw in chain([newest], stored):
@@ -60,7 +60,7 @@ def latest_final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
 
 
 async def trim_limits(log: RedisLog, final: Checkpoint, backup: TrimLimit) -> list[TrimLimit]:
-    """Return all limits on how far the log may be trimmed, given that it is sealed and cosigned up to *final*."""
+    """Return all limits on how far the log may be trimmed. *final* marks how far it is archived and cosigned."""
     followed = await log.followed()
     slowest = min(FOLLOWERS, key=lambda name: followed.get(name, 0))
     return [
@@ -72,7 +72,7 @@ async def trim_limits(log: RedisLog, final: Checkpoint, backup: TrimLimit) -> li
     ]
 
 
-async def trim(log: RedisLog, files: TileFolder, to: int) -> int:
+async def trim_log_to(log: RedisLog, files: TileFolder, to: int) -> int:
     """
     Trim the log up to position *to*, and return the number of entries removed.
 

@@ -44,7 +44,7 @@ class NotAdmittedError(RejectError):
 
 
 class AuthenticatedEvent(NamedTuple):
-    """An authenticated event, with the fields needed to add it to a service's inbox."""
+    """An authenticated event, with the fields needed to add it to a service's inbox (its queue of undecided events)."""
 
     hash: str
     kid: str
@@ -92,7 +92,7 @@ def authenticate_event(
     that fails. The content of ``data`` is not checked here: the judge checks it, and the result is recorded
     in the log.
     """
-    return _authorize(jws, token, _verify_signature(jws, key), origin)
+    return _authorize_event(jws, token, _verify_signature(jws, key), origin)
 
 
 def authenticate_events(
@@ -102,7 +102,7 @@ def authenticate_events(
     origin: str,
 ) -> dict[int, AuthenticatedEvent | NotAdmittedError]:
     """
-    Authenticate a batch of tokens and return each one's event or error, keyed by its index.
+    Authenticate a batch of signed events, and return the event or the error for each, keyed by its batch index.
 
     All signatures are verified first and all payloads are read afterwards, because alternating between the
     two would evict the CPU caches.
@@ -116,7 +116,7 @@ def authenticate_events(
             results[index] = error
     for index, key in verified_keys.items():
         try:
-            results[index] = _authorize(parsed_tokens[index], tokens[index], key, origin)
+            results[index] = _authorize_event(parsed_tokens[index], tokens[index], key, origin)
         except NotAdmittedError as error:
             results[index] = error
     return results
@@ -143,7 +143,7 @@ def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
     return key
 
 
-def _authorize(jws: ParsedJws, token: bytes, key: Key, origin: str) -> AuthenticatedEvent:
+def _authorize_event(jws: ParsedJws, token: bytes, key: Key, origin: str) -> AuthenticatedEvent:
     """Check that the event is addressed to this log and that the key's owner may send it, then return the event."""
     envelope = _parse_envelope(jws)
     if envelope.aud != origin:
@@ -182,12 +182,14 @@ def sandbox_arrival_ms(
     header: str | None, event: AuthenticatedEvent, *, sandbox: bool, clock_ms: int
 ) -> int:
     """
-    Return an event's arrival time in a sandbox log, in milliseconds.
+    Return an event's arrival time in a sandbox (test) log, in milliseconds.
 
-    A production log uses the server's clock and rejects the ``Thidua-Arrival`` header. Without the header,
-    the arrival time is the event's own time. An event dated more than a year after the sandbox clock
-    *clock_ms* arrives at *clock_ms* instead: the user is replaying a past year today, and today's time would
-    make every open deadline overdue.
+    The ``Thidua-Arrival`` header sets the time. A production log rejects that header and uses the server's
+    clock. Without the header, the event's own timestamp is used.
+
+    There is one exception. If the timestamp is more than a year after the sandbox's clock *clock_ms*, then
+    *clock_ms* is used. Such an event comes from a user who is replaying a past year today, and today's date
+    would make every open deadline overdue.
     """
     if header is None:
         event_ms = to_ms(event.time)

@@ -20,7 +20,7 @@ from services.door.evidence.routes import evidence_routes
 from services.door.limits import RateLimiter
 from services.door.log_reader import PAGE
 from services.door.redis_streams import PublisherStreams
-from services.door.routes import build_openapi, install_error_handlers, routes
+from services.door.routes import build_openapi, install_error_handlers, publisher_routes
 from services.door.settings import DoorSettings
 from thidua.log import Names
 from thidua.log.clock_watch import keep_watch
@@ -64,7 +64,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         origin=settings.origin,
         sandbox=settings.is_sandbox,
         rates=RateLimiter(settings.rate_events, settings.rate_bytes),
-        proofs=settings.proofs,
+        proofs=settings.client_authentication,
         most_waiting=settings.max_waiting,
         key=settings.key,
         tracing=tracing,
@@ -94,7 +94,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
         await wait_for_redis(client)
-        await door.reading.begin(EntryIndex(client, names))
+        await door.reading.load_initial_state(EntryIndex(client, names))
         await door.reading.catch_up()
         await draining.refresh(start=False)
         entries.rewind()
@@ -123,7 +123,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         telemetry=FASTAPI,
     )
     app.state.broker = broker
-    app.state.leave = door.receipts.leave
+    app.state.leave = door.receipts.wake_waiters_for_shutdown
     if settings.page_origins:
         # No cookies are used for authentication: an event is accepted by its signature alone.
         app.add_middleware(
@@ -137,7 +137,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     app.state.draining = draining
 
     install_error_handlers(app, door.metrics)
-    app.include_router(routes(door, settings))
+    app.include_router(publisher_routes(door, settings))
     app.include_router(draft_routes(door, Drafts(client, names), settings))
 
     # FastAPI's documented way to customise the OpenAPI document.

@@ -84,8 +84,10 @@ class Door:
         self.metrics = metrics or DoorMetrics()
         self.tracing = tracing
 
-    async def check(self, tokens: Sequence[bytes]) -> list[AuthenticatedEvent | NotAdmittedError]:
-        """Authenticate each token and return its event or the reason for rejecting it."""
+    async def authenticate_tokens(
+        self, tokens: Sequence[bytes]
+    ) -> list[AuthenticatedEvent | NotAdmittedError]:
+        """Authenticate each signed event in *tokens*, and return the event or the reason for rejecting it."""
         results: dict[int, AuthenticatedEvent | NotAdmittedError] = {}
         parsed_tokens: dict[int, ParsedJws] = {}
         for index, token in enumerate(tokens):
@@ -98,9 +100,9 @@ class Door:
             await self.reading.catch_up()
         keys = {kid: self.receipts.key(kid) for kid in kids}
         results |= authenticate_events(parsed_tokens, tokens, keys, self.origin)
-        return _in_order(results)
+        return _values_by_index(results)
 
-    async def check_with_client(
+    async def authenticate_with_client(
         self, tokens: Sequence[bytes], client: Client, arrival: str | None
     ) -> list[tuple[AuthenticatedEvent, int] | NotAdmittedError]:
         """
@@ -109,7 +111,7 @@ class Door:
         Return, for each token, its event and arrival time or the reason for rejecting it.
         """
         results: list[tuple[AuthenticatedEvent, int] | NotAdmittedError] = []
-        for event in await self.check(tokens):
+        for event in await self.authenticate_tokens(tokens):
             try:
                 results.append(
                     event
@@ -119,28 +121,29 @@ class Door:
             except NotAdmittedError as error:
                 results.append(error)
         if client.visit is not None:
-            client.visit.verified(results)
+            client.visit.record_verification(results)
         return results
 
     def _check_client(self, event: AuthenticatedEvent, client: Client, arrival: str | None) -> int:
         """Check the client's credentials and rate limit for an event, and return the event's arrival time."""
         self.proofs.check(event.publisher, client, event.hash)
-        self.rates.charge(event.publisher, len(event.jws), event.hash)
-        return self.arrival(event, arrival)
+        self.rates.consume_allowance(event.publisher, len(event.jws), event.hash)
+        return self.sandbox_arrival_time(event, arrival)
 
-    def arrival(self, event: AuthenticatedEvent, header: str | None = None) -> int:
+    def sandbox_arrival_time(self, event: AuthenticatedEvent, header: str | None = None) -> int:
         """Return an event's arrival time in a sandbox log. A production log sets the time when it stores the event."""
         clock_ms = self.receipts.clock_ms
         return sandbox_arrival_ms(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
 
-    async def admit(
+    async def store_in_inboxes(
         self, events: Sequence[tuple[AuthenticatedEvent, int]], drain: Drain | None = None
     ) -> list[NotAdmittedError | None] | None:
         """
-        Store events with their arrival times in the inboxes, and return each event's error (``None`` if it was stored).
+        Store events in the services' inboxes, together with their arrival times.
 
-        Return ``None`` instead of a list if another replica has already read the publisher's stream. Raise
-        :class:`NotAdmittedError` (``GATE_CLOSED``, ``BUSY``) if nothing was stored.
+        Return a list with one item per event: its error, or ``None`` if it was stored. If the events come
+        from a publisher's stream and another replica has already ingested them, return ``None`` instead of a
+        list. Raise :class:`NotAdmittedError` (``GATE_CLOSED``, ``BUSY``) if nothing was stored.
         """
         for event, _ in events:
             self.receipts.forget_answer(event.hash)
@@ -202,9 +205,11 @@ class Door:
         """Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll."""
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
-        for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
+        for index, checked in enumerate(
+            await self.authenticate_with_client(tokens, client, arrival)
+        ):
             if isinstance(checked, NotAdmittedError):
-                results[index] = self._reject(checked)
+                results[index] = self._reject_event(checked)
             else:
                 sent[index] = checked
         logged = await self.reading.find_logged([event for event, _ in sent.values()])
@@ -213,11 +218,15 @@ class Door:
         }
         if new_events:
             events = [*new_events.values()]
-            with client.visit.admitting(events) if client.visit else nullcontext(events) as traced:
-                errors = await self.admit(traced)
+            with (
+                client.visit.trace_admission(events)
+                if client.visit
+                else nullcontext(events) as traced
+            ):
+                errors = await self.store_in_inboxes(traced)
             for index, error in zip(new_events, errors or (), strict=True):
                 if error is not None:
-                    results[index] = self._reject(error)
+                    results[index] = self._reject_event(error)
                     del sent[index]
         if wait > 0:
             awaited = [event.hash for event, _ in sent.values() if event.hash not in logged]
@@ -228,9 +237,9 @@ class Door:
             results[index] = with_validation_errors(
                 response or pending_response(event.hash), event.jws
             )
-        return _in_order(results)
+        return _values_by_index(results)
 
-    def _reject(self, error: NotAdmittedError) -> Answer:
+    def _reject_event(self, error: NotAdmittedError) -> Answer:
         self.metrics.count_rejected(error.code)
         return error_response(error)
 
@@ -243,14 +252,16 @@ class Door:
         client: Client = ANONYMOUS,
     ) -> list[Answer]:
         """
-        Dry-run signed events and return the response that each would get if it were submitted now.
+        Return the response that each signed event would get if it were submitted now (a dry run).
 
-        Nothing is recorded and no ``seq`` is used up. The responsible service judges each event against the
-        current state. The result is ``BUSY`` if that service does not respond.
+        Nothing is recorded and no sequence number is used up. The responsible service checks each event
+        against its current state. The result is ``BUSY`` if that service does not respond.
         """
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
-        for index, checked in enumerate(await self.check_with_client(tokens, client, arrival)):
+        for index, checked in enumerate(
+            await self.authenticate_with_client(tokens, client, arrival)
+        ):
             if isinstance(checked, NotAdmittedError):
                 results[index] = error_response(checked)
             else:
@@ -263,7 +274,7 @@ class Door:
                 new_events.append((index, event, rx_ms))
             else:
                 results[index] = logged_event_response(
-                    event.hash, entry, self.receipts.terms_of(entry)
+                    event.hash, entry, self.receipts.terms_for_entry(entry)
                 )
         runs: dict[int, tuple[str, AuthenticatedEvent]] = {}
         if new_events:
@@ -278,10 +289,10 @@ class Door:
         await self.receipts.wait([run for run, _ in runs.values()], wait)
         for index, (run, event) in runs.items():
             results[index] = await self._dry_run_response(run, event)
-        return [(status, {**body, "dry_run": True}) for status, body in _in_order(results)]
+        return [(status, {**body, "dry_run": True}) for status, body in _values_by_index(results)]
 
     async def _dry_run_response(self, run: str, event: AuthenticatedEvent) -> Answer:
-        result = self.receipts.answer(run)
+        result = self.receipts.unlogged_answer(run)
         self.receipts.forget_answer(run)
         # A restored log reuses inbox ids, so check that the result is for this event.
         if result is None or result.trial is None or result.trial["hash"] != event.hash:
@@ -301,7 +312,7 @@ class Door:
                 )
 
     async def _current_result(self, event_hash: str) -> Answer:
-        return await self.reading.result(event_hash) or pending_response(event_hash)
+        return await self.reading.event_outcome(event_hash) or pending_response(event_hash)
 
 
 def _clock_backward_error(seen_ms: int, event: AuthenticatedEvent, rx_ms: int) -> NotAdmittedError:
@@ -312,5 +323,5 @@ def _clock_backward_error(seen_ms: int, event: AuthenticatedEvent, rx_ms: int) -
     return NotAdmittedError(Code.CLOCK_BACKWARD, facts, event=event.hash)
 
 
-def _in_order(results: dict[int, T]) -> list[T]:
+def _values_by_index(results: dict[int, T]) -> list[T]:
     return [results[index] for index in range(len(results))]

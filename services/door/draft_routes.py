@@ -52,7 +52,7 @@ Authorization = Annotated[
 
 
 class Waiting(BaseModel):
-    """The pending drafts of the key's owner, newest first, without their form values."""
+    """The drafts that await signature in the requester's unit or authority, newest first, without their form values."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -149,7 +149,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         """
         body = await read_body(request, MAX_BODY_BYTES, settings.body_seconds)
         key = await authenticate(request, authorization, body)
-        door.rates.charge(key.owner.rpartition("/")[2], len(body))
+        door.rates.consume_allowance(key.owner.rpartition("/")[2], len(body))
         saved_at = format_instant(clock.now())
         draft = await drafts.put(key.owner, name, _parse_draft(body), key.kid, saved_at)
         return draft.model_copy(update={"fields": None, "before": None})

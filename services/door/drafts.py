@@ -47,11 +47,11 @@ FormField = tuple[Annotated[str, StringConstraints(min_length=1, max_length=200)
 """The name of a form field and the value entered in it."""
 
 
-class _Document(BaseModel):
+class _DraftModel(BaseModel):
     model_config = ConfigDict(extra="forbid", frozen=True)
 
 
-class HandedOver(_Document):
+class HandedOver(_DraftModel):
     """
     The request body that submits a draft for signature, or returns it to its author with a ``reason``.
 
@@ -68,12 +68,12 @@ class HandedOver(_Document):
     reason: Annotated[str, StringConstraints(min_length=1, max_length=2000)] | None = None
 
 
-class Draft(_Document):
+class Draft(_DraftModel):
     """
-    A draft that awaits signature.
+    A draft event that awaits signature.
 
-    ``by`` is the key that submitted or returned it, and ``key`` is that key's current status. ``before``
-    holds the form values of the last version that another person saw.
+    ``by`` is the signing key of the person who submitted or returned the draft, and ``key`` is that key's
+    current status. ``before`` holds the form values of the last version that another person saw.
     """
 
     id: str
@@ -98,7 +98,7 @@ class Drafts:
     async def pending(self, owner: str) -> list[Draft]:
         """Return the pending drafts of *owner*, newest first, and delete those that have been signed."""
         async with self._client.pipeline(transaction=False) as pipe:
-            for slot in self._slot_keys(owner):
+            for slot in self._redis_keys_for_owner(owner):
                 pipe.get(slot)
             stored = [_parse_draft(text) for text in await pipe.execute() if text is not None]
             for draft in stored:
@@ -120,7 +120,7 @@ class Drafts:
         return draft
 
     async def put(self, owner: str, name: str, submitted: HandedOver, by: str, at: str) -> Draft:
-        """Save a new version of a draft submitted by the key *by*, or raise :class:`NotAdmittedError`."""
+        """Save a new version of a draft, or raise :class:`NotAdmittedError`. *by* is the submitter's signing key."""
         await self._require_unsigned(owner, name)
         last = next((item for item in await self.pending(owner) if item.id == name), None)
         if last is not None and last.version != submitted.after:
@@ -143,7 +143,7 @@ class Drafts:
         )
         document = draft.model_dump_json(exclude={"key"}, exclude_none=True)
         text = f"{name} {draft.version}\n{document}"
-        match await self._put(owner, name, submitted.after, text):
+        match await self._run_put_script(owner, name, submitted.after, text):
             case b"changed":
                 raise _conflict_error(by)
             case b"full":
@@ -153,21 +153,21 @@ class Drafts:
 
     async def delete(self, owner: str, draft: Draft) -> None:
         """Delete a draft unless it has been changed since it was read."""
-        await self._put(owner, draft.id, draft.version, "")
+        await self._run_put_script(owner, draft.id, draft.version, "")
 
-    async def _put(self, owner: str, name: str, after: int, text: str) -> Any:
+    async def _run_put_script(self, owner: str, name: str, after: int, text: str) -> Any:
         arguments = (name, after, text, MAX_TOTAL_BYTES, RETENTION_DAYS * 24 * 3600)
-        return await _PUT_SCRIPT(self._client, self._slot_keys(owner), arguments)
+        return await _PUT_SCRIPT(self._client, self._redis_keys_for_owner(owner), arguments)
 
     async def _require_unsigned(self, owner: str, name: str) -> None:
         if await self._client.hexists(*self._event_id_location(owner, name)):
             raise NotAdmittedError(Code.DRAFT_SIGNED)
 
-    def _slot_keys(self, owner: str) -> Sequence[str]:
+    def _redis_keys_for_owner(self, owner: str) -> Sequence[str]:
         return [self._names.draft(owner.strip("/"), slot) for slot in range(MAX_DRAFTS)]
 
     def _event_id_location(self, owner: str, name: str) -> tuple[str, str]:
-        """Return the Redis hash and field that record the id of the event that a draft becomes."""
+        """Return the Redis hash and field whose presence shows that a draft has been signed and logged as an event."""
         key = id_key(owner, name)
         return self._names.ids(key[:_SHARD_LENGTH]), key[_SHARD_LENGTH:]
 

@@ -43,7 +43,7 @@ class EventIndex:
 
     async def add(self, after: int, events: Sequence[IndexedEvent]) -> int:
         """
-        Index the entries that follow position *after*, and return the last indexed position.
+        Add the log entries after position *after* to the index, and return the last indexed position.
 
         The result may differ from the position of the last entry given: another replica may be ahead, or
         Redis may have lost its latest writes.

@@ -18,7 +18,12 @@ EXAMPLES: Final = Path(__file__).with_name("event_examples.json")
 
 
 class EventSummary(BaseModel):
-    """A summary of an event type. ``scope`` is the kind of subject: an authority's registry or a cycle."""
+    """
+    A summary of an event type.
+
+    ``scope`` tells whether such events concern an authority's registry of units or a cycle (one year of a
+    cluster).
+    """
 
     type: str
     name_vi: str
@@ -66,10 +71,14 @@ def summarize_event_type(wire_type: str) -> dict[str, Any]:
 def describe_event_type(wire_type: str) -> dict[str, Any]:
     """Return an event type's summary together with the JSON schema of its ``data`` and an example."""
     schema = CONTRACTS[wire_type].data.model_json_schema()
-    return {**summarize_event_type(wire_type), "schema": schema, "example": _examples()[wire_type]}
+    return {
+        **summarize_event_type(wire_type),
+        "schema": schema,
+        "example": _example_events()[wire_type],
+    }
 
 
 @cache
-def _examples() -> dict[str, Any]:
+def _example_events() -> dict[str, Any]:
     examples: dict[str, Any] = json.loads(EXAMPLES.read_bytes())
     return examples

@@ -36,7 +36,7 @@ class Client(NamedTuple):
 
 
 @dataclass(slots=True)
-class _Bucket:
+class _TokenBucket:
     """A token bucket with a publisher's remaining allowance of events or bytes."""
 
     level: float
@@ -54,14 +54,14 @@ class RateLimiter:
     events: int = 0
     bytes: int = 0
     clock: Callable[[], float] = time.monotonic
-    _buckets: dict[tuple[str, str], _Bucket] = field(default_factory=dict)
+    _buckets: dict[tuple[str, str], _TokenBucket] = field(default_factory=dict)
 
-    def charge(self, publisher: str, size: int, event: str | None = None) -> None:
+    def consume_allowance(self, publisher: str, size: int, event: str | None = None) -> None:
         """Count one event or draft of *size* bytes, raising :class:`NotAdmittedError` if it exceeds the rate limit."""
         measures = [("events", self.events, 1), ("bytes", self.bytes, size)]
         now = self.clock()
         buckets = [
-            (self._refill(publisher, name, rate, now), rate, cost)
+            (self._refill_bucket(publisher, name, rate, now), rate, cost)
             for name, rate, cost in measures
             if rate
         ]
@@ -76,8 +76,10 @@ class RateLimiter:
         for bucket, _, cost in buckets:
             bucket.level -= cost
 
-    def _refill(self, publisher: str, name: str, rate: int, now: float) -> _Bucket:
-        bucket = self._buckets.setdefault((publisher, name), _Bucket(rate * BURST_SECONDS, now))
+    def _refill_bucket(self, publisher: str, name: str, rate: int, now: float) -> _TokenBucket:
+        bucket = self._buckets.setdefault(
+            (publisher, name), _TokenBucket(rate * BURST_SECONDS, now)
+        )
         bucket.level = min(rate * BURST_SECONDS, bucket.level + (now - bucket.updated_at) * rate)
         bucket.updated_at = now
         return bucket
@@ -104,7 +106,7 @@ class ClientAuthentication:
         """Raise :class:`NotAdmittedError` unless *client* has the credentials required of *publisher*."""
         digests = self.tokens.get(publisher)
         if digests is not None:
-            presented = _digest(client.token or "")
+            presented = _token_digest(client.token or "")
             if not any([compare_digest(presented, digest) for digest in digests]):  # noqa: C419 - compare all, so that timing leaks nothing
                 raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)
         if self.subjects and common_name(client.subject) != publisher:
@@ -130,7 +132,7 @@ def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
                 "THIDUA_PUBLISHER_TOKENS",
                 f"line {number}: expected a publisher's code and a token of at least 16 characters",
             )
-        tokens[parts[0]] = (*tokens.get(parts[0], ()), _digest(parts[1]))
+        tokens[parts[0]] = (*tokens.get(parts[0], ()), _token_digest(parts[1]))
     return tokens
 
 
@@ -140,7 +142,7 @@ def parse_bearer_token(header: str | None) -> str | None:
     return token.strip() if scheme.lower() == "bearer" else None
 
 
-def _digest(token: str) -> bytes:
+def _token_digest(token: str) -> bytes:
     return hashlib.sha256(token.encode()).digest()
 
 

@@ -11,10 +11,10 @@ from services.door.event_index import EventIndex, IndexedEvent
 from services.door.recent_events import LATEST, RecentEvents, UnloggedAnswer
 from services.door.responses import (
     Answer,
+    build_receipt,
     error_response,
     logged_event_response,
     pending_response,
-    receipt,
 )
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
@@ -57,8 +57,13 @@ class LogReader:
         self._key = key
         self._lock = asyncio.Lock()
 
-    async def begin(self, index: EntryIndex) -> None:
-        """Load the registries, key chain lengths and latest entries through the index instead of replaying the log."""
+    async def load_initial_state(self, index: EntryIndex) -> None:
+        """
+        Load the gateway's initial state through the Redis index, so that the whole log need not be replayed.
+
+        The state consists of the authorities' registries, the number of events signed with each key, and the
+        latest entries.
+        """
         indexed = await standing(self.log, index)
         if indexed is None or not indexed.position:
             # Only a deciding service may build the index, which it does at its first start. Until then, read
@@ -77,16 +82,16 @@ class LogReader:
                 after = page[-1].position
             registries = [subject for subject in heads if "/" not in subject]
             async for entry in entries_under(self.log, index, registries, position):
-                self.receipts.register(entry)
+                self.receipts.apply_registry_entry(entry)
             clock_ms = clock_ms if self.sandbox else latest[-1].rx_ms
-            self.receipts.begin(latest, clock_ms, chains)
+            self.receipts.initialise_from_entries(latest, clock_ms, chains)
             await self._index(position, [])
 
     async def catch_up(self) -> None:
         """Read and apply all new entries up to the end of the log."""
         async with self._lock:
             while page := await self.log.read(self.receipts.position, PAGE):
-                await self._apply(page)
+                await self._apply_entries(page)
 
     async def on_log_entries(self, entries: list[RawEntry]) -> None:
         """Apply the new entries delivered by the log stream."""
@@ -97,11 +102,13 @@ class LogReader:
                 if position == self.receipts.position + 1 + len(fresh):
                     fresh.append(read_entry(position, fields[b"e"]))
             if fresh:
-                await self._apply(fresh)
+                await self._apply_entries(fresh)
 
-    async def _apply(self, entries: Sequence[Entry]) -> None:
+    async def _apply_entries(self, entries: Sequence[Entry]) -> None:
         """Apply the next entries and add their positions to the index."""
-        await self._index(entries[0].position - 1, [self.receipts.take(entry) for entry in entries])
+        await self._index(
+            entries[0].position - 1, [self.receipts.apply_entry(entry) for entry in entries]
+        )
 
     async def _index(self, after: int, events: Sequence[IndexedEvent]) -> None:
         """Index the entries after position *after*, and any earlier entries that are missing from the index."""
@@ -109,10 +116,10 @@ class LogReader:
             missing = await self.log.read(indexed, min(PAGE, self.receipts.position - indexed))
             if not missing:
                 return
-            after, events = indexed, [self.receipts.identify(entry) for entry in missing]
+            after, events = indexed, [self.receipts.hash_and_publisher(entry) for entry in missing]
 
     async def on_answers(self, entries: list[RawEntry]) -> None:
-        """Store the services' responses to events that were not written to the log."""
+        """Store the services' responses to those events that they rejected or dry-ran without writing a log entry."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
             unlogged = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
@@ -139,14 +146,14 @@ class LogReader:
 
     async def find(self, hashes: Iterable[str]) -> dict[str, int]:
         """Return the log positions of the given event hashes, omitting events that are not in the log."""
-        recent = {event_hash: self.receipts.latest(event_hash) for event_hash in hashes}
+        recent = {event_hash: self.receipts.recent_position(event_hash) for event_hash in hashes}
         missing = [event_hash for event_hash, position in recent.items() if position is None]
         older = await self.places.find(missing) if missing else {}
         return {
             event_hash: position for event_hash, position in recent.items() if position is not None
         } | older
 
-    async def result(self, event_hash: str) -> Answer | None:
+    async def event_outcome(self, event_hash: str) -> Answer | None:
         """Look up an event and return its outcome as an HTTP response, or ``None`` if the event is unknown."""
         return self.response_for(
             event_hash, (await self.entries_by_hash([event_hash])).get(event_hash)
@@ -155,8 +162,8 @@ class LogReader:
     def response_for(self, event_hash: str, entry: Entry | None) -> Answer | None:
         """Return the HTTP response for an event, given its log entry if it has one, or ``None`` if it is unknown."""
         if entry is not None:
-            return logged_event_response(event_hash, entry, self.receipts.terms_of(entry))
-        answer = self.receipts.answer(event_hash)
+            return logged_event_response(event_hash, entry, self.receipts.terms_for_entry(entry))
+        answer = self.receipts.unlogged_answer(event_hash)
         if answer is None:
             return pending_response(event_hash) if self.receipts.is_pending(event_hash) else None
         return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
@@ -172,7 +179,7 @@ class LogReader:
         if entry is None:
             return None
         if self._key is not None:
-            kid = self.receipts.kid_of(own_source(DOOR), self._key.verifying_key.spki)
+            kid = self.receipts.find_key_id(own_source(DOOR), self._key.verifying_key.spki)
             if kid is not None:
                 return sign_receipt(
                     ReceiptClaims.of(self.origin, event_hash, entry), self._key, kid
@@ -186,12 +193,12 @@ class LogReader:
         positions = await self.places.positions_by_publisher(publisher, after, most + 1)
         entries = await self.log.read_at(positions[:most])
         terms = self.receipts.terms_of
-        return [receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
+        return [build_receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
             positions[most - 1] if len(positions) > most else None
         )
 
     async def status(self) -> dict[str, Any]:
-        """Return the status of the log: its last position, its write gate, inbox lengths and each consumer's progress."""
+        """Return the log's status: last position, whether writes are allowed, inbox lengths and each consumer's progress."""
         followed = await self.log.followed()
         pending = {service: await self.log.pending(service) for service in SERVICES}
         tail = await self.log.tail()
@@ -208,8 +215,8 @@ class LogReader:
             "quiet": quiet,
         }
 
-    async def heads(self, kid: str, service: str | None) -> dict[str, Any]:
-        """Return the last sequence number and hash of a key's event chain with each service."""
+    async def chain_heads_for_key(self, kid: str, service: str | None) -> dict[str, Any]:
+        """Return, for each service, the sequence number and hash of the last event that a key signed for it."""
         services = SERVICES if service is None else (service,)
         heads = {}
         for name in services:

@@ -27,11 +27,11 @@ _EVENT: Final = (
 EventHash = Annotated[str, Field(pattern=HASH)]
 
 
-class _Document(BaseModel):
+class _ResponseModel(BaseModel):
     model_config = ConfigDict(extra="forbid")
 
 
-class RecordedReceipt(_Document):
+class RecordedReceipt(_ResponseModel):
     """
     The receipt for a recorded event. A dry run's receipt has no ``position`` or ``entry_hash``.
 
@@ -49,7 +49,7 @@ class RecordedReceipt(_Document):
     dry_run: Literal[True] | None = None
 
 
-class Fault(_Document):
+class Fault(_ResponseModel):
     """One schema validation error in an event: its path, the value given, and what was expected."""
 
     code: Code
@@ -59,7 +59,7 @@ class Fault(_Document):
     detail_en: str
 
 
-class Problem(_Document):
+class Problem(_ResponseModel):
     """
     RFC 9457 problem details that explain why an event or request was not accepted.
 
@@ -97,7 +97,7 @@ class Problem(_Document):
     dry_run: Literal[True] | None = None
 
 
-class Pending(_Document):
+class Pending(_ResponseModel):
     """The response for an event that is stored but not yet decided. Poll the ``receipt`` URL for the outcome."""
 
     hash: EventHash
@@ -106,29 +106,29 @@ class Pending(_Document):
     dry_run: Literal[True] | None = None
 
 
-class _InBatch(_Document):
+class _BatchItem(_ResponseModel):
     http_status: Annotated[int, Field(ge=200, le=599)]
 
 
-class RecordedInBatch(RecordedReceipt, _InBatch):
+class RecordedInBatch(RecordedReceipt, _BatchItem):
     """The result for a recorded event in a batch."""
 
 
-class ProblemInBatch(Problem, _InBatch):
+class ProblemInBatch(Problem, _BatchItem):
     """The result for an event in a batch that was not accepted."""
 
 
-class PendingInBatch(Pending, _InBatch):
+class PendingInBatch(Pending, _BatchItem):
     """The result for an event in a batch that is stored but not yet decided."""
 
 
-class Batch(_Document):
+class Batch(_ResponseModel):
     """The response to a batch: one result per event, in the order submitted."""
 
     results: list[RecordedInBatch | ProblemInBatch | PendingInBatch]
 
 
-class Page(_Document):
+class Page(_ResponseModel):
     """A page of a publisher's receipts in log order. ``next`` is the URL of the next page."""
 
     publisher: str
@@ -136,22 +136,22 @@ class Page(_Document):
     next: str | None
 
 
-class Head(_Document):
-    """The last ``seq`` and event hash of a key's event chain; 0 and null before its first event."""
+class Head(_ResponseModel):
+    """The sequence number and hash of the last event signed with a key; 0 and null before its first event."""
 
     seq: Annotated[int, Field(ge=0)]
     hash: EventHash | None
 
 
-class Heads(_Document):
-    """The head of a key's event chain with each service."""
+class Heads(_ResponseModel):
+    """The last event that a key signed for each service."""
 
     kid: str
     heads: dict[Literal["units", "ballots", "pledges"], Head]
 
 
-class Status(_Document):
-    """The status of the log: its last position, its write gate, each consumer's progress and the inbox lengths."""
+class Status(_ResponseModel):
+    """The log's status: last position, whether writes are allowed, each consumer's progress and the inbox lengths."""
 
     origin: str
     sandbox: bool
@@ -163,8 +163,8 @@ class Status(_Document):
     quiet: bool
 
 
-class Catalogue(_Document):
-    """All refusal codes with their messages. A dash marks each placeholder."""
+class Catalogue(_ResponseModel):
+    """All refusal codes with their message templates, in which a dash stands for each variable part."""
 
     refusals: list[Problem]
 

@@ -1,4 +1,4 @@
-"""The gateway's in-memory view of the log: registered keys, their chain lengths, and the positions of recent events."""
+"""The gateway's in-memory view of the log: registered keys, how many events each signed, and recent events' positions."""
 
 from __future__ import annotations
 
@@ -62,11 +62,13 @@ class RecentEvents:
         self._waiting: dict[str, list[asyncio.Future[None]]] = {}
         self._shutting_down = False
 
-    def begin(self, latest: Sequence[Entry], clock_ms: int, chains: Mapping[str, str]) -> None:
+    def initialise_from_entries(
+        self, latest: Sequence[Entry], clock_ms: int, chains: Mapping[str, str]
+    ) -> None:
         """
-        Initialise the state at the last of the *latest* entries, after the registries have been loaded.
+        Initialise the state from the log's *latest* entries. The registries must already be loaded.
 
-        *chains* holds the head of each key's chain at that position.
+        *chains* identifies the last event that each key had signed by the end of those entries.
         """
         for entry in latest:
             self._latest[_read_event(entry)[0]] = entry.position
@@ -75,12 +77,12 @@ class RecentEvents:
             self._chain_lengths[service, kid] = int(text.partition(" ")[0])
         self.position, self.clock_ms = latest[-1].position, clock_ms
 
-    def take(self, entry: Entry) -> IndexedEvent:
+    def apply_entry(self, entry: Entry) -> IndexedEvent:
         """Apply the next log entry and return its event hash and publisher."""
         event_hash, kid, payload = _read_event(entry)
         self.clock_ms = max(self.clock_ms, entry.rx_ms)
         if entry.is_recorded and type_of(payload) in _REGISTRY_TYPES:
-            self.register(entry)
+            self.apply_registry_entry(entry)
         chain = judged_by(entry), kid
         self._chain_lengths[chain] = self._chain_lengths.get(chain, 0) + 1
         if len(self._latest) >= LATEST:
@@ -88,13 +90,13 @@ class RecentEvents:
         self._latest[event_hash] = entry.position
         self._stored.pop(event_hash, None)
         self.position = entry.position
-        self._wake(event_hash)
-        return IndexedEvent(event_hash, self._publisher(kid))
+        self._wake_waiters(event_hash)
+        return IndexedEvent(event_hash, self._publisher_of_key(kid))
 
-    def identify(self, entry: Entry) -> IndexedEvent:
+    def hash_and_publisher(self, entry: Entry) -> IndexedEvent:
         """Return the event hash and publisher of an entry that has already been applied."""
         event_hash, kid, _ = _read_event(entry)
-        return IndexedEvent(event_hash, self._publisher(kid))
+        return IndexedEvent(event_hash, self._publisher_of_key(kid))
 
     def store_answer(self, event_hash: str, response: UnloggedAnswer) -> None:
         """Store a service's response to an event that was not written to the log."""
@@ -102,7 +104,7 @@ class RecentEvents:
             del self._answers[next(iter(self._answers))]
         self._answers[event_hash] = response
         self._stored.pop(event_hash, None)
-        self._wake(event_hash)
+        self._wake_waiters(event_hash)
 
     def mark_pending(self, event_hashes: Iterable[str]) -> None:
         """Mark events that this replica has added to an inbox as awaiting a decision."""
@@ -128,20 +130,28 @@ class RecentEvents:
         return self._registries.get(authority)
 
     def terms(self, subject: str) -> Terms:
-        """Return the terminology of the cluster that *subject* belongs to, or the default terms if there is none."""
+        """Return the custom terms (such as role names) of the cluster that *subject* belongs to, or else the default terms."""
         authority, *cycle = subject.split("/")
         registry = self.registry(authority)
         return CLUSTER if registry is None or not cycle else registry.terms(cycle[0], int(cycle[1]))
 
-    def terms_of(self, entry: Entry) -> Terms:
-        """Return the terminology for a refused entry's message. A recorded entry has no message and gets the default."""
+    def terms_for_entry(self, entry: Entry) -> Terms:
+        """
+        Return the cluster-specific terms for wording a refused entry's error message.
+
+        An accepted entry has no error message, so the default terms are returned for it.
+        """
         if entry.is_recorded:
             return CLUSTER
         envelope = entry.said or json.loads(_read_event(entry)[2])
         return self.terms(envelope["subject"])
 
     def judge_version(self, service: str) -> int:
-        """Return the judge version that *service* uses, as set in the registry of the authority that initialised the log."""
+        """
+        Return the version of the decision rules that *service* uses.
+
+        The version is stored in the registry of the authority that initialised the log.
+        """
         return max(
             (registry.judges.get(service, 1) for registry in self._registries.values()), default=1
         )
@@ -160,11 +170,11 @@ class RecentEvents:
         }
         return {_publisher_code(owner) for owner in owners if not owner.startswith("/services/")}
 
-    def direct(self) -> frozenset[str]:
+    def direct_publishers(self) -> frozenset[str]:
         """Return the units that may publish directly to Redis."""
         return frozenset().union(*(registry.direct for registry in self._registries.values()))
 
-    def kid_of(self, owner: str, spki: str) -> str | None:
+    def find_key_id(self, owner: str, spki: str) -> str | None:
         """Return the id under which *owner*'s active public key is registered, or ``None`` if it is not registered."""
         for registry in self._registries.values():
             for key in registry.keys.values():
@@ -172,15 +182,15 @@ class RecentEvents:
                     return key.kid
         return None
 
-    def latest(self, event_hash: str) -> int | None:
+    def recent_position(self, event_hash: str) -> int | None:
         """Return an event's log position if it is among the recent events."""
         return self._latest.get(event_hash) or self._previous.get(event_hash)
 
     def may_be_logged(self, service: str, kid: str, seq: int) -> bool:
-        """Return whether an event with this *seq* could already be in the log, given the length of the key's chain."""
+        """Return whether an event could already be in the log, because its key has already used sequence number *seq*."""
         return seq <= self._chain_lengths.get((service, kid), 0)
 
-    def answer(self, event_hash: str) -> UnloggedAnswer | None:
+    def unlogged_answer(self, event_hash: str) -> UnloggedAnswer | None:
         """Return the stored response to an event that was not written to the log, if any."""
         return self._answers.get(event_hash)
 
@@ -189,7 +199,10 @@ class RecentEvents:
         loop = asyncio.get_running_loop()
         futures: dict[asyncio.Future[None], str] = {}
         for event_hash in () if self._shutting_down else hashes:
-            if self.latest(event_hash) is None and self.answer(event_hash) is None:
+            if (
+                self.recent_position(event_hash) is None
+                and self.unlogged_answer(event_hash) is None
+            ):
                 future: asyncio.Future[None] = loop.create_future()
                 self._waiting.setdefault(event_hash, []).append(future)
                 futures[future] = event_hash
@@ -202,20 +215,20 @@ class RecentEvents:
                     future.cancel()
                     self._remove_waiter(event_hash, future)
 
-    def leave(self) -> None:
+    def wake_waiters_for_shutdown(self) -> None:
         """Wake all waiting requests and stop new ones from waiting, because the process is shutting down."""
         self._shutting_down = True
         for event_hash in list(self._waiting):
-            self._wake(event_hash)
+            self._wake_waiters(event_hash)
 
-    def register(self, entry: Entry) -> None:
+    def apply_registry_entry(self, entry: Entry) -> None:
         """Apply a recorded registry event to the in-memory registries."""
         event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event
         self._registries.take(event)
         if isinstance(event.data, ClockCorrected):
             self.clock_ms = to_ms(event.time)
 
-    def _publisher(self, kid: str) -> str:
+    def _publisher_of_key(self, kid: str) -> str:
         key = self.key(kid)
         return (
             "" if key is None or key.owner.startswith("/services/") else _publisher_code(key.owner)
@@ -229,7 +242,7 @@ class RecentEvents:
         if not waiting:
             self._waiting.pop(event_hash, None)
 
-    def _wake(self, event_hash: str) -> None:
+    def _wake_waiters(self, event_hash: str) -> None:
         for future in self._waiting.pop(event_hash, ()):
             if not future.done():
                 future.set_result(None)

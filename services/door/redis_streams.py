@@ -17,7 +17,7 @@ from services.door.admission import (
     parse_token,
 )
 from services.door.responses import problem_details
-from services.door.traces import admitting
+from services.door.traces import open_admission_spans
 from thidua.errors import RetryError
 from thidua.log import Drain, Receipt, UnloggedAnswer
 from thidua.log.names import order
@@ -69,10 +69,10 @@ class _Batch:
 
 class PublisherStreams:
     """
-    The stream readers for units that may publish directly to Redis.
+    The readers of the Redis streams through which some units publish events directly, without HTTP.
 
-    Each reader runs from the event that grants access to the one that revokes it. Each unit has its own
-    stream and its own receipts, so a failure in one stream affects no other publisher.
+    A unit's reader starts when the log grants it access and stops when the log revokes it. Each unit has its
+    own stream and its own receipts, so a failure in one stream affects no other publisher.
     """
 
     def __init__(self, broker: RedisBroker, client: Redis, names: Names, door: Door) -> None:
@@ -85,14 +85,14 @@ class PublisherStreams:
 
     async def refresh(self, *, start: bool) -> None:
         """Start readers for units that were granted access, stop those of revoked units, and enforce stream size limits."""
-        granted = self._door.receipts.direct()
+        granted = self._door.receipts.direct_publishers()
         for publisher in sorted(self.followers.keys() - granted):
             follower = self.followers[publisher]
             if follower.subscriber.running:
                 await follower.subscriber.stop()
                 log.info("publisher_left", publisher=publisher)
         for publisher in sorted(granted):
-            await self._follow(publisher, start=start)
+            await self._follow_stream(publisher, start=start)
             await self._enforce_size_limit(publisher)
 
     def faults(self) -> list[str]:
@@ -103,7 +103,7 @@ class PublisherStreams:
         }
         return [f"{code}: {error}" for code, error in errors.items() if error]
 
-    async def _follow(self, publisher: str, *, start: bool) -> None:
+    async def _follow_stream(self, publisher: str, *, start: bool) -> None:
         offset = await self._door.log.drained(publisher)
         existing = self.followers.get(publisher)
         follower = existing or self._create_follower(publisher)
@@ -122,7 +122,7 @@ class PublisherStreams:
 
     def _create_follower(self, publisher: str) -> Follower:
         async def handle(entries: list[RawEntry]) -> None:
-            await self._drain(publisher, entries)
+            await self._ingest_entries(publisher, entries)
 
         def position() -> str:
             return self._offsets[publisher]
@@ -130,20 +130,20 @@ class PublisherStreams:
         stream = self._names.incoming(publisher)
         return Follower(self._broker, stream, handle, position, most=MAX_BATCH)
 
-    async def _drain(self, publisher: str, entries: list[RawEntry]) -> None:
+    async def _ingest_entries(self, publisher: str, entries: list[RawEntry]) -> None:
         after = self._offsets[publisher]
         fresh = [entry for entry in entries if order(entry[0]) > order(after)]
         # Access may have been revoked since these entries were read.
-        if not fresh or publisher not in self._door.receipts.direct():
+        if not fresh or publisher not in self._door.receipts.direct_publishers():
             return
-        batch = await self._classify(publisher, [fields for _, fields in fresh])
+        batch = await self._classify_entries(publisher, [fields for _, fields in fresh])
         for service in {event.service for event, _ in batch.events}:
             if await self._door.log.pending(service) > MAX_INBOX_BACKLOG:
                 raise StreamPausedError(publisher, f"the inbox of {service} is full")
         drain = Drain(publisher, after, fresh[-1][0], batch.answers, batch.receipts)
         try:
-            with self._traced(batch) as events:
-                errors = await self._door.admit(events, drain)
+            with self._trace_batch(batch) as events:
+                errors = await self._door.store_in_inboxes(events, drain)
         except NotAdmittedError as error:
             raise StreamPausedError(publisher, error.code) from None
         offset = await self._door.log.drained(publisher)
@@ -160,13 +160,15 @@ class PublisherStreams:
         if len(entries) == MAX_BATCH:
             await self._enforce_size_limit(publisher)
 
-    def _traced(self, batch: _Batch) -> AbstractContextManager[ArrivingEvents]:
+    def _trace_batch(self, batch: _Batch) -> AbstractContextManager[ArrivingEvents]:
         tracing = self._door.tracing
         if tracing is None:
             return nullcontext(batch.events)
-        return admitting(tracing, batch.events, batch.traces)
+        return open_admission_spans(tracing, batch.events, batch.traces)
 
-    async def _classify(self, publisher: str, entries: Sequence[Mapping[bytes, bytes]]) -> _Batch:
+    async def _classify_entries(
+        self, publisher: str, entries: Sequence[Mapping[bytes, bytes]]
+    ) -> _Batch:
         """Sort stream entries into events to admit, errors to report and receipts to resend."""
         batch = _Batch()
         may_catch_up = True
@@ -190,7 +192,7 @@ class PublisherStreams:
                 continue
             entry = (await self._door.reading.find_logged([event])).get(event.hash)
             if entry is None:
-                batch.events.append((event, self._door.arrival(event)))
+                batch.events.append((event, self._door.sandbox_arrival_time(event)))
                 batch.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))
             else:
                 code = None if entry.refused is None else str(entry.refused["code"])

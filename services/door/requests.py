@@ -89,7 +89,7 @@ def _invalid_body_error(code: Code, limit: int, given: str) -> NotAdmittedError:
     return NotAdmittedError(code, {"path": "", "given": given, "expected": expected})
 
 
-def read_wait(prefer: str | None) -> float:
+def read_preferred_wait(prefer: str | None) -> float:
     """Return the seconds requested by ``Prefer: wait`` (RFC 7240 section 4.3), or 0 if it is absent or invalid."""
     for part in (prefer or "").split(","):
         name, _, value = part.strip().partition("=")

@@ -52,15 +52,20 @@ def busy_error(event: str | None = None) -> NotAdmittedError:
 
 
 def logged_event_response(event_hash: str, entry: Entry, terms: Terms) -> Answer:
-    """Return the HTTP response for an event that is in the log, worded with its cluster's *terms*."""
-    body = receipt(event_hash, entry, terms)
+    """Return the HTTP response for an event that is in the log. Messages use the cluster's own vocabulary, *terms*."""
+    body = build_receipt(event_hash, entry, terms)
     # All logged refusals share one HTTP status; the code in the body identifies the reason.
     status = HTTPStatus.OK if entry.is_recorded else HTTPStatus.UNPROCESSABLE_ENTITY
     return int(status), body
 
 
-def receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
-    """Return the receipt for a logged event, including a vote's tracker or a refusal's problem details."""
+def build_receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
+    """
+    Return the receipt for a logged event.
+
+    The receipt for a secret vote includes its tracking code, and that for a refused event includes the
+    problem details.
+    """
     body: dict[str, Any] = {
         "hash": event_hash,
         "position": entry.position,
@@ -82,9 +87,10 @@ def receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
 
 def with_validation_errors(answer: Answer, jws: bytes) -> Answer:
     """
-    Add every validation error, with limits and allowed values, to the response if *jws* failed schema validation.
+    If the event *jws* failed schema validation, add the detailed validation errors to the response.
 
-    The log stores no values from such an event, so only the sender receives them.
+    The details include limits and allowed values. The log stores no values from such an event, so only the
+    sender receives them.
     """
     status, document = answer
     code = str(document.get("code"))

@@ -44,8 +44,8 @@ from services.door.requests import (
     check_idempotency_key,
     read_body,
     read_client,
+    read_preferred_wait,
     read_tokens,
-    read_wait,
 )
 from services.door.responses import RETRY_SECONDS, error_response
 from services.door.traces import RequestTrace
@@ -72,7 +72,7 @@ VARY: Final = {"vary": "Accept"}
 IfNoneMatch = Annotated[str | None, Header(description="RFC 9110 §13.1.2")]
 
 
-def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0915 - defines each route in turn
+def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0915 - defines each route in turn
     """Build the router with all routes for publishers."""
     router = APIRouter()
 
@@ -111,10 +111,10 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         with nullcontext() if tracing is None else RequestTrace(tracing, traceparent) as visit:
             body = await read_body(request, settings.max_body, settings.body_seconds)
             if visit is not None:
-                visit.received()
+                visit.mark_body_received()
             tokens, batch = read_tokens(body, settings.max_batch)
             client = read_client(request, settings.client_subject_header)._replace(visit=visit)
-            wait = min(read_wait(prefer), settings.wait_most)
+            wait = min(read_preferred_wait(prefer), settings.wait_most)
             if idempotency_key is not None and not batch:
                 check_idempotency_key(idempotency_key, tokens[0])
             if dry_run:
@@ -151,7 +151,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
             token = await door.reading.signed_receipt(event_hash)
             if token is not None:
                 return _response_with_etag(token.encode(), JOSE, if_none_match, VARY)
-        result = await door.reading.result(event_hash)
+        result = await door.reading.event_outcome(event_hash)
         if result is None:
             return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
         status, document = result
@@ -197,7 +197,7 @@ def routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: C901, PLR0
         service: Annotated[str | None, Query(pattern="^(units|ballots|pledges)$")] = None,
     ) -> dict[str, Any]:
         """Return the last `seq` and event hash of a key's chain with each service."""
-        return await door.reading.heads(kid, service)
+        return await door.reading.chain_heads_for_key(kid, service)
 
     @router.get(
         "/v1/status",

@@ -38,7 +38,7 @@ class DoorSettings(EvidenceSettings):
     """Space-separated origins whose scripts may submit events and read the responses (CORS)."""
 
     @property
-    def proofs(self) -> ClientAuthentication:
+    def client_authentication(self) -> ClientAuthentication:
         """The credentials required of clients. Raises :class:`SettingsError` if the token list is malformed."""
         tokens = "" if self.publisher_tokens is None else self.publisher_tokens.get_secret_value()
         return ClientAuthentication(read_tokens(tokens), subjects=bool(self.client_subject_header))

@@ -32,7 +32,7 @@ async def verify_statement(
     """
     Verify the signed statement in an ``Authorization`` header and return it with the key that signed it.
 
-    A prepare-only key is sufficient. Raise :class:`NotAdmittedError` if verification fails.
+    A key that may only prepare drafts is accepted too. Raise :class:`NotAdmittedError` if verification fails.
     """
     try:
         statement, jws = heard(header, kind)

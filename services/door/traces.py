@@ -1,4 +1,4 @@
-"""OpenTelemetry spans for receiving, verifying and admitting events, and the trace context that each event carries on."""
+"""OpenTelemetry spans for receiving, verifying and storing events, and the trace context passed on with each event."""
 
 from __future__ import annotations
 
@@ -58,14 +58,14 @@ class RequestTrace:
         """Enter the request's trace."""
         return self
 
-    def received(self) -> None:
+    def mark_body_received(self) -> None:
         """Record the time at which the request body was fully received."""
         self._received = self._tracing.now()
 
-    def verified(
+    def record_verification(
         self, results: Sequence[tuple[AuthenticatedEvent, int] | NotAdmittedError]
     ) -> None:
-        """Record the receive and verify spans, with a span event for each rejected event."""
+        """Record the ``receive`` and ``verify`` spans, and annotate the trace with each event that was rejected."""
         now = self._tracing.now()
         has_vote = any(
             isinstance(result, tuple) and result[0].type in VOTE_TYPES for result in results
@@ -78,9 +78,9 @@ class RequestTrace:
                 verify.add_event("turned_away", {CODE: str(result.code)}, now)
         verify.end(now)
 
-    def admitting(self, events: ArrivingEvents) -> AbstractContextManager[ArrivingEvents]:
+    def trace_admission(self, events: ArrivingEvents) -> AbstractContextManager[ArrivingEvents]:
         """Return a context manager that traces *events* while they are added to their inboxes."""
-        return admitting(
+        return open_admission_spans(
             self._tracing, events, [self._request_span(self._traceparent)] * len(events)
         )
 
@@ -115,7 +115,7 @@ class RequestTrace:
 
 
 @contextmanager
-def admitting(
+def open_admission_spans(
     tracing: Tracing, events: ArrivingEvents, under: Sequence[Span | str | None]
 ) -> Iterator[ArrivingEvents]:
     """

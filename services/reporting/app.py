@@ -31,7 +31,7 @@ DATABASE_RETRY_SECONDS: Final = 0.5
 
 
 def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
-    """Create the app of the standalone projector process, which reads the archive and holds no key."""
+    """Create the app of the standalone process that builds the read models. It reads the archive and has no signing key."""
     settings = settings or ArchiveReaderSettings.from_environment()
     side, engine, metrics = (
         LogConnections.from_settings(settings, "projector"),
@@ -63,12 +63,12 @@ class ProjectorComponent:
             side.names.log,
             self.projector,
             metrics,
-            side.spans("project"),
+            side.tracer_for_step("project"),
         )
 
     @property
     def position(self) -> int:
-        """The last log position whose rows are committed."""
+        """The last log position whose changes are committed to the read models."""
         return self.projector.position
 
     @property
@@ -82,7 +82,7 @@ class ProjectorComponent:
         """Whether the projector has stopped after a fatal error."""
         return self.follower.halted is not None
 
-    async def begin(self) -> None:
+    async def prepare_to_consume(self) -> None:
         """Wait for the database, find the position to resume from, and project entries that were trimmed from Redis."""
         deadline = time.monotonic() + DATABASE_WAIT_SECONDS
         while True:
@@ -98,13 +98,13 @@ class ProjectorComponent:
         # The process is ready once the read models include every entry that was in the log at startup.
         self.backlog.until = await self._side.log.tail()
 
-    def work(self) -> Sequence[Coroutine[None, None, None]]:
+    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
         """Return no background tasks: the projector has none."""
         return ()
 
-    async def end(self) -> None:
+    async def release_resources(self) -> None:
         """Do nothing: the projector has no resources to release."""
 
-    async def measure(self) -> None:
+    async def update_metrics(self) -> None:
         """Update the read-model metrics from the database."""
         await asyncio.to_thread(self._metrics.refresh_from_database, self._engine)

@@ -109,7 +109,7 @@ def points(name: str, vi: str = "", en: str = "") -> Column[Any]:
 def digest(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
-    """Return a column for a hash that does not depend on the order of log entries."""
+    """Return a column for a content hash, which is the same whatever the order of the log's entries."""
     return _column(name, Text, "hash", vi, en, key=key, index=index)
 
 
@@ -139,8 +139,8 @@ def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
     """
     Return a column for an event hash.
 
-    The column is log-dependent, because a derived event's hash depends on the order of the service's earlier
-    events.
+    The column is marked as dependent on log order, because the hash of an event that a service generates
+    depends on that service's earlier events.
     """
     return log_dependent(_column(name, Text, "hash", vi, en))
 

@@ -63,7 +63,7 @@ _PG_TIMEOUT_OPTIONS: Final = {
 
 
 class FencedError(RetryError):
-    """An error raised when another replica has advanced this generation, or another generation has gone live."""
+    """An error raised when a writer must stop because another process has advanced or replaced its read-model tables."""
 
     def __init__(self, generation: int, position: int) -> None:
         super().__init__(f"generation {generation} is no longer at position {position}")
@@ -154,25 +154,29 @@ def read_transaction(engine: Engine) -> Iterator[Connection]:
 
 
 def create_bookkeeping_tables(engine: Engine) -> None:
-    """Create the bookkeeping tables if they do not exist."""
+    """Create the tables that track the read models' generations and progress, if they do not exist."""
     with write_transaction(engine) as connection:
         lock_generations(connection)
         BOOKKEEPING_METADATA.create_all(connection)
 
 
-def is_prepared(engine: Engine) -> bool:
+def has_bookkeeping_tables(engine: Engine) -> bool:
     """Return whether the bookkeeping tables exist. If they do not, no projector has run yet."""
     return inspect(engine).has_table(generations.name)
 
 
 def lock_generations(connection: Connection) -> None:
-    """Take the transaction-level lock that lets only one process at a time create, drop or switch generations."""
+    """
+    Take the database lock that lets only one process at a time create, drop or switch sets of read-model tables.
+
+    The lock is held until the transaction ends.
+    """
     if connection.dialect.name == "postgresql":
         connection.execute(text(f"SELECT pg_advisory_xact_lock({_PG_ADVISORY_LOCK_ID})"))
 
 
 def all_generations(connection: Connection) -> list[Generation]:
-    """Return all generations, oldest first."""
+    """Return all generations (complete sets of read-model tables), oldest first."""
     rows = connection.execute(select(generations).order_by(generations.c.generation))
     return [
         Generation(row.generation, row.state, row.version, row.position, row.columns)
@@ -181,12 +185,12 @@ def all_generations(connection: Connection) -> list[Generation]:
 
 
 def live_generation(connection: Connection) -> Generation | None:
-    """Return the generation that readers use, or ``None`` before the projector's first start."""
+    """Return the generation (set of read-model tables) that readers use, or ``None`` if none has been created yet."""
     return next((g for g in all_generations(connection) if g.state == "live"), None)
 
 
 def table_in_generation(number: int, table: Table) -> Table:
-    """Return the copy of *table* that belongs to generation *number*."""
+    """Return the copy of *table* in the set of read-model tables with generation *number*."""
     metadata = _METADATA_BY_GENERATION.setdefault(number, MetaData())
     name = f"g{number}_{table.name}"
     if name in metadata.tables:
@@ -202,7 +206,7 @@ _METADATA_BY_GENERATION: Final[dict[int, MetaData]] = {}
 
 
 def create_generation(connection: Connection, state: State, version: str) -> Generation:
-    """Create an empty generation with all read-model tables."""
+    """Create a new generation: a complete set of empty read-model tables."""
     number = max((g.number for g in all_generations(connection)), default=0) + 1
     columns = {name: [c.name for c in table.columns] for name, table in METADATA.tables.items()}
     for table in METADATA.sorted_tables:
@@ -216,7 +220,11 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
 
 
 def create_missing_indexes(connection: Connection, generation: Generation) -> None:
-    """Create the indexes that were added after *generation* was built. Indexes affect neither rows nor versions."""
+    """
+    Create any indexes that the read-model tables of *generation* lack because an older release built them.
+
+    Indexes change neither the rows nor the read models' versions, so no rebuild is needed.
+    """
     for table in METADATA.sorted_tables:
         for index in table_in_generation(generation.number, table).indexes:
             if connection.dialect.name == "sqlite":
@@ -228,7 +236,7 @@ def create_missing_indexes(connection: Connection, generation: Generation) -> No
 
 
 def drop_generation(connection: Connection, generation: Generation) -> None:
-    """Delete a generation and drop its tables."""
+    """Drop one generation (complete set) of read-model tables and delete its record."""
     existing_tables = set(inspect(connection).get_table_names())
     quote = connection.dialect.identifier_preparer.quote
     for name in generation.columns:
@@ -241,7 +249,11 @@ def drop_generation(connection: Connection, generation: Generation) -> None:
 def advance_position(
     connection: Connection, generation: Generation, before: int, after: int
 ) -> None:
-    """Advance a generation's position in this transaction. Raise ``FencedError`` if another process changed it."""
+    """
+    Store the log position that a set of read-model tables has reached, in this transaction.
+
+    Raise ``FencedError`` if another process changed the position in the meantime.
+    """
     columns = generations.c
     moved = connection.execute(
         update(generations)

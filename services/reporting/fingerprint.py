@@ -1,8 +1,8 @@
 """
 Fingerprints (SHA-256 hashes) of the read models. Equal rows give equal fingerprints on every database.
 
-Excluding the log-dependent columns (positions and event hashes) makes it possible to compare two runs whose
-logs contain the same events interleaved differently.
+Columns that depend on the order of the log (positions and event hashes) can be excluded. Two runs can then be
+compared even if the same events arrived in a different order.
 """
 
 from __future__ import annotations
@@ -46,10 +46,10 @@ def fingerprints(
 ) -> dict[str, str]:
     """Return the SHA-256 of the sorted rows of each live read model, by read-model name."""
     with read_snapshot(engine) as read:
-        return fingerprints_of(read, bound_to_log=bound_to_log, projections=projections)
+        return fingerprints_of_snapshot(read, bound_to_log=bound_to_log, projections=projections)
 
 
-def fingerprints_of(
+def fingerprints_of_snapshot(
     read: ReadSnapshot,
     *,
     bound_to_log: bool = True,
@@ -100,14 +100,14 @@ class FingerprintCache:
         """Return the fingerprints of the snapshot *read*, or a recent cached result."""
         if read.is_earlier:
             return FingerprintSnapshot(
-                read.position, fingerprints_of(read, bound_to_log=bound_to_log)
+                read.position, fingerprints_of_snapshot(read, bound_to_log=bound_to_log)
             )
         with self._lock:
             began = self._seconds()
             until, cached = self._cache.get(bound_to_log, (began, None))
             if cached is None or until <= began:
                 cached = FingerprintSnapshot(
-                    read.position, fingerprints_of(read, bound_to_log=bound_to_log)
+                    read.position, fingerprints_of_snapshot(read, bound_to_log=bound_to_log)
                 )
                 ended = self._seconds()
                 until = ended + IDLE_TIME_RATIO * max(0, ended - began - UNCACHED_MAX_SECONDS)
@@ -140,7 +140,7 @@ class RowDigests:
             digest = hashlib.sha256(canonical_json(values).encode()).digest()
             buckets[digest[0]].extend(digest)
 
-    def ordered(self) -> Iterator[bytes]:
+    def sorted_digests(self) -> Iterator[bytes]:
         """Yield all digests in sorted order."""
         for part in self._buckets:
             yield from sorted(
@@ -165,7 +165,7 @@ def _fingerprint(
         digests = elsewhere.get(table.name) or _read_row_digests(
             read, table, bound_to_log=bound_to_log
         )
-        for digest in digests.ordered():
+        for digest in digests.sorted_digests():
             hasher.update(digest)
     return hasher.hexdigest()
 

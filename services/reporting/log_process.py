@@ -44,7 +44,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class LogConnections:
-    """A process's two connections to the log: the broker delivers entries, the client runs scripts and queries."""
+    """A process's two Redis connections to the log: the broker delivers entries, the client runs scripts and queries."""
 
     broker: RedisBroker
     log: RedisLog
@@ -58,7 +58,7 @@ class LogConnections:
         log = RedisLog(new_client(url), names)
         return cls(new_broker(url, who), log, names, Tracing.of(settings, who))
 
-    def spans(self, step: str) -> Followed | None:
+    def tracer_for_step(self, step: str) -> Followed | None:
         """Return the tracer for the processing step *step*, or ``None`` if no trace collector is configured."""
         return None if self.tracing is None else Followed(self.tracing, self.log, step)
 
@@ -81,16 +81,16 @@ class LogConsumer(Protocol):
     def halted(self) -> bool:
         """Whether the component has stopped after a fatal error."""
 
-    async def begin(self) -> None:
+    async def prepare_to_consume(self) -> None:
         """Prepare the component before the first entry is delivered."""
 
-    def work(self) -> Sequence[Coroutine[None, None, None]]:
+    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
         """Return the component's background tasks, which run until they are cancelled."""
 
-    async def end(self) -> None:
+    async def release_resources(self) -> None:
         """Release the component's resources."""
 
-    async def measure(self) -> None:
+    async def update_metrics(self) -> None:
         """Update the component's metrics."""
 
 
@@ -108,7 +108,7 @@ class LogConsumerProcess:
         """Create the FastAPI app, whose lifespan starts and stops the components."""
         app = new_app(self._lifespan)
         app.state.broker = self.side.broker
-        tell_health(app, self.ready, self.page)
+        tell_health(app, self.ready, self.render_metrics)
         return app
 
     @asynccontextmanager
@@ -119,14 +119,14 @@ class LogConsumerProcess:
         )
         await wait_for_redis(client)
         for part in self.parts:
-            await part.begin()
+            await part.prepare_to_consume()
         await position_reporter.tell()
         for part in self.parts:
             part.follower.rewind()
         await self.side.broker.start()
         tasks = [
             asyncio.create_task(position_reporter.keep()),
-            *(asyncio.create_task(job) for part in self.parts for job in part.work()),
+            *(asyncio.create_task(job) for part in self.parts for job in part.background_tasks()),
         ]
         collect_seldom()
         if hasattr(app.state, "ledger"):
@@ -140,13 +140,13 @@ class LogConsumerProcess:
             await client.aclose()
             stop(self.side.tracing)
             for part in self.parts:
-                await part.end()
+                await part.release_resources()
             if hasattr(app.state, "moments"):
                 app.state.moments.dispose()
             self.engine.dispose()
             log.info("service_stopped", **self.positions())
 
-    async def why_not_ready(self) -> list[str]:
+    async def readiness_errors(self) -> list[str]:
         """Return the reasons why the process is not ready, or an empty list if it is ready."""
         faults = [fault for part in self.parts for fault in part.faults]
         if not await self.side.broker.ping(1.0):
@@ -159,16 +159,16 @@ class LogConsumerProcess:
         positions = self.positions()
         position = positions.get("projector", positions.get("archive"))
         sealed = f" sealed={positions['archive']}" if "archive" in positions else ""
-        return f"{self.name} position={position}{sealed}", await self.why_not_ready()
+        return f"{self.name} position={position}{sealed}", await self.readiness_errors()
 
-    async def page(self) -> bytes:
+    async def render_metrics(self) -> bytes:
         """Update the metrics and return them in the Prometheus text format."""
         halted = [part.name for part in self.parts if part.halted]
-        faults = await self.why_not_ready()
+        faults = await self.readiness_errors()
         answers = AWAY not in faults
         await self.metrics.look(self.side.log, self.positions(), faults, halted, answers=answers)
         for part in self.parts:
-            await part.measure()
+            await part.update_metrics()
         return self.metrics.page()
 
     def positions(self) -> dict[str, int]:

@@ -26,7 +26,11 @@ class ReadModelMetrics(Figures):
         )
 
     def refresh_from_database(self, engine: Engine) -> None:
-        """Query the live read models' position and number of parked entries, and update the gauges. This call blocks."""
+        """
+        Update the gauges for the read models' log position and the number of entries that they had to skip.
+
+        This call blocks while it queries the database.
+        """
         try:
             with read_snapshot(engine) as read:
                 self._read_model_position.set(read.position)

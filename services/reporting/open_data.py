@@ -37,7 +37,7 @@ def table_csv(table: Table, rows: Iterable[Row]) -> bytes:
     return csv_file(names, ([_to_scalar(row[name]) for name in names] for row in rows))
 
 
-def tables_workbook(
+def tables_to_workbook(
     tables: Iterable[tuple[Table, Iterable[Row]]], created: datetime | None
 ) -> bytes:
     """Return an Excel workbook with one sheet per table and typed cells for numbers, dates and timestamps."""

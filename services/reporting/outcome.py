@@ -19,10 +19,11 @@ if TYPE_CHECKING:
 
 def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     """
-    Return the ranking, ballots, awards and reward total of *cycle*, and the next year's officers and pledge.
+    Return the results of *cycle* (one year of a cluster).
 
-    ``classes`` is included only if the year has performance classes. ``entries``, ``recorded`` and
-    ``refused`` are counts over the whole log up to ``position``.
+    They are the ranking, ballots, awards and total reward money, and the next year's officers and pledge.
+    ``classes`` is included only if units are graded into performance classes that year. ``entries``,
+    ``recorded`` and ``refused`` are counts over the whole log up to ``position``.
     """
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"

@@ -61,12 +61,12 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def service(self) -> str:
-        """The name of the service whose judge wrote the entry."""
+        """The name of the service that accepted or refused the event."""
         return self.by.partition("/")[0]
 
     @property
     def judge(self) -> int:
-        """The version of the judge that recorded or refused the event."""
+        """The version of the decision rules under which the event was accepted or refused."""
         return int(self.by.partition("/")[2])
 
     @property
@@ -76,7 +76,7 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def cluster(self) -> str:
-        """The cluster code in the event's subject, which must be a cycle."""
+        """The code of the cluster that the event concerns. Available only for events about a cycle (a cluster's year)."""
         return self.subject.split("/")[1]
 
     @property
@@ -86,7 +86,7 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def year(self) -> int:
-        """The year in the event's subject, which must be a cycle."""
+        """The year that the event concerns. Available only for events about a cycle (a cluster's year)."""
         return int(self.subject.rpartition("/")[2])
 
     @property

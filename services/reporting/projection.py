@@ -70,9 +70,9 @@ class Projection:
         self, *kinds: type[D]
     ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
         """
-        Register the decorated function as the handler for withdrawals of these event types.
+        Register the decorated function as the handler that runs when an event of one of these types is withdrawn.
 
-        The handler receives the withdrawn item, of which only the key fields are set.
+        The handler receives the withdrawn event's data, in which only the identifying fields are set.
         """
 
         def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
@@ -109,9 +109,9 @@ class ProjectionPlan:
         }
         for kind in Withdrawal.__subclasses__():
             handlers = self._handlers.get(kind, self._handlers_for_all)
-            self._handlers[kind] = (*handlers, self._withdraw)
+            self._handlers[kind] = (*handlers, self._apply_withdrawal)
 
-    def _withdraw(self, entry: ProjectedEntry, withdrawal: Withdrawal, rows: Rows) -> None:
+    def _apply_withdrawal(self, entry: ProjectedEntry, withdrawal: Withdrawal, rows: Rows) -> None:
         item = withdrawn(withdrawal)
         if item is None:
             msg = f"{withdrawal.event} cannot be withdrawn"

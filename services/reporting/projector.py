@@ -2,8 +2,8 @@
 The projector, which applies log entries to the read models in order and exactly once.
 
 Rows and log position are committed in one transaction, and the stored position determines where reading
-resumes. A second replica, or one left over from before a rebuild, is fenced off by a conditional update of
-the position and then resumes from the stored state.
+resumes. The position is updated only if it still has the expected value. A competing replica, or one left
+over from before a rebuild, therefore fails to commit and resumes from the stored state.
 """
 
 from __future__ import annotations
@@ -97,12 +97,12 @@ class Projector:
 
     @property
     def position(self) -> int:
-        """The last log position whose rows are committed."""
+        """The last log position whose changes are committed to the read models."""
         return self._position
 
     @property
     def generation(self) -> Generation:
-        """The generation being written."""
+        """The generation (set of read-model tables) that this projector writes to."""
         if self._generation is None:
             msg = "the projector was not started"
             raise RuntimeError(msg)
@@ -110,10 +110,10 @@ class Projector:
 
     def start(self) -> int:
         """
-        Select the generation to write, and return its position.
+        Select the generation (set of read-model tables) to write to, and return the log position that it has reached.
 
-        If the live generation has different projection versions, start a new generation alongside it. The new
-        one goes live as soon as it has caught up.
+        If the live tables were built by other versions of the projections, start a new generation alongside
+        them. The new one goes live as soon as it has caught up.
         """
         create_bookkeeping_tables(self.engine)
         with write_transaction(self.engine) as connection:
@@ -152,12 +152,12 @@ class Projector:
 
     def _apply_or_resync(self, entries: Sequence[tuple[int, bytes]]) -> None:
         try:
-            self._apply(entries)
+            self._apply_entries(entries)
         except FencedError:
             self.start()
             raise
 
-    def _apply(self, entries: Sequence[tuple[int, bytes]]) -> None:
+    def _apply_entries(self, entries: Sequence[tuple[int, bytes]]) -> None:
         left_out: dict[int, str] = {}
         went_live = False
         while True:
@@ -233,9 +233,10 @@ class Projector:
 @dataclass(slots=True)
 class Backlog:
     """
-    The entries that were in the log at startup. Pages are out of date until these are projected.
+    The log entries that the read models still had to process when the projector started.
 
-    There is no backlog while a new generation is being built, because readers still use the live one.
+    Web pages are out of date until these are processed. Building a new set of read-model tables does not
+    count as a backlog, because readers still use the live set.
     """
 
     projector: Projector
@@ -243,7 +244,7 @@ class Backlog:
 
     @property
     def fault(self) -> str | None:
-        """A message that states how far the read models lag behind the backlog, or ``None`` if they have caught up."""
+        """A message that states how far the read models are behind the log as it was at startup, or ``None`` if caught up."""
         position = self.projector.position
         if position >= self.until or self.projector.generation.state == "building":
             return None

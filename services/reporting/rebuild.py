@@ -48,7 +48,7 @@ BATCH_SIZE = 1000
 
 
 class NoPreviousGenerationError(StopError):
-    """An error raised when there is no previous generation to roll back to."""
+    """An error raised when there is no previous set of read-model tables to roll back to."""
 
     def __init__(self) -> None:
         super().__init__("no earlier generation is kept")
@@ -69,24 +69,28 @@ class RebuildResult:
 
 
 def switch_generation(connection: Connection, new: Generation) -> None:
-    """Make generation *new* live in this transaction, keep the previous one for rollback, and drop older ones."""
+    """
+    Switch readers to the read-model tables of generation *new*, in this transaction.
+
+    The previous generation is kept for rollback, and older ones are dropped.
+    """
     lock_generations(connection)
     for old in all_generations(connection):
         if old.state == "kept":
             drop_generation(connection, old)
         elif old.state == "live":
-            _set_state(connection, old.number, "kept")
-    _set_state(connection, new.number, "live")
+            _set_generation_state(connection, old.number, "kept")
+    _set_generation_state(connection, new.number, "live")
 
 
 def rebuild(
     engine: Engine, pages: PageReader, projections: Iterable[Projection] = ALL
 ) -> RebuildResult:
     """
-    Build a new generation from position 1, and make it live once it has caught up with the live one.
+    Build a new set of read-model tables from the start of the log, and switch readers to it once it has caught up.
 
-    An entry that cannot be projected aborts the rebuild and leaves the live generation in place, unless the
-    live generation has parked that entry too.
+    An entry that cannot be projected aborts the rebuild, and the live tables stay in use. The exception is an
+    entry that the live tables have skipped (parked) too.
     """
     create_bookkeeping_tables(engine)
     plan = ProjectionPlan(projections)
@@ -95,7 +99,7 @@ def rebuild(
         lock_generations(connection)
         new = create_generation(connection, "building", plan.version)
     try:
-        position = _catch_up(engine, pages, plan, new)
+        position = _fill_and_go_live(engine, pages, plan, new)
     except BaseException:
         with write_transaction(engine) as connection:
             lock_generations(connection)
@@ -108,10 +112,10 @@ def build_next_generation(
     engine: Engine, pages: PageReader, projections: Iterable[Projection] = ALL
 ) -> RebuildResult | None:
     """
-    Build a generation for this release alongside the live one, without switching to it.
+    Build this release's read-model tables alongside the live ones, without switching readers to them.
 
-    Return ``None`` if the live generation already matches this release. A partly built generation is resumed.
-    This release's projector later continues the generation and makes it live, as :func:`switch_if_caught_up`
+    Return ``None`` if the live tables already match this release. An interrupted build is resumed. This
+    release's projector later completes the new tables and makes them live, as :func:`switch_if_caught_up`
     does.
     """
     create_bookkeeping_tables(engine)
@@ -133,14 +137,18 @@ def build_next_generation(
 
 
 def switch_if_caught_up(engine: Engine, built: RebuildResult) -> bool:
-    """Make the generation *built* live unless it lags behind the live one, and return whether it went live."""
+    """Switch readers to the newly *built* read-model tables if they have caught up, and return whether it was done."""
     with write_transaction(engine) as connection:
         generation = next(g for g in all_generations(connection) if g.number == built.generation)
     return _go_live_if_caught_up(engine, generation, built.position)
 
 
 def _resume_or_create_generation(connection: Connection, plan: ProjectionPlan) -> Generation | None:
-    """Return the generation to build, resuming or creating it, and drop unfinished generations of other versions."""
+    """
+    Return the set of read-model tables to build, resuming an unfinished one or creating a new one.
+
+    Unfinished sets from other versions of the projections are dropped.
+    """
     live = live_generation(connection)
     if live is None or live.version == plan.version:
         return None
@@ -154,20 +162,26 @@ def _resume_or_create_generation(connection: Connection, plan: ProjectionPlan) -
 
 
 def roll_back_generation(engine: Engine) -> int:
-    """Swap the live generation with the previous one, and return the number of the generation that is now live."""
+    """Switch readers back to the previous set of read-model tables, and return that set's generation number."""
     with write_transaction(engine) as connection:
         lock_generations(connection)
         states = {g.state: g for g in all_generations(connection)}
         kept, live = states.get("kept"), states.get("live")
         if kept is None or live is None:
             raise NoPreviousGenerationError
-        _set_state(connection, live.number, "kept")
-        _set_state(connection, kept.number, "live")
+        _set_generation_state(connection, live.number, "kept")
+        _set_generation_state(connection, kept.number, "live")
         return kept.number
 
 
-def _catch_up(engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation) -> int:
-    """Fill generation *new* and make it live, repeating while the live generation advances in the meantime."""
+def _fill_and_go_live(
+    engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation
+) -> int:
+    """
+    Fill the read-model tables of generation *new* from the log, and switch readers to them.
+
+    If the live tables advance in the meantime, read the additional entries and try again.
+    """
     position = 0
     while True:
         reached = _project_pages(engine, pages, plan, new, position)
@@ -234,7 +248,7 @@ def _read_parked_entries(connection: Connection, live: Generation) -> dict[int, 
     return {row.position: row.reason for row in rows}
 
 
-def _set_state(connection: Connection, number: int, state: str) -> None:
+def _set_generation_state(connection: Connection, number: int, state: str) -> None:
     connection.execute(
         update(generations).where(generations.c.generation == number).values(state=state)
     )

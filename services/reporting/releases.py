@@ -14,7 +14,12 @@ RELEASES_FILE: Final = Path(prints.__file__).with_name(prints.RELEASES)
 
 
 def releases_text(release: str) -> str:
-    """Return the list as JSON, with the current versions under *release* unless another release has the same ones."""
+    """
+    Return the JSON text that lists the read-model versions of each software release.
+
+    The current versions are listed under the name *release*, unless another release already has the same
+    versions.
+    """
     listed = {
         name: release_versions
         for name, release_versions in prints.releases().items()

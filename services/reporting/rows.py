@@ -1,8 +1,8 @@
 """
 The projections' unit of work: rows are changed in memory and written once per batch.
 
-Only one writer owns a generation's rows (the stored log position fences off a second one), so rows that were
-read or written can stay cached between batches.
+Only one process at a time can commit to a set of read-model tables, so rows that were read or written can
+stay cached between batches.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ _MISSING: Final[Any] = object()
 
 class Rows:
     """
-    The rows of one generation of read models, including the current batch's unwritten changes.
+    The rows of one set of read-model tables, including the current batch's unwritten changes.
 
     Rows are never mutated: ``put`` and ``change`` replace them. A failed batch is discarded entirely and
     restarted.
@@ -43,7 +43,12 @@ class Rows:
         tables: Iterable[Table],
         elsewhere: Mapping[str, Callable[[list[Row]], None]] = MappingProxyType({}),
     ) -> None:
-        """Pass the rows of each append-only table named in *elsewhere* to its callback instead of the database."""
+        """
+        Create an empty row cache.
+
+        *elsewhere* maps the names of append-only tables to callbacks. Rows of those tables go to the callback
+        instead of the database.
+        """
         self._stores = {
             table.name: _TableCache(
                 table, table_in_generation(generation, table), elsewhere.get(table.name)

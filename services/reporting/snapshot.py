@@ -49,7 +49,7 @@ class ReadSnapshot:
         self._cache: dict[tuple[object, ...], list[Row]] = {}
 
     def table(self, table: Table) -> Table:
-        """Return this generation's copy of *table*, for use in custom SQL statements."""
+        """Return the copy of *table* that this snapshot reads from, for use in custom SQL statements."""
         return table_in_generation(self.generation, table)
 
     def one(self, table: Table, **equals: object) -> Row | None:
@@ -99,7 +99,7 @@ class ReadSnapshot:
         return self.connection.execute(statement).scalar_one()
 
     def has_table(self, table: Table) -> bool:
-        """Return whether this generation has *table*. A generation from an older release lacks newer tables."""
+        """Return whether the live read models include *table*. Those built by an older release lack newer tables."""
         return table.name in self._columns
 
     def _select(self, table: Table, equals: dict[str, object]) -> Select[Any]:

@@ -1,4 +1,4 @@
-"""Temporary rebuilds of the read models from the log, for comparing their fingerprints with the served ones."""
+"""Temporary rebuilds of the read models from the log, used to check that the live read models have the same content."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from services.reporting.database import (
     open_engine,
     write_transaction,
 )
-from services.reporting.fingerprint import RowDigests, fingerprints_of, versions
+from services.reporting.fingerprint import RowDigests, fingerprints_of_snapshot, versions
 from services.reporting.projected_entry import (
     ProjectedEntry,
     UnprojectableError,
@@ -84,11 +84,11 @@ class TemporaryRebuild:
         if len(self._batch) >= BATCH_SIZE:
             self._flush_batch()
 
-    def prints(self) -> dict[str, str]:
+    def compute_fingerprints(self) -> dict[str, str]:
         """Return the fingerprint of each read model for the entries added so far."""
         self._flush_batch()
         with read_snapshot(self._engine) as read:
-            return fingerprints_of(read, elsewhere=self._digests)
+            return fingerprints_of_snapshot(read, elsewhere=self._digests)
 
     def _flush_batch(self) -> None:
         while self._batch or self._skipped:
@@ -131,7 +131,7 @@ def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
             for after, raw in page:
                 entry = read_entry(after, raw)
                 rebuild.take(entry)
-        return rebuild.prints()
+        return rebuild.compute_fingerprints()
 
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
@@ -139,4 +139,4 @@ def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
     with temporary_rebuild() as rebuild:
         for entry in entries:
             rebuild.take(entry)
-        return rebuild.prints()
+        return rebuild.compute_fingerprints()

@@ -55,7 +55,7 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     broker = new_broker(redis_url, "reporting")
     projecting = following.subscribe_projector(broker, names.log, projector)
     sealing = sealing_in(tmp_path, broker, log, {"the projector": lambda: projector.position})
-    await sealing.begin()
+    await sealing.try_become_writer()
     for follower in (projecting, sealing.follower):
         follower.rewind()
     await broker.start()
@@ -89,8 +89,8 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
     await wait_for_redis(client)
     log, broker = RedisLog(client, names), new_broker(redis_url, "reporting")
     writer, standby = (sealing_in(tmp_path, broker, log, {}) for _ in range(2))
-    await writer.begin()
-    await standby.begin()
+    await writer.try_become_writer()
+    await standby.try_become_writer()
     taking_over = asyncio.create_task(standby.run())
     await broker.start()
     try:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.check_results import read_checks, status_indicators
-from services.archive.fingerprint_publishing import publish
+from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, verify_archive
 from services.archive.store import Archive, SealedLog
 from services.reporting.temporary_rebuilds import fingerprints_at
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from thidua.audit.authentic import Authenticity
 from thidua.clock import parse_instant, to_ms
 from thidua.deciding.genesis import first_entries
@@ -30,7 +30,7 @@ NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC)
 @pytest.fixture
 def founded(tmp_path: Path) -> tuple[SealedLog, Policy]:
     """The archive of a log that was only founded, its figures published, and the policy on paper."""
-    founding = plan(
+    founding = plan_new_log(
         tmp_path,
         origin="log.example.vn/p0",
         authority="BVHTTDL",
@@ -39,12 +39,12 @@ def founded(tmp_path: Path) -> tuple[SealedLog, Policy]:
         rx_ms=to_ms(parse_instant("2020-01-01T00:00:00.000Z")),
     )
     raw = [(number, entry.raw) for number, entry in enumerate(first_entries(founding)[0], 1)]
-    key = kept_key(tmp_path / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+    key = load_or_create_key(tmp_path / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
     signer = NoteSigner(founding.origin, key)
     archive = Archive(tmp_path / "sealed", signer, lambda: Authenticity(founding.origin))
     archive.start()
     archive.seal(raw)
-    publish(
+    publish_fingerprints(
         archive, len(raw), fingerprints_at(lambda after, most: raw[after : after + most], len(raw))
     )
     archive.stop()

@@ -61,8 +61,8 @@ def shrunk(archive: Archive) -> int:
     """Shrink *archive* as if an hour had passed since it was sealed."""
     passed = iter((0.0, AGE_SECONDS))
     shrinking = ArchiveCompactor(archive, lambda: next(passed))
-    assert shrinking.shrink() == 0, "not within the hour"
-    return shrinking.shrink()
+    assert shrinking.compact_old_files() == 0, "not within the hour"
+    return shrinking.compact_old_files()
 
 
 def files_in(folder: Path) -> dict[str, bytes]:
@@ -115,7 +115,7 @@ def test_time_that_stands_or_goes_back_gives_nothing_up(tmp_path: Path) -> None:
     for passed in ([0.0, 0.0, AGE_SECONDS - 1], [AGE_SECONDS * 9, 0.0, AGE_SECONDS - 1]):
         seconds = iter(passed)
         shrinking = ArchiveCompactor(archive, lambda seconds=seconds: next(seconds))
-        assert [shrinking.shrink() for _ in passed] == [0, 0, 0]
+        assert [shrinking.compact_old_files() for _ in passed] == [0, 0, 0]
 
 
 def test_nothing_is_given_up_for_a_full_tile_that_reads_as_another(tmp_path: Path) -> None:

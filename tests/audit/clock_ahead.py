@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from services.tools.operations.init import plan
+from services.tools.operations.init import plan_new_log
 from tests.audit.copies import Copy
 from tests.audit.played import PureDoor, sealed
 from thidua.client.door_client import Publisher
@@ -28,7 +28,7 @@ class ClockAhead:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.founding = plan(
+        self.founding = plan_new_log(
             folder, origin=ORIGIN, authority="BNV", name_vi="Bộ", name_en=None, rx_ms=to_ms(START)
         )
         self.door: Any = PureDoor(self.founding)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.store import PUBLIC
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
 from tests.audit.played import played, sealed
@@ -61,7 +61,8 @@ def real_year(seed_year: Sandbox, tmp_path_factory: pytest.TempPathFactory) -> C
 def held_in(home: Path, archive: Path) -> Copy:
     """Return a ``Copy`` for an archive of the seed year, using the keys stored in *home*."""
     signer = NoteSigner(
-        read_scenario(SEED).setup.origin, kept_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+        read_scenario(SEED).setup.origin,
+        load_or_create_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA),
     )
     root = SigningKey.from_pem((home / "keys" / "root.pem").read_bytes()).verifying_key.spki
     return Copy(archive, signer, Policy(signer.public, root_spki=root))

@@ -5,13 +5,13 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
-from services.archive.fingerprint_publishing import publish
+from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
 from services.reporting.temporary_rebuilds import fingerprints_at
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
@@ -119,7 +119,7 @@ class PureDoor:
 def played(scenario: Path, folder: Path) -> tuple[Founding, list[tuple[int, bytes]]]:
     """Play a scenario and return its genesis data and log entries. Keys are created under *folder*."""
     parsed = read_scenario(scenario)
-    founding = founded(parsed, folder)
+    founding = plan_sandbox_log(parsed, folder)
     door: Any = PureDoor(founding)
     Player(parsed, door, founding.root, founding.root_kid).play()
     return founding, list(enumerate(door.raw, 1))
@@ -129,13 +129,15 @@ def sealed(
     founding: Founding, raw: list[tuple[int, bytes]], keys: Path, folder: Path
 ) -> tuple[Path, Policy, NoteSigner]:
     """Seal a log into *folder* and publish its fingerprints; return the archive, its policy and the log's signer."""
-    signer = NoteSigner(founding.origin, kept_key(keys / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA))
+    signer = NoteSigner(
+        founding.origin, load_or_create_key(keys / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+    )
     archive = Archive(folder, signer, lambda: Authenticity(founding.origin))
     archive.start()
     for start in range(0, len(raw), AT_ONCE):
         archive.seal(raw[start : start + AT_ONCE])
     prints = fingerprints_at(lambda after, most: raw[after : after + most], len(raw))
-    publish(archive, len(raw), prints)
+    publish_fingerprints(archive, len(raw), prints)
     archive.stop()
     policy = Policy(signer.public, root_spki=founding.root.verifying_key.spki)
     return archive.public, policy, signer

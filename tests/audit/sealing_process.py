@@ -30,7 +30,7 @@ async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
     await wait_for_redis(client)
     archive = Archive(folder, signer, lambda: Authenticity(origin))
     sealing = Sealer(broker, log.names.log, archive, log, {})
-    await sealing.begin()
+    await sealing.try_become_writer()
     sealing.follower.rewind()
     await broker.start()
     # This clock advances by an hour on every call.

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.init import plan
+from services.tools.operations.init import plan_new_log
 from thidua.client.door_client import Publisher
 from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import first_entries
@@ -61,7 +61,7 @@ class SignedLog:
 
 def signed_log(home: Path, count: int = 0) -> SignedLog:
     """Return a log with its genesis entries and *count* more."""
-    founding = plan(
+    founding = plan_new_log(
         home, origin=ORIGIN, authority="BVHTTDL", name_vi="Bộ", name_en=None, rx_ms=BEGINS
     )
     first, head = first_entries(founding)

@@ -15,7 +15,7 @@ from services.archive.store import PUBLIC
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
 from services.tools.scenarios.processes import System
-from services.tools.scenarios.results import paper_policy
+from services.tools.scenarios.results import write_trust_policy
 from services.tools.scenarios.sandbox import JUDGES, Sandbox
 from tests.audit.test_restore import kept
 from tests.audit.test_restore import restored as written
@@ -90,7 +90,7 @@ def test_the_year_ends_on_real_services_as_the_worked_example_says(seed_year: Sa
 
 def test_what_an_auditor_has_on_paper_holds_for_the_demos_archive(seed_year: Sandbox) -> None:
     archive = seed_year.system.folder / "archive" / PUBLIC
-    policy = policy_in(paper_policy(seed_year, seed_year.system.folder), archive)
+    policy = policy_in(write_trust_policy(seed_year, seed_year.system.folder), archive)
     assert policy.root_spki == seed_year.founding.root.verifying_key.spki
     assert hold(archive, policy).size > 0
 

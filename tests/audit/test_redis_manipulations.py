@@ -62,7 +62,7 @@ class Guarded:
             await asyncio.to_thread(self.archive.seal, numbered)
         for _ in range(len(self.entries) // PATROL_BATCH_SIZE + 2):
             if await self.keeper.check():
-                await self.keeper.patrol()
+                await self.keeper.compare_next_slice()
 
 
 @pytest.fixture

@@ -24,7 +24,7 @@ from services.tools.auditing import commands
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.minutes import format_minutes, generate_minutes
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from tests.audit.copies import Copy
 from thidua.audit.verified_archive import hold
 from thidua.clock import from_ms
@@ -356,10 +356,10 @@ def test_without_witnesses_enough_nothing_is_said(copy: Copy, tmp_path: Path) ->
 def test_the_log_in_redis_is_replayed_and_said_to_prove_nothing(
     redis_url: str, tmp_path: Path
 ) -> None:
-    founding = plan(
+    founding = plan_new_log(
         tmp_path, origin="sandbox/redis", authority="BNV", name_vi="Bộ", name_en=None, rx_ms=0
     )
-    asyncio.run(found(founding, redis_url))
+    asyncio.run(write_genesis_entries(founding, redis_url))
     result = RUN.invoke(APP, ["replay", "--redis", redis_url])
     assert result.exit_code == 0, result.output
     assert "không có bằng chứng" in result.stdout

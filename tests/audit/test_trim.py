@@ -26,7 +26,7 @@ from services.reporting.projector import Projector
 from services.reporting.trimmed_entries import project_trimmed_entries
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import app
-from services.tools.operations.redis_connection import log_from_start
+from services.tools.operations.redis_connection import open_full_log_reader
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity
@@ -293,11 +293,11 @@ def test_what_could_not_be_trimmed_goes_after_an_hour(place: Place) -> None:
         trimming = AutoTrimmer(SealedLog(place.archive), log, own_policy(place), 100)
         await log.note_backup((place.copy / "archive" / CHECKPOINT).read_text(encoding="utf-8"))
         await log.follow("ballots", 0)
-        await trimming.step(0.0)
+        await trimming.trim_or_back_off(0.0)
         await log.follow("ballots", ALL)
-        await trimming.step(RETRY_SECONDS - 1)
+        await trimming.trim_or_back_off(RETRY_SECONDS - 1)
         assert (await log.outline()).length == ALL
-        await trimming.step(RETRY_SECONDS)
+        await trimming.trim_or_back_off(RETRY_SECONDS)
         assert (await log.outline()).length == 100
 
     place.run(act)
@@ -311,12 +311,12 @@ def test_a_new_backup_lets_the_log_be_trimmed_at_once_in_as_many_steps_as_it_tak
     async def act(client: Any) -> None:
         log = RedisLog(client, Names())
         trimming = AutoTrimmer(SealedLog(place.archive), log, own_policy(place), 100)
-        await trimming.step(0.0)
+        await trimming.trim_or_back_off(0.0)
         assert (await log.outline()).length == ALL
         await log.note_backup((place.copy / "archive" / CHECKPOINT).read_text(encoding="utf-8"))
-        await trimming.step(1.0)
+        await trimming.trim_or_back_off(1.0)
         assert 100 < (await log.outline()).length < ALL
-        await trimming.step(2.0)
+        await trimming.trim_or_back_off(2.0)
         assert (await log.outline()).length == 100
 
     place.run(act)
@@ -403,7 +403,7 @@ def test_an_operators_command_reads_a_trimmed_log_from_its_first_entry(
 
     async def act(client: Any) -> list[bytes]:
         await client.hset(Names().meta, "origin", ORIGIN)
-        log = await log_from_start(client)
+        log = await open_full_log_reader(client)
         return [entry.raw for entry in await log.read(0, ALL)]
 
     assert place.run(act) == place.log.entries

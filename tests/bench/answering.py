@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
-from services.tools.scenarios.voters import Custody, Voters
+from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.decisions.year_2020 import UNITS
 from tests.ballots.secret.phieu_kin import draft
 from tests.bench.voting import ANSWERED_MS
@@ -47,7 +47,9 @@ def answered(report: Report, folder: Path) -> None:
     with sandbox(scenario, folder) as box, closing(DoorClient(box.system.url("door"))) as door:
         player = box.player(door)
         player.play()
-        took = list(_time_votes(_Conference(player), lambda name: box.set_up(CYCLE, name)))
+        took = list(
+            _time_votes(_Conference(player), lambda name: box.fetch_election_setup(CYCLE, name))
+        )
     name = f"a secret vote of {3 * len(NOMINEES)} choices, posted to judged"
     report.add(name, "ms", [seconds * 1e3 for seconds in took], at_most=ANSWERED_MS)
 
@@ -76,7 +78,10 @@ def _time_votes(
     conference: _Conference, set_up: Callable[[str], dict[str, Any]]
 ) -> Iterator[float]:
     drafted = draft("bang-khen-bo", *NOMINEES, form="each", conference="tong-ket-2020")
-    trustees, voters = Custody(drafted, randbelow), Voters(drafted.ballot, drafted.uuid, randbelow)
+    trustees, voters = (
+        SimulatedTrustees(drafted, randbelow),
+        Voters(drafted.ballot, drafted.uuid, randbelow),
+    )
     conference.say("LCH", drafted)
     for message in trustees.key_generation():
         conference.say(trustees.source(message.owner), message)

@@ -73,9 +73,9 @@ def many_at_once(report: Report, folder: Path, entries: Sequence[bytes], count: 
         rate = (until - before) / (time.perf_counter() - began)
         resident_mb = process.memory_info().rss / 1e6
         began = time.perf_counter()
-        shrinking.shrink()
+        shrinking.compact_old_files()
         seconds += AGE_SECONDS
-        shrinking.shrink()
+        shrinking.compact_old_files()
         shrunk = time.perf_counter() - began
         archive.stop()
         figures = [
@@ -105,14 +105,14 @@ def each_alone(report: Report, folder: Path, entries: Sequence[bytes]) -> None:
         _sealed_before(archive, entries[:-singly_sealed])
         archive.start()
         shrinking = ArchiveCompactor(archive, lambda: seconds)
-        shrinking.shrink()
+        shrinking.compact_old_files()
         before = blocks(archive.public)
         for position, raw in enumerate(entries[-singly_sealed:], len(entries) - singly_sealed + 1):
             archive.seal([(position, raw)])
         grown = (blocks(archive.public) - before) / sum(map(len, entries[-singly_sealed:]))
-        shrinking.shrink()
+        shrinking.compact_old_files()
         seconds += AGE_SECONDS
-        removed = shrinking.shrink()
+        removed = shrinking.compact_old_files()
     archive.stop()
     disk_bytes = blocks(archive.public)
     passed = time.perf_counter() - began

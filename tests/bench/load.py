@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.format import Scenario, read_scenario
 from services.units.domain import JUDGE as UNITS
 from thidua.client.door_client import Publisher
@@ -77,7 +77,7 @@ class Cluster:
     async def prepare(self, years: int) -> None:
         """Initialise the log and record *years* years up to the reporting stage."""
         self.years = years
-        await found(self.founding, self.redis_url)
+        await write_genesis_entries(self.founding, self.redis_url)
         client = new_client(self.redis_url)
         try:
             await _Prelude(self, RedisLog(client, Names())).play(self.scenario, years)
@@ -136,7 +136,7 @@ def cluster(folder: Path, redis_url: str, scenario: Scenario | None = None) -> C
     """Return the cluster of *scenario* (default: the seed year), without initialising its log."""
     scenario = scenario or read_scenario(SEED)
     setup = scenario.setup
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=ORIGIN,
         authority=setup.authority.code,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.domain import JUDGE
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.ballots import VoteCast
@@ -27,7 +27,7 @@ def open_votes_judged(report: Report, folder: Path) -> None:
     """Play a year, then time judging each of its votes again on the state that preceded it."""
     for units in UNITS:
         year = year_of(units)
-        founding = founded(year, folder / str(units))
+        founding = plan_sandbox_log(year, folder / str(units))
         door: Any = PureDoor(founding)
         Player(year, door, founding.root, founding.root_kid).play()
         signer = Signer(JUDGE.service, founding.origin, founding.services[JUDGE.service])

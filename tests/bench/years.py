@@ -22,7 +22,7 @@ import psutil
 import redis
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
-from services.archive.fingerprint_publishing import is_published
+from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import Archive, SealedLog
 from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.processes import ALL
@@ -171,9 +171,9 @@ def on_disk(on: Bench) -> Iterator[Taken]:
     archive.start()
     seconds = 0.0
     shrinking = ArchiveCompactor(archive, lambda: seconds)
-    shrinking.shrink()
+    shrinking.compact_old_files()
     seconds += AGE_SECONDS
-    shrinking.shrink()
+    shrinking.compact_old_files()
     archive.stop()
     yield Taken("archive on the disk", "MB", blocks(archive.public) / 1e6)
     rows = sum(path.stat().st_blocks * 512 for path in on.folder.glob("reporting.sqlite3*"))
@@ -204,7 +204,7 @@ def verified(report: Report, on: Bench, folder: Path, size: int) -> None:
     """Measure an auditor's verification of the whole log, which must pass."""
     archive = SealedLog(on.folder / "archive")
     with on.running("reporting"):
-        wait_until(lambda: is_published(archive, size), "the published figures")
+        wait_until(lambda: are_fingerprints_published(archive, size), "the published figures")
     command = [THIDUA, "verify", str(archive.public), "--policy", str(folder / "policy")]
     took = timed([*command, "--jobs", str(PROCESSES)], 0)
     report.add("the whole log verified", "entries/s", [size / took.seconds])

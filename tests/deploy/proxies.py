@@ -14,7 +14,7 @@ from mimetypes import guess_type
 from threading import Event, Thread
 from typing import TYPE_CHECKING, Final
 
-from services.tools.scenarios.forwarder import one_site
+from services.tools.scenarios.forwarder import serve_proxy
 from tests.deploy.stack import DEPLOY
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import wait_until
@@ -102,7 +102,7 @@ def house() -> Iterator[House]:
 @contextmanager
 def forwarder(behind: House) -> Iterator[str]:
     """Run the sandbox's forwarder and yield its URL."""
-    with one_site(
+    with serve_proxy(
         0, lambda process: f"http://{LOOPBACK}:{behind.servers[process].server_port}"
     ) as address:
         yield address

@@ -17,17 +17,17 @@ from typer.testing import CliRunner
 
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.operations.provision import (
     ACCESS_LIST,
     PUBLISHER,
     Provision,
-    digest_of,
+    parse_acl_publishers,
+    password_digest,
     publisher_rule,
-    publishers_in,
 )
-from services.tools.operations.redis_access import AclNotSavedError, NotGrantedError, app
-from services.tools.operations.redis_connection import NoUrlError, RedisUnavailableError
+from services.tools.operations.redis_access import AccessNotGrantedError, AclNotSavedError, app
+from services.tools.operations.redis_connection import RedisUnavailableError, UrlFileUnreadableError
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app
@@ -66,7 +66,7 @@ def server(request: pytest.FixtureRequest) -> Iterator[RedisServer]:
     with own_redis(redis_binary(request.param)) as running:
         with redis.Redis.from_url(running.url) as admin:
             for code in ("LCA", "HGI"):
-                rule = publisher_rule(code, digest_of(code))
+                rule = publisher_rule(code, password_digest(code))
                 admin.execute_command("ACL", "SETUSER", PUBLISHER + code, *rule.split())
             for key in (NAMES.log, OWN, OTHER, RECEIPTS, OTHERS_RECEIPTS, NAMES.inbox("units")):
                 admin.xadd(key, {"e": "x"})
@@ -208,7 +208,7 @@ async def operator(request: pytest.FixtureRequest, tmp_path: Path) -> Any:
     listed = tmp_path / "users.acl"
     listed.write_text(OPEN)
     with own_redis(redis_binary(request.param), aclfile=str(listed)) as server:
-        founding = plan(
+        founding = plan_new_log(
             tmp_path / "home",
             origin="so.example.vn/p0",
             authority="BNV",
@@ -216,17 +216,17 @@ async def operator(request: pytest.FixtureRequest, tmp_path: Path) -> Any:
             name_en=None,
             rx_ms=to_ms(parse_rfc3339(MOMENT)),
         )
-        await found(founding, server.url)
+        await write_genesis_entries(founding, server.url)
         yield Operator(tmp_path, server, founding)
 
 
 def test_nobody_is_let_in_whom_the_log_does_not_grant_access(operator: Operator) -> None:
     refused = operator.grant()
-    assert isinstance(refused.exception, NotGrantedError)
+    assert isinstance(refused.exception, AccessNotGrantedError)
     assert not operator.password_file.exists()
     operator.record("access-granted", unit="LCA", basis="QĐ 1")
     operator.record("access-revoked", unit="LCA", reason="Đổi hệ thống")
-    assert isinstance(operator.grant().exception, NotGrantedError)
+    assert isinstance(operator.grant().exception, AccessNotGrantedError)
 
 
 def test_granted_it_is_let_in_and_is_still_after_a_restart(operator: Operator) -> None:
@@ -278,13 +278,13 @@ def test_where_redis_cannot_write_its_list_the_command_writes_it(operator: Opera
     operator.record("access-granted", unit="LCA", basis="QĐ 1")
     secrets = operator.folder / "secrets"
     secrets.mkdir()
-    Provision(secrets, owned=False).complete()
+    Provision(secrets, owned=False).create_missing_secrets()
     listed = secrets / ACCESS_LIST
     before = listed.read_text()
     assert operator.grant("--access-list", str(listed)).exit_code == 0
-    digest = digest_of(operator.password_file.read_text())
-    assert publishers_in(listed.read_text()) == {"LCA": digest}
-    assert Provision(secrets, owned=False).complete() == []
+    digest = password_digest(operator.password_file.read_text())
+    assert parse_acl_publishers(listed.read_text()) == {"LCA": digest}
+    assert Provision(secrets, owned=False).create_missing_secrets() == []
     assert operator.run("revoke", "LCA", "--access-list", str(listed)).exit_code == 0
     assert listed.read_text() == before
 
@@ -297,8 +297,8 @@ def test_a_list_that_redis_wrote_itself_keeps_its_publishers_over_a_new_release(
     secrets = operator.folder / "secrets"
     secrets.mkdir()
     (secrets / ACCESS_LIST).write_text((operator.folder / "users.acl").read_text())
-    Provision(secrets, owned=False).complete()
-    digest = digest_of(operator.password_file.read_text())
+    Provision(secrets, owned=False).create_missing_secrets()
+    digest = password_digest(operator.password_file.read_text())
     assert (
         f"user {PUBLISHER}LCA {publisher_rule('LCA', digest)}"
         in (secrets / ACCESS_LIST).read_text().splitlines()
@@ -313,7 +313,7 @@ def test_a_file_that_cannot_be_read_or_written_is_named(operator: Operator) -> N
     assert str(missing) in str(kept.exception)
     operator.url_file.unlink()
     unread = operator.grant()
-    assert isinstance(unread.exception, NoUrlError)
+    assert isinstance(unread.exception, UrlFileUnreadableError)
 
 
 def test_the_program_says_in_two_lines_that_redis_lets_the_operator_not_in(
@@ -338,7 +338,7 @@ def test_the_program_says_in_two_lines_that_redis_lets_the_operator_not_in(
 async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_its_receipt(
     tmp_path: Path, generation: Generation
 ) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     with own_redis(redis_binary(generation)) as server:
         async with AsyncExitStack() as stack:
             client = new_client(server.url)
@@ -348,7 +348,7 @@ async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_
                 # The default user is the test's own way in.
                 if name != "default":
                     await client.execute_command("ACL", "SETUSER", name, *rule)
-            founding = plan(
+            founding = plan_new_log(
                 tmp_path / "founding",
                 origin=REAL,
                 authority=AUTHORITY,
@@ -356,7 +356,7 @@ async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_
                 name_en=None,
                 rx_ms=to_ms(parse_rfc3339(MOMENT)),
             )
-            await found(founding, server.url)
+            await write_genesis_entries(founding, server.url)
 
             def url_of(role: str) -> SecretStr:
                 given = (tmp_path / f"redis_url_{role}").read_text()
@@ -375,7 +375,7 @@ async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_
             house.publishers[AUTHORITY] = root
             await house.heads_from_log()
             await grant_direct_access(house, "SOA")
-            rule = publisher_rule("SOA", digest_of("SOA")).split()
+            rule = publisher_rule("SOA", password_digest("SOA")).split()
             await client.execute_command("ACL", "SETUSER", f"{PUBLISHER}SOA", *rule)
             jws = sign_appointment(house, "SOA")
             with as_user(server, "SOA", "SOA") as unit:

@@ -13,9 +13,9 @@ from typer.testing import CliRunner
 
 from services.tools.operations.doctor import (
     BundleExistsError,
-    bundle,
+    build_support_bundle,
     doctor,
-    without_secrets,
+    redact_secrets,
     write_bundle,
 )
 from services.tools.operations.health import PROCESSES
@@ -31,7 +31,7 @@ ALL = frozenset(PROCESSES)
 
 
 def test_it_holds_the_screen_the_figures_and_the_versions() -> None:
-    members = bundle(WELL, ALL)
+    members = build_support_bundle(WELL, ALL)
     assert members["status.txt"].startswith("TỐT / GOOD")
     assert json.loads(members["status.json"])["position"] == 90
     assert json.loads(members["figures.json"])["archive"]["thidua_disk_free_bytes archive"] == 50
@@ -42,7 +42,7 @@ def test_no_password_key_or_token_that_a_process_says_by_mistake_is_in_it() -> N
     pem = SigningKey.generate(Algorithm.EDDSA).to_pem().decode()
     words = f"cannot reach redis://door:{PASSWORD}@redis:6379 with {pem} or Bearer {PASSWORD}"
     look = replace(WELL, ready={**WELL.ready, "units": (False, words)})
-    whole = "".join(bundle(look, ALL).values())
+    whole = "".join(build_support_bundle(look, ALL).values())
     assert "cannot reach redis://…@redis:6379" in whole
     assert PASSWORD not in whole
     assert pem.splitlines()[1] not in whole
@@ -51,7 +51,7 @@ def test_no_password_key_or_token_that_a_process_says_by_mistake_is_in_it() -> N
 
 def test_what_is_no_secret_is_left_as_it_is() -> None:
     for text in ("http://127.0.0.1:8080/en/", "a@b.vn", "2024-01-02T01:00:00Z"):
-        assert without_secrets(text) == text
+        assert redact_secrets(text) == text
 
 
 def test_it_is_its_owners_alone_and_overwrites_nothing(tmp_path: Path) -> None:

@@ -10,11 +10,15 @@ import pytest
 from services.tools.operations.founding_record import (
     FoundingRecord,
     RecordUnreadableError,
-    is_example,
+    has_example_domain,
 )
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, RECORD, load_or_create_key
 from services.tools.operations.log_commands import load_trust_policy
-from services.tools.operations.provision import ExampleNameError, LogNameMismatchError, check_name
+from services.tools.operations.provision import (
+    ExampleNameError,
+    LogNameMismatchError,
+    check_log_name,
+)
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 
@@ -39,7 +43,7 @@ def founded(home: Path, **told: object) -> None:
 
 def test_a_record_that_names_no_key_of_the_archive_takes_the_one_beside_it(tmp_path: Path) -> None:
     founded(tmp_path)
-    key = kept_key(tmp_path / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+    key = load_or_create_key(tmp_path / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
     policy = load_trust_policy(None, tmp_path, tmp_path / "archive")
     assert policy.log == NoteSigner(ORIGIN, key).public
     assert policy.root_spki == OLD["root_spki"]
@@ -63,14 +67,14 @@ def test_a_record_that_is_none_is_named_with_its_path(tmp_path: Path, content: s
     ],
 )
 def test_names_that_nobody_owns_are_examples(origin: str, told: bool) -> None:
-    assert is_example(origin) == told
+    assert has_example_domain(origin) == told
 
 
 def test_a_real_log_is_not_founded_under_an_example_name_but_a_sandbox_is(tmp_path: Path) -> None:
     with pytest.raises(ExampleNameError, match=r"so\.example\.vn/thi-dua/p0"):
-        check_name(tmp_path, "so.example.vn/thi-dua/p0")
-    check_name(tmp_path, "sandbox/so.example.vn/p0")
-    check_name(tmp_path, ORIGIN)
+        check_log_name(tmp_path, "so.example.vn/thi-dua/p0")
+    check_log_name(tmp_path, "sandbox/so.example.vn/p0")
+    check_log_name(tmp_path, ORIGIN)
 
 
 def test_a_changed_name_is_refused_by_the_recorded_one_and_an_example_that_was_founded_goes_on(
@@ -78,7 +82,7 @@ def test_a_changed_name_is_refused_by_the_recorded_one_and_an_example_that_was_f
 ) -> None:
     example = "so.example.vn/thi-dua/p0"
     founded(tmp_path / "founding", origin=example)
-    check_name(tmp_path, example)
+    check_log_name(tmp_path, example)
     with pytest.raises(LogNameMismatchError, match=example) as refused:
-        check_name(tmp_path, ORIGIN)
+        check_log_name(tmp_path, ORIGIN)
     assert f"THIDUA_ORIGIN={example}" in refused.value.diagnostics()

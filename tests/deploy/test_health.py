@@ -20,7 +20,7 @@ from services.tools.operations.health import (
     HealthSnapshot,
     assess_health,
 )
-from services.tools.operations.status import HealthPoller, addresses, parse_metrics, status
+from services.tools.operations.status import HealthPoller, parse_metrics, process_urls, status
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -159,7 +159,7 @@ def test_reporting_in_one_process_stands_for_its_three_parts() -> None:
 
 
 def test_a_process_is_asked_where_it_was_said_else_by_its_name_inside_compose() -> None:
-    given = addresses({"door": "http://there:1/"}, inside=True)
+    given = process_urls({"door": "http://there:1/"}, inside=True)
     assert (given["door"], given["units"]) == ("http://there:1", "http://units:8000")
 
 
@@ -188,5 +188,7 @@ def test_processes_that_hang_take_their_seconds_together() -> None:
         asked.wait()
         raise httpx.ReadTimeout("hangs")
 
-    look = HealthPoller(addresses({}, inside=True), None, httpx.MockTransport(hangs)).look()
+    look = HealthPoller(
+        process_urls({}, inside=True), None, httpx.MockTransport(hangs)
+    ).take_snapshot()
     assert (look.ready, look.door) == ({}, None)

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import httpx
 import pytest
 
-from services.routing import PROXY, ROUTES, nginx_map, process_of
-from services.tools.scenarios.forwarder import PortTakenError, one_site
+from services.routing import PROXY, ROUTES, nginx_map, process_for_path
+from services.tools.scenarios.forwarder import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, House, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK
 
@@ -148,7 +148,7 @@ def test_a_process_that_is_away_is_told_of_in_words(site: Site) -> None:
 def test_a_port_that_is_taken_is_named() -> None:
     with socket.create_server((LOOPBACK, 0)) as other:
         port = other.getsockname()[1]
-        with pytest.raises(PortTakenError, match=str(port)), one_site(port, str):
+        with pytest.raises(PortTakenError, match=str(port)), serve_proxy(port, str):
             pass
 
 
@@ -157,7 +157,7 @@ def test_the_proxy_has_the_table_as_it_is() -> None:
 
 
 def test_a_path_is_no_prefix_of_another_word() -> None:
-    assert {process_of(f"{route.path.rstrip('/')}x") for route in ROUTES} == {"web"}
+    assert {process_for_path(f"{route.path.rstrip('/')}x") for route in ROUTES} == {"web"}
 
 
 def test_a_page_comes_though_the_connection_for_it_was_just_closed() -> None:
@@ -173,6 +173,6 @@ def test_a_page_comes_though_the_connection_for_it_was_just_closed() -> None:
 
         served = pool.submit(serve)
         url = f"http://{LOOPBACK}:{behind.getsockname()[1]}"
-        with one_site(0, lambda _process: url) as address:
+        with serve_proxy(0, lambda _process: url) as address:
             assert httpx.get(address, timeout=60).text == "page"
         served.result()

@@ -18,9 +18,9 @@ from services.tools.operations.provision import (
     ACCESS_LIST,
     ROLES,
     Provision,
-    digest_of,
-    grants,
+    password_digest,
     publisher_rule,
+    redis_write_permissions,
 )
 from tests.deploy.rights import known_rights
 from thidua.log import Names
@@ -44,18 +44,18 @@ def contents(folder: Path) -> dict[str, bytes]:
 
 
 def test_secrets_are_made_once_and_kept(tmp_path: Path) -> None:
-    made = Provision(tmp_path, owned=False).complete()
+    made = Provision(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     assert set(made) == before.keys()
-    assert Provision(tmp_path, owned=False).complete() == []
+    assert Provision(tmp_path, owned=False).create_missing_secrets() == []
     assert contents(tmp_path) == before
 
 
 def test_a_secret_that_was_left_empty_is_made_and_the_others_are_kept(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     (tmp_path / "database_url_reader").write_text("")
-    assert Provision(tmp_path, owned=False).complete() == [
+    assert Provision(tmp_path, owned=False).create_missing_secrets() == [
         "database_url_reader",
         "postgres_roles.sql",
     ]
@@ -69,7 +69,7 @@ def test_a_secret_that_was_left_empty_is_made_and_the_others_are_kept(tmp_path: 
 def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     for name in ("one", "two"):
         (tmp_path / name).mkdir()
-        Provision(tmp_path / name, owned=False).complete()
+        Provision(tmp_path / name, owned=False).create_missing_secrets()
     one, two = contents(tmp_path / "one"), contents(tmp_path / "two")
     assert one.keys() == two.keys()
     # Who wants tokens, authorities or witnesses writes them in; until then the files hold none.
@@ -79,7 +79,7 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
 
 
 def test_only_their_owner_reads_them(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     for path in tmp_path.rglob("*"):
         allowed = stat.S_IMODE(path.stat().st_mode)
         readable = 0o644 if path.suffix == ".pem" and path.parent == tmp_path else 0o600
@@ -87,7 +87,7 @@ def test_only_their_owner_reads_them(tmp_path: Path) -> None:
 
 
 def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     listed = (tmp_path / ACCESS_LIST).read_text()
     for role in ROLES:
         password = urlsplit((tmp_path / f"redis_url_{role}").read_text()).password or ""
@@ -97,37 +97,37 @@ def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
 
 
 def test_a_changed_access_list_is_written_anew_with_the_same_passwords(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     (tmp_path / ACCESS_LIST).write_text("user default on nopass ~* +@all\n")
-    assert Provision(tmp_path, owned=False).complete() == [ACCESS_LIST]
+    assert Provision(tmp_path, owned=False).create_missing_secrets() == [ACCESS_LIST]
     assert contents(tmp_path) == before
 
 
 def test_a_root_key_that_was_taken_away_after_the_founding_is_not_made_again(
     tmp_path: Path,
 ) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     root = tmp_path / "founding/keys/root.pem"
     SigningKey.from_pem(root.read_bytes())
     spki = (tmp_path / "root_spki").read_text()
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
-    assert Provision(tmp_path, owned=False).complete() == []
+    assert Provision(tmp_path, owned=False).create_missing_secrets() == []
     assert not root.exists()
 
 
 def test_the_root_keys_public_half_is_given_to_the_archive_whether_or_not_the_key_is_there(
     tmp_path: Path,
 ) -> None:
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     root = tmp_path / "founding/keys/root.pem"
     spki = SigningKey.from_pem(root.read_bytes()).verifying_key.spki
     assert (tmp_path / "root_spki").read_text() == spki
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
     (tmp_path / "root_spki").unlink()
-    Provision(tmp_path, owned=False).complete()
+    Provision(tmp_path, owned=False).create_missing_secrets()
     assert (tmp_path / "root_spki").read_text() == spki
 
 
@@ -135,7 +135,7 @@ def test_the_root_keys_public_half_is_given_to_the_archive_whether_or_not_the_ke
 def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, redis.Redis]]:
     """A server with our users, one connection for each; ``admin`` may do everything."""
     folder = tmp_path_factory.mktemp("secrets")
-    Provision(folder, owned=False).complete()
+    Provision(folder, owned=False).create_missing_secrets()
     with own_redis() as server:
         admin = redis.Redis.from_url(server.url)
         for line in (folder / ACCESS_LIST).read_text().splitlines():
@@ -145,7 +145,7 @@ def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, redi
                 admin.execute_command("ACL", "SETUSER", *rule)
         clients = {"admin": admin}
         admin.execute_command(
-            "ACL", "SETUSER", "publisher-LCA", *publisher_rule("LCA", digest_of("x")).split()
+            "ACL", "SETUSER", "publisher-LCA", *publisher_rule("LCA", password_digest("x")).split()
         )
         passwords = {
             role: urlsplit((folder / f"redis_url_{role}").read_text()).password for role in READS
@@ -252,7 +252,7 @@ GIVEN = {
 
 def test_every_command_that_changes_something_is_in_the_table_of_who_may() -> None:
     for role in ROLES:
-        for commands, keys in grants(role):
+        for commands, keys in redis_write_permissions(role):
             for command in commands.replace("|", " ").split(" +"):
                 name = command.removeprefix("+")
                 if name in ("eval", "evalsha"):

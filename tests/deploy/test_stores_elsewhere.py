@@ -43,7 +43,7 @@ def moved(folder: Path, **addresses: str) -> dict[str, str]:
         "redis": redis_address(addresses.get("redis", "")),
         "postgres": postgres_address(addresses.get("postgres", "")),
     }
-    Provision(folder, owned=False, **stores).complete()
+    Provision(folder, owned=False, **stores).create_missing_secrets()
     return {name: (folder / name).read_text() for name in URLS}
 
 

@@ -18,7 +18,7 @@ from services.ballots.app import create_app as ballots_app
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.format import read_scenario
 from services.units.app import create_app as units_app
 from thidua.client.door_client import Publisher
@@ -190,7 +190,7 @@ async def running_stack(
 ) -> AsyncIterator[DoorStack]:
     """Start a new log on its own server, with a gateway that uses *settings* and the deciding services in *judges*."""
     with own_redis() as server:
-        founding = plan(
+        founding = plan_new_log(
             folder,
             origin=origin,
             authority=AUTHORITY,
@@ -198,7 +198,7 @@ async def running_stack(
             name_en=None,
             rx_ms=to_ms(read_scenario(THREE).lines[0].arrival),
         )
-        await found(founding, server.url)
+        await write_genesis_entries(founding, server.url)
         async with AsyncExitStack() as stack:
             redis = new_client(server.url)
             stack.push_async_callback(redis.aclose)

@@ -13,8 +13,8 @@ from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM
 from services.tools.operations.redis_access import (
     LAST_ID,
     Access,
+    AccessNotGrantedError,
     AclNotSavedError,
-    NotGrantedError,
 )
 from tests.door.direct import (
     APPOINTED,
@@ -165,7 +165,7 @@ async def test_revoked_a_stream_is_drained_no_more_and_granted_again_it_is(
     direct: DoorStack,
 ) -> None:
     await submit_as_authority(direct, REVOKED, {"unit": TWO, "reason": "Đổi hệ thống"})
-    with pytest.raises(NotGrantedError):
+    with pytest.raises(AccessNotGrantedError):
         await Access(direct.redis).grant(TWO, DIGEST)
     draining = direct.app.state.draining
 

@@ -75,7 +75,7 @@ async def test_every_event_is_found_where_it_stands_and_only_the_latest_are_reme
     said = hashes(signed.entries)
     places = {one: at for at, one in enumerate(said, 1)}
     assert await door.find(said) == places
-    remembered = [one for one in said if door.receipts.latest(one) is not None]
+    remembered = [one for one in said if door.receipts.recent_position(one) is not None]
     assert said[-len(remembered) :] == remembered
     assert 100 <= len(remembered) <= 200
     standing = await door.entries_by_hash([said[0], said[-1], "A" * 43, "no hash"])
@@ -239,7 +239,7 @@ async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_rea
     assert await complete(door.log, index) == end
     await client.hset(NAMES.heads, authority, end)
     await client.hset(NAMES.chains, f"units/{kid}", f"{end} {said[-1]}")
-    await door.begin(index)
+    await door.load_initial_state(index)
     await whole.catch_up()
 
     mine, theirs = door.receipts, whole.receipts
@@ -248,4 +248,4 @@ async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_rea
     assert mine.key(kid) == theirs.key(kid)
     assert [mine.may_be_logged("units", kid, seq) for seq in (end, end + 1)] == [True, False]
     assert await door.find(said) == await whole.find(said)
-    assert [one for one in said if mine.latest(one) is not None] == said[-20:]
+    assert [one for one in said if mine.recent_position(one) is not None] == said[-20:]

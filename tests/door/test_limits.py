@@ -42,7 +42,7 @@ class Clock:
 def charged(rates: RateLimiter, publisher: str = "SOA", size: int = 1) -> int:
     """0 when an event passes, else after how many seconds to come back."""
     try:
-        rates.charge(publisher, size, "h")
+        rates.consume_allowance(publisher, size, "h")
     except NotAdmittedError as error:
         return int(str(error.facts["seconds"])) if error.code is Code.RATE_LIMITED else -1
     return 0
@@ -146,7 +146,7 @@ def test_no_subject_whatever_does_harm(subject: str) -> None:
 @pytest.mark.parametrize("line", ["SOA", "SOA short", f"SOA {TOKEN} more"])
 def test_a_line_of_tokens_that_cannot_be_read_is_named_and_not_quoted(line: str) -> None:
     with pytest.raises(SettingsError) as caught:
-        _ = DoorSettings(origin=REAL, publisher_tokens=SecretStr(f"\n{line}")).proofs
+        _ = DoorSettings(origin=REAL, publisher_tokens=SecretStr(f"\n{line}")).client_authentication
     assert "line 2" in str(caught.value)
     assert TOKEN not in str(caught.value)
 

@@ -22,7 +22,7 @@ from services.door.admission import (
     parse_token,
     sandbox_arrival_ms,
 )
-from services.door.requests import check_idempotency_key, read_tokens, read_wait
+from services.door.requests import check_idempotency_key, read_preferred_wait, read_tokens
 from services.door.responses import error_response
 from services.tools.scenarios.format import read_scenario
 from tests.door.stack import THREE
@@ -312,4 +312,4 @@ def test_a_mutated_body_is_tokens_or_one_named_problem() -> None:
 
 @given(st.one_of(st.text(), st.from_regex(r"wait=\S*", fullmatch=True)))
 def test_no_preference_whatever_does_harm(prefer: str) -> None:
-    assert 0 <= read_wait(prefer) <= 9999
+    assert 0 <= read_preferred_wait(prefer) <= 9999

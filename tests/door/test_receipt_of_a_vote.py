@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.door.openapi import RecordedReceipt
-from services.door.responses import receipt
+from services.door.responses import build_receipt
 from tests.ballots.decisions.year_2020 import UNITS
 from tests.ballots.secret.phieu_kin import is_open
 from tests.reporting.secret_ballot import entries
@@ -16,7 +16,7 @@ from thidua.words.terms import CLUSTER
 def test_only_a_recorded_votes_receipt_has_its_tracker() -> None:
     held = is_open().all_vote(dict.fromkeys(UNITS, ("LCA",)))
     log = [read_entry(position, raw) for position, raw in entries(held).raw]
-    told = [receipt(hash_in(entry), entry, CLUSTER) for entry in log]
+    told = [build_receipt(hash_in(entry), entry, CLUSTER) for entry in log]
     cast = [
         event.data.tracker
         for event in held.story.events

@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.tools.scenarios.player import NotQuietError, Player
-from services.tools.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.player import CatchUpTimeoutError, Player
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.deploy.stack import OURS, STORES, Stack, StackError
 from tests.faults.comparing import Year, difference, not_served, read_models
 from tests.faults.containers import ENGINE_RESTART, PAUSE, Containers
@@ -158,7 +158,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
     striking, ledger = Striking(strikes), Ledger()
     striking.start()
     door = DoorClient(stack.door_url)
-    root = founded(tape.scenario, tape.seed).root
+    root = plan_sandbox_log(tape.scenario, tape.seed).root
     player = Player(tape.scenario, door, root, "", patience=SOON)
     deadline = time.monotonic() + ROUND_SECONDS
     number = 0
@@ -178,7 +178,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
             striking.reached(number)
             try:
                 reply = player.deliver(event.jws, event.arrival)
-            except (DoorUnreachableError, NotQuietError, httpx.HTTPError, ValueError):
+            except (DoorUnreachableError, CatchUpTimeoutError, httpx.HTTPError, ValueError):
                 number = 0
                 continue
             if not reply.in_log:
@@ -204,7 +204,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
 def _check(containers: Containers, tape: Tape, ledger: Ledger, result: Round) -> None:
     stack = containers.stack
     door = DoorClient(stack.door_url)
-    root = founded(tape.scenario, tape.seed).root
+    root = plan_sandbox_log(tape.scenario, tape.seed).root
     Player(tape.scenario, door, root, "", patience=120).settle()
     door.close()
     entries = stack.entries()

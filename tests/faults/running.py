@@ -270,7 +270,7 @@ def _check_final_state(run: Run, box: Sandbox, calm: Year) -> tuple[int, Differe
     if [entry.position for entry in entries] != list(range(1, len(entries) + 1)):
         run.faults.append("the positions are not dense")
     try:
-        box.rejudge(entries)
+        box.replay_decisions(entries)
     except (NotFollowingError, NotAuthenticError) as error:
         run.faults.append(f"the log does not follow: {error}")
     engine = open_engine(box.system.environment["THIDUA_DATABASE_URL"])

@@ -10,10 +10,10 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.operations.init import found
+from services.tools.operations.init import write_genesis_entries
 from services.tools.scenarios.player import UNIT_REGISTERED, Player
 from services.tools.scenarios.processes import ALL, System
-from services.tools.scenarios.sandbox import Sandbox, founded
+from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.faults.comparing import Year, read_models
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.contracts import SERVICES
@@ -116,7 +116,7 @@ def system(
     """Run every process, plus *replicas*, on a copy of the initialised log at *seed*."""
     shutil.copytree(seed, folder)
     valkey = RedisServer(folder / "valkey")
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     environment = {
         "THIDUA_ORIGIN": founding.origin,
         "THIDUA_REDIS_URL": valkey.url,
@@ -149,11 +149,11 @@ def with_access(scenario: Scenario) -> Scenario:
 
 async def founded_at(scenario: Scenario, folder: Path) -> None:
     """Initialise a log for *scenario* in *folder*, then stop its server."""
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     try:
-        await found(founding, valkey.url)
+        await write_genesis_entries(founding, valkey.url)
     finally:
         valkey.stop()
 

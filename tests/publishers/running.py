@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.processes import System
 from tests.faults.running import becomes_ready
 from thidua.clock import to_ms
@@ -27,7 +27,7 @@ PATIENCE: Final = 300.0
 @contextmanager
 def running_log(folder: Path, *, origin: str, authority: str) -> Iterator[tuple[System, Founding]]:
     """Start the services on a newly initialised log that is ready for publishing."""
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=origin,
         authority=authority,
@@ -43,7 +43,7 @@ def running_log(folder: Path, *, origin: str, authority: str) -> Iterator[tuple[
     }
     with System(folder, environment, valkey) as system:
         valkey.start()
-        asyncio.run(found(founding, valkey.url))
+        asyncio.run(write_genesis_entries(founding, valkey.url))
         for name in PROCESSES:
             system.launch(name)
         for name in PROCESSES:

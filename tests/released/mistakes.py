@@ -40,7 +40,7 @@ class MistakenPlayer(Player):
     door: Any
     seen: set[tuple[str, str]]
 
-    def _say(self, line: Line) -> Reply:
+    def _publish_line(self, line: Line) -> Reply:
         for mistake in self._mistakes(line):
             publisher = self._publishers.get(mistake.publisher)
             if publisher is None:
@@ -49,8 +49,8 @@ class MistakenPlayer(Player):
             code = self.door.refusal(mistake, jws)
             if code is not None and (mistake.type, code) not in self.seen:
                 self.seen.add((mistake.type, code))
-                super()._say(mistake)
-        return super()._say(line)
+                super()._publish_line(mistake)
+        return super()._publish_line(line)
 
     def _mistakes(self, line: Line) -> Iterator[Line]:
         """Yield nearby lines too early or repeated, and *line* from every other publisher."""

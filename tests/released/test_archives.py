@@ -56,8 +56,8 @@ def test_an_archive_of_a_release_shrinks_without_loss(release: str, tmp_path: Pa
     seconds = iter((0.0, AGE_SECONDS))
     shrinking = ArchiveCompactor(archive, lambda: next(seconds))
 
-    shrinking.shrink()
-    assert shrinking.shrink() > 0
+    shrinking.compact_old_files()
+    assert shrinking.compact_old_files() > 0
     archive.stop()
 
     assert_verifies(archive.public, folder / "policy.txt")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.vault.backup import read_copy
+from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault
 from tests.audit.persons import REFS, row
 from tests.released.opened import releases_with, unpacked
@@ -37,8 +37,8 @@ def test_a_vault_and_its_backup_keep_their_rows_and_erasures(release: str, tmp_p
     folder = unpacked("vault", tmp_path, release)
 
     with closing(Vault(f"sqlite:///{folder / 'vault.sqlite3'}")) as vault:
-        kept, erased = vault.kept(), vault.erased()
-    backup = read_copy(folder / "backup")
+        kept, erased = vault.stored_rows(), vault.erasure_records()
+    backup = read_vault_backup(folder / "backup")
 
     assert kept == backup.rows == [row("HGI")]
     assert erased == backup.erased

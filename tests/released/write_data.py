@@ -26,9 +26,9 @@ from thidua.uploading import EvidenceClient
 from typer.testing import CliRunner
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.results import paper_policy
-from services.tools.scenarios.sandbox import Sandbox, founded, sandbox
-from services.tools.scenarios.secret_ballots import in_secret
+from services.tools.scenarios.results import write_trust_policy
+from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log, sandbox
+from services.tools.scenarios.secret_ballots import with_secret_ballots
 from services.tools.vault.commands import app as vault_commands
 from services.tools.vault.store import Vault
 from tests.audit.persons import REFS, row
@@ -84,7 +84,7 @@ def system(folder: Path, target: Path) -> None:
     with sandbox(year, there) as box:
         box.play()
         published(box)
-        policy = paper_policy(box, there)
+        policy = write_trust_policy(box, there)
         for name in ("seed-year", "data", "backup"):
             (folder / name).mkdir()
             shutil.copy(policy, folder / name)
@@ -261,7 +261,7 @@ def scenarios(folder: Path, target: Path) -> None:
     seen: set[tuple[str, str]] = set()
     for path in sorted(SEED.parent.glob("*.jsonl")):
         scenario, work, kept = read_scenario(path), folder / path.stem, packed / path.stem
-        founding = founded(scenario, work)
+        founding = plan_sandbox_log(scenario, work)
         log = played_with_mistakes(scenario, founding, seen)
         archive, policy, _ = sealed(founding, log, work, work / "archive")
         shutil.copytree(archive, kept / "archive")
@@ -274,11 +274,11 @@ def secret_year(folder: Path, target: Path) -> None:
     """Write the archive of a shipped year in which every ballot is secret, and its policy."""
     there, packed = folder / "system", folder / "secret-year"
     there.mkdir()
-    with sandbox(in_secret(read_scenario(SEED)), there) as box:
+    with sandbox(with_secret_ballots(read_scenario(SEED)), there) as box:
         box.play()
         published(box)
         shutil.copytree(there / ARCHIVE, packed / "archive")
-        shutil.copy(paper_policy(box, there), packed)
+        shutil.copy(write_trust_policy(box, there), packed)
     pack(packed, target / "secret-year.tar.xz")
 
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.reporting.fingerprint import fingerprints_of
+from services.reporting.fingerprint import fingerprints_of_snapshot
 from services.reporting.projections import ALL
 from services.reporting.projections.board import board
 from services.reporting.projections.pledge_queries import pledge
@@ -45,7 +45,7 @@ def contents(engine, log):
     """Return the fingerprints of the read models of *log*, without positions and hashes."""
     follow(engine, log)
     with read_snapshot(engine) as read:
-        return fingerprints_of(read, projections=STATE, bound_to_log=False)
+        return fingerprints_of_snapshot(read, projections=STATE, bound_to_log=False)
 
 
 def test_withdrawn_registry_events_leave_no_trace(new_engine) -> None:

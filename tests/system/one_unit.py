@@ -7,7 +7,7 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.processes import System
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import WallClock
@@ -57,7 +57,7 @@ T = TypeVar("T", bound=OneUnit)
 @contextmanager
 def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
     """Run a log with LCA registered and yield it as an instance of *kind*."""
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=ORIGIN,
         authority=AUTHORITY,
@@ -69,7 +69,7 @@ def one_unit(folder: Path, kind: type[T]) -> Iterator[T]:
     valkey.start()
     environment = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_REDIS_URL": valkey.url}
     with System(folder, environment, valkey) as system:
-        asyncio.run(found(founding, valkey.url))
+        asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start("door", "units")
         authority = Publisher(ORIGIN, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
         with closing(DoorClient(system.url("door"))) as door:

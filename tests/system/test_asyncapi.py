@@ -8,7 +8,7 @@ from typing import Any
 
 from jsonschema import Draft202012Validator
 
-from services.asyncapi import DOCUMENT_PATH, KEY, document_text
+from services.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import read_envelope
 from thidua.log import Names, read_entry
@@ -45,7 +45,7 @@ def refs(node: Any) -> list[str]:
 
 
 def test_the_kept_document_is_what_the_apps_say_today() -> None:
-    assert DOCUMENT_PATH.read_text(encoding="utf-8") == document_text(), "make golden"
+    assert DOCUMENT_PATH.read_text(encoding="utf-8") == asyncapi_json_text(), "make golden"
 
 
 def test_every_stream_of_the_log_is_a_channel() -> None:

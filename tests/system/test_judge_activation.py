@@ -12,7 +12,7 @@ import pytest
 
 from services.tools.scenarios.format import Line, Scenario, read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from thidua.audit.rejudging import Rejudging
@@ -101,7 +101,7 @@ def said_by_services(entries: Iterable[Entry]) -> Counter[tuple[str, str]]:
 
 @pytest.fixture(scope="module")
 def founding(tmp_path_factory: pytest.TempPathFactory) -> Founding:
-    return replace(founded(SCENARIO, tmp_path_factory.mktemp("keys")), judges=1)
+    return replace(plan_sandbox_log(SCENARIO, tmp_path_factory.mktemp("keys")), judges=1)
 
 
 @pytest.fixture(scope="module")

@@ -16,7 +16,12 @@ from pydantic import SecretStr
 from services.archive.settings import ReportingSettings
 from services.combined import create_app as reporting_app
 from services.tools.operations.health import assess_health
-from services.tools.operations.status import HealthPoller, addresses, format_report, parse_metrics
+from services.tools.operations.status import (
+    HealthPoller,
+    format_report,
+    parse_metrics,
+    process_urls,
+)
 from services.units.app import create_app as units_app
 from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, DoorStack, running_app, running_stack
 from thidua.client.door_client import Publisher
@@ -65,7 +70,9 @@ class Shop:
                 raise httpx.ConnectError("refused")
             return httpx.Response(found.status_code, text=found.text)
 
-        return HealthPoller(addresses({}, inside=True), None, httpx.MockTransport(answer)).look()
+        return HealthPoller(
+            process_urls({}, inside=True), None, httpx.MockTransport(answer)
+        ).take_snapshot()
 
 
 @asynccontextmanager

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.operations.init import found, plan
+from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.processes import System
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
@@ -64,7 +64,7 @@ class Cluster:
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     folder: Path = tmp_path_factory.mktemp("real")
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=ORIGIN,
         authority="BNV",
@@ -80,7 +80,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",
     }
     with System(folder, environment, valkey) as system:
-        asyncio.run(found(founding, valkey.url))
+        asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start()
         cluster = Cluster(system, founding.root)
         prepare(cluster)

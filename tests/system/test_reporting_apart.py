@@ -9,10 +9,10 @@ import httpx
 import pytest
 
 from services.reporting.temporary_rebuilds import fingerprints_of_log
-from services.tools.operations.init import found
+from services.tools.operations.init import write_genesis_entries
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import APART, System
-from services.tools.scenarios.sandbox import Sandbox, founded
+from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.conftest import THREE
 from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until
@@ -29,7 +29,7 @@ def apart(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     """A year played with seven processes; the parts share a database and the archive's folder alone."""
     folder: Path = tmp_path_factory.mktemp("apart")
     scenario = read_scenario(THREE)
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     environment = {
@@ -39,7 +39,7 @@ def apart(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'read.sqlite3'}",
     }
     with System(folder, environment, valkey) as system:
-        asyncio.run(found(founding, valkey.url))
+        asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start(*APART)
         box = Sandbox(scenario, system, founding)
         box.play()

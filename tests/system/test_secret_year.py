@@ -15,7 +15,11 @@ import redis
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, sandbox
-from services.tools.scenarios.secret_ballots import Desk, in_secret, questions_of
+from services.tools.scenarios.secret_ballots import (
+    Desk,
+    voting_questions_by_topic,
+    with_secret_ballots,
+)
 from tests.conftest import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
 from thidua.audit.secret_ballots import archives_in, hold_archives
@@ -53,7 +57,9 @@ class SecretYear:
         self.box = box
         self.traces = traces
         self.chance = Recorded()
-        self.desk = Desk(box.set_up, questions_of(box.scenario), self.chance)
+        self.desk = Desk(
+            box.fetch_election_setup, voting_questions_by_topic(box.scenario), self.chance
+        )
 
     def play(self) -> None:
         door = DoorClient(self.box.system.url("door"))
@@ -85,7 +91,7 @@ class SecretYear:
 
 @pytest.fixture(scope="module")
 def secret_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SecretYear]:
-    scenario = in_secret(read_scenario(SEED))
+    scenario = with_secret_ballots(read_scenario(SEED))
     folder = tmp_path_factory.mktemp("secret")
     with receiving(folder / TRACES) as traces, pytest.MonkeyPatch.context() as environment:
         for name, value in TRACING.items():

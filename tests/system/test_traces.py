@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.door.traces import VOTE_TYPES
-from services.tools.operations.init import found
+from services.tools.operations.init import write_genesis_entries
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import APART, System
-from services.tools.scenarios.sandbox import Sandbox, founded
+from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.conftest import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient
@@ -99,7 +99,7 @@ class Traced:
 def traced(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Traced]:
     folder: Path = tmp_path_factory.mktemp("traced")
     scenario = read_scenario(THREE)
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     with a_collector() as collector:
         valkey = RedisServer(folder / "valkey")
         valkey.start()
@@ -115,7 +115,7 @@ def traced(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Traced]:
             "FASTAPI_OTEL_AUTO_CONFIGURE": "true",
         }
         with System(folder, environment, valkey) as system:
-            asyncio.run(found(founding, valkey.url))
+            asyncio.run(write_genesis_entries(founding, valkey.url))
             system.start(*APART)
             traced = Traced(Sandbox(scenario, system, founding), collector)
             door = DoorClient(system.url("door"))

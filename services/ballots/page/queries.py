@@ -37,10 +37,11 @@ _OFFICE_LABELS: Final = {
 
 def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) -> BallotSetup | None:
     """
-    Return the public data of the secret ballot *name* in the cycle *subject*.
+    Return the public data of the secret ballot *name* in the cycle (cluster year) *subject*.
 
-    *clock* is the time of the last log entry in *fold*. Return ``None`` if there is no such ballot, or if its
-    trustees' keys are incomplete, because the election's text does not exist until then.
+    *fold* is the service's current state, and *clock* is the time of the last log entry applied to it. Return
+    ``None`` if there is no such ballot. Also return ``None`` until the trustees have generated their keys,
+    because the election's definition includes them.
     """
     if subject not in fold.subjects():
         return None
@@ -97,9 +98,9 @@ def find_vote(
     fold: Folded[Cycle], position: int, subject: str, name: str, tracker: str
 ) -> VoteLookup | None:
     """
-    Look up the vote with *tracker* in the secret ballot *name*, or return ``None`` if there is no such ballot.
+    Look up a vote by its tracking code *tracker* in the secret ballot *name*. Return ``None`` if the ballot is unknown.
 
-    *position* is the log position that *fold* has reached.
+    *fold* is the service's current state, and *position* is the log position that it has reached.
     """
     election = fold.cycle(subject).elections.get(name) if subject in fold.subjects() else None
     if election is None or election.fixed is None:
@@ -125,7 +126,7 @@ def _page_state(ballot: Ballot | None) -> Literal["registering", "open", "closed
 
 
 def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str, str]:
-    """Return the Vietnamese and English names of an office or title, or its code if the regulation lacks it."""
+    """Return the Vietnamese and English names of the office or award being voted on, or its code if it has no name."""
     _, cluster, year = subject.split("/")
     if about in _OFFICE_LABELS:
         vietnamese, english = _OFFICE_LABELS[about]

@@ -49,7 +49,7 @@ class RunningBallot:
 
 @dataclass(frozen=True, slots=True)
 class BoxedVote:
-    """A cast vote: its unit, sequence number, status, whether the unit confirmed its tracker, and its encrypted text."""
+    """A cast vote: its unit, sequence number, status, ciphertext, and whether the unit confirmed its tracking code."""
 
     unit: str
     sequence: int
@@ -60,7 +60,11 @@ class BoxedVote:
 
 @dataclass(frozen=True, slots=True)
 class VoteLookup:
-    """The result of looking up a tracker in the election with *fingerprint*, as of log *position*."""
+    """
+    The result of looking up a vote by its tracking code. ``fingerprint`` identifies the election.
+
+    ``position`` is the log position at which the lookup was made.
+    """
 
     fingerprint: str
     position: int

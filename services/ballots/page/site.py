@@ -36,7 +36,7 @@ ResponseRunner: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[Asg
 
 
 async def respond_immediately(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
-    """Build the response immediately, for callers that keep every year's state in memory."""
+    """Build the response at once, without loading anything. This suits callers that keep every year's state in memory."""
     return answer()
 
 
@@ -67,9 +67,11 @@ def page_routes(
     headers = _security_headers(door_url)
     routes: list[tuple[str, ASGIApp]] = [
         (f"{ROOT}/{name}", _static_file_endpoint(name, content, headers))
-        for name, content in files().items()
+        for name, content in static_files().items()
     ]
-    routes.append((ROOT, _static_file_endpoint("index.html", files()["index.html"], headers)))
+    routes.append(
+        (ROOT, _static_file_endpoint("index.html", static_files()["index.html"], headers))
+    )
     routes.append((f"{ROOT}/cuoc.json", _setup_endpoint(find, headers, respond)))
     routes.append((f"{ROOT}/hom.json", _vote_lookup_endpoint(find_vote, headers, respond)))
     routes.append((f"{ROOT}/cac-cuoc.json", _listing_endpoint(running, headers)))
@@ -94,7 +96,7 @@ def _security_headers(door_url: str) -> dict[str, str]:
     }
 
 
-def files() -> dict[str, bytes]:
+def static_files() -> dict[str, bytes]:
     """Return the content of the voting page's static files and the shared browser scripts, keyed by file name."""
     page_files = {path.name: path.read_bytes() for path in sorted(STATIC.iterdir())}
     return page_files | {name: browser.script(name) for name in browser.FILES}

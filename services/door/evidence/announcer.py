@@ -1,9 +1,9 @@
 """
-Publication of one ``evidence-stored`` event for each file that a unit has stored for a cycle.
+Publication of an ``evidence-stored`` event for each evidence file that a unit has uploaded.
 
-The event is signed with the gateway's key and enters the ``units`` inbox like any other. Its bytes depend
-only on the store's record and the head of the key's chain, so a retry after a crash produces the same event
-and the log records it once.
+The event is signed with the gateway's key and is queued for the ``units`` service like any other. Its bytes
+depend only on the file's usage record and on the previous event signed with that key. A retry after a crash
+therefore produces the same event, and the log records it once.
 """
 
 from __future__ import annotations
@@ -70,12 +70,12 @@ class EvidenceAnnouncer:
         self.refused: dict[UseKey, str] = {}
 
     def allow_retry(self, key: UseKey) -> None:
-        """Allow a refused file to be announced again, since the reason for the refusal may no longer apply."""
+        """Allow another attempt to publish a file's refused event, since the reason for the refusal may no longer apply."""
         self.refused.pop(key, None)
 
-    async def tick(self, uses: list[FileUsage]) -> None:
-        """Announce each of *uses* that is not yet in the log, stopping early if an event gets no decision."""
-        await self._catch_up()
+    async def announce_new_files(self, uses: list[FileUsage]) -> None:
+        """Publish an event for each file in *uses* that the log does not mention yet. Stop if an event gets no decision."""
+        await self._read_new_entries()
         todo = [u for u in uses if u.key not in self.recorded and u.key not in self.refused]
         if not todo:
             return
@@ -86,14 +86,19 @@ class EvidenceAnnouncer:
             self._warned_no_key = True
             return
         self._warned_no_key = False
-        with _try_lock(self._lock) as acquired:
+        with _try_signing_lock(self._lock) as acquired:
             for use in todo if acquired else ():
-                if not await self._announce(use, kid):
+                if not await self._announce_file(use, kid):
                     return
-                await self._catch_up()
+                await self._read_new_entries()
 
-    async def _announce(self, use: FileUsage, kid: str) -> bool:
-        """Submit the event for one file and return whether it reached the log, which the next event depends on."""
+    async def _announce_file(self, use: FileUsage, kid: str) -> bool:
+        """
+        Submit the event for one file and return whether it reached the log.
+
+        The next event cannot be signed until it has, because each event contains the hash of the previous
+        one.
+        """
         receipts = self._door.receipts
         seq, _, last = (await self._door.log.chain(f"units/{kid}")).partition(" ")
         head = ChainHead(int(seq), last) if seq else ChainHead()
@@ -134,7 +139,9 @@ class EvidenceAnnouncer:
             )
             try:
                 # A sandbox log uses the given arrival time, which must not be earlier than its clock.
-                [rejection] = await self._door.admit([(event, receipts.clock_ms)]) or [None]
+                [rejection] = await self._door.store_in_inboxes([(event, receipts.clock_ms)]) or [
+                    None
+                ]
             except NotAdmittedError as error:
                 rejection = error
             if rejection is not None:
@@ -143,7 +150,7 @@ class EvidenceAnnouncer:
             self._sent = event_hash
         await receipts.wait([event_hash], WAIT_SECONDS)
         is_logged = event_hash in await self._door.reading.find([event_hash])
-        answered = is_logged or receipts.answer(event_hash) is not None
+        answered = is_logged or receipts.unlogged_answer(event_hash) is not None
         if answered or await self._door.log.pending("units") == 0:
             self._sent = None
         return is_logged
@@ -155,8 +162,8 @@ class EvidenceAnnouncer:
                 return key.kid
         return None
 
-    async def _catch_up(self) -> None:
-        """Read new log entries and apply the evidence store's own events."""
+    async def _read_new_entries(self) -> None:
+        """Read new log entries, and note which evidence files they record or refuse."""
         await self._door.reading.catch_up()
         until = self._door.receipts.position
         while self._position < until:
@@ -165,10 +172,10 @@ class EvidenceAnnouncer:
             prefixes = tuple(f"{header_of(key.alg, key.kid)}.".encode() for key in keys)
             for entry in page:
                 if entry.jws is not None and entry.jws.startswith(prefixes):
-                    self._apply(entry)
+                    self._apply_entry(entry)
                 self._position = entry.position
 
-    def _apply(self, entry: Entry) -> None:
+    def _apply_entry(self, entry: Entry) -> None:
         payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
         if event_of(payload["type"]) is not EvidenceStoredV2:
             return
@@ -184,7 +191,7 @@ class EvidenceAnnouncer:
 
 
 @contextmanager
-def _try_lock(lock: Path) -> Iterator[bool]:
+def _try_signing_lock(lock: Path) -> Iterator[bool]:
     """Try to take the exclusive lock on signing with the gateway's key, and yield whether it was acquired."""
     descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o600)
     try:

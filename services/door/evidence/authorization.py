@@ -27,11 +27,12 @@ class EvidenceAuthorizer:
         self._door = door
         self._clock = clock
 
-    async def upload(self, header: str | None) -> UploadStatement:
+    async def authorize_upload(self, header: str | None) -> UploadStatement:
         """
-        Authorize an upload and return its signed statement.
+        Authorize an upload and return the signed statement that describes the file.
 
-        A unit may upload its own files to its cluster's cycles, and an authority to the cycles that it runs.
+        A unit may upload its own files for a cycle (year) of its cluster. An authority may upload files for
+        the cycles that it runs.
         """
         statement, key = await verify_statement(self._door, self._clock, header, UploadStatement)
         owner = key.owner
@@ -55,8 +56,15 @@ class EvidenceAuthorizer:
             raise NotAdmittedError(Code.UPLOAD_FORBIDDEN, facts)
         return statement
 
-    async def download(self, header: str | None, sha256: str, uses: Iterable[FileUsage]) -> None:
-        """Raise an error unless the requester owns the file, belongs to its cluster, or is that cluster's authority."""
+    async def authorize_download(
+        self, header: str | None, sha256: str, uses: Iterable[FileUsage]
+    ) -> None:
+        """
+        Raise an error unless the requester may download the file.
+
+        The file's owner, the other members of the owner's cluster, and the cluster's authority may download
+        it.
+        """
         statement, key = await verify_statement(self._door, self._clock, header, DownloadStatement)
         if statement.hash != sha256:
             facts: dict[str, object] = {

@@ -38,29 +38,31 @@ class BucketStore:
 
     def put(self, sha256: str, source: Path) -> None:
         """Store the file *source* under its hash, then read it back to verify it."""
-        path = self._place(sha256)
+        path = self._object_path(sha256)
         if self.size(sha256) is None:
-            self._create(path, lambda: self._files.put_file(str(source), path, mode="create"))
+            self._create_object(
+                path, lambda: self._files.put_file(str(source), path, mode="create")
+            )
         for _ in self.read(sha256):
             pass
 
     def size(self, sha256: str) -> int | None:
         """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
         with _translate_errors(), suppress(FileNotFoundError):
-            return int(self._files.info(self._place(sha256), refresh=True)["size"])
+            return int(self._files.info(self._object_path(sha256), refresh=True)["size"])
         return None
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """Yield the content of a stored file in chunks, verifying its hash."""
-        return verified_chunks(sha256, self._read_chunks(self._place(sha256)))
+        return verified_chunks(sha256, self._read_chunks(self._object_path(sha256)))
 
-    def note(self, use: FileUsage) -> None:
-        """Record that a unit uses a file in a cycle."""
-        path = f"{self._root}/uses/{use.place}"
-        self._create(path, lambda: self._files.pipe_file(path, use.text(), mode="create"))
+    def record_usage(self, use: FileUsage) -> None:
+        """Record that a unit submitted a file as evidence for a cycle (one year of its cluster)."""
+        path = f"{self._root}/uses/{use.relative_path}"
+        self._create_object(path, lambda: self._files.pipe_file(path, use.to_json(), mode="create"))
 
-    def uses(self) -> list[FileUsage]:
-        """Return all usage records, or raise :class:`StoreUnavailableError` if the bucket does not exist."""
+    def usage_records(self) -> list[FileUsage]:
+        """Return the records of who submitted which file. Raise :class:`StoreUnavailableError` if the bucket is missing."""
         bucket = self._root.partition("/")[0]
         with _translate_errors():
             # Listing a missing bucket returns an empty list instead of an error.
@@ -69,7 +71,7 @@ class BucketStore:
             paths: Iterable[str] = self._files.find(f"{self._root}/uses")
             return sorted(FileUsage.read(self._files.cat_file(path)) for path in paths)
 
-    def _create(self, path: str, write: Callable[[], None]) -> None:
+    def _create_object(self, path: str, write: Callable[[], None]) -> None:
         """Create an object, leaving it unchanged if it already exists."""
         with _translate_errors():
             try:
@@ -82,7 +84,7 @@ class BucketStore:
                 if not self._files.exists(path):
                     raise
 
-    def _place(self, sha256: str) -> str:
+    def _object_path(self, sha256: str) -> str:
         return f"{self._root}/files/{sha256[:2]}/{sha256}"
 
     def _read_chunks(self, path: str) -> Iterator[bytes]:

@@ -27,7 +27,7 @@ from pyhanko.sign.validation import (
 from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko_certvalidator import ValidationContext
 
-from services.door.evidence.revocation import is_revoked, revocation_lists
+from services.door.evidence.revocation import is_revoked, parse_revocation_lists
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -68,7 +68,7 @@ def _validate_signatures(
         root for file in roots for root in load_pem_x509_certificates(Path(file).read_bytes())
     )
     trusted = [Certificate.load(root.public_bytes(Encoding.DER)) for root in root_certificates]
-    crls = [crl for file in roots for crl in revocation_lists(Path(file).read_bytes())]
+    crls = [crl for file in roots for crl in parse_revocation_lists(Path(file).read_bytes())]
     signatures = reader.embedded_regular_signatures
     if len(signatures) > MAX_SIGNATURES:
         yield {"state": "unreadable"}

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _BEGIN: Final = b"-----BEGIN X509 CRL-----"
 
 
-def revocation_lists(pem: bytes) -> list[CertificateRevocationList]:
+def parse_revocation_lists(pem: bytes) -> list[CertificateRevocationList]:
     """Parse every certificate revocation list in a PEM file, raising :class:`ValueError` if one is malformed."""
     return [load_pem_x509_crl(_BEGIN + part) for part in pem.split(_BEGIN)[1:]]
 
@@ -26,10 +26,11 @@ def is_revoked(
     certificate: Certificate, lists: Iterable[CertificateRevocationList], moment: datetime
 ) -> bool:
     """
-    Return whether a revocation list from its issuer shows *certificate* as revoked at or before *moment*.
+    Return whether the issuer's revocation list shows *certificate* as revoked at or before *moment*.
 
-    Expired lists still count: nothing renews them here, and a revocation must not lapse. A list is trusted
-    like the root certificates in the same file, so its own signature is not checked.
+    Expired lists are still used, because this system does not download newer ones and a revoked certificate
+    must stay revoked. A list's own signature is not checked: the operator put it in the file of trusted root
+    certificates.
     """
     entries = (
         crl.get_revoked_certificate_by_serial_number(certificate.serial_number)

@@ -19,7 +19,7 @@ from services.door.admission import NotAdmittedError
 from services.door.evidence import tus
 from services.door.evidence.announcer import EvidenceAnnouncer
 from services.door.evidence.authorization import EvidenceAuthorizer
-from services.door.evidence.scanning import scanner
+from services.door.evidence.scanning import create_scanner
 from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.spool import Spool
 from services.door.evidence.storage_worker import StorageWorker
@@ -68,7 +68,7 @@ class TusRoute(APIRoute):
                 return _error_response(NotAdmittedError(Code.EVIDENCE_STORE_FULL))
             except (ClientDisconnect, TimeoutError):
                 # The client is gone. The bytes received so far are kept.
-                return Response(status_code=408, headers=tus.headers())
+                return Response(status_code=408, headers=tus.response_headers())
 
         return handle_errors
 
@@ -79,12 +79,14 @@ def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
         return APIRouter()
     clock = WallClock()
     folder = settings.evidence_folder
-    spool = Spool(folder / "uploads", settings.kinds)
-    worker = StorageWorker(spool, settings.store(folder), scanner(settings.evidence_scan))
-    signatures = SignatureReader(worker.store, spool.folder, settings.roots)
+    spool = Spool(folder / "uploads", settings.accepted_file_types)
+    worker = StorageWorker(
+        spool, settings.open_store(folder), create_scanner(settings.evidence_scan)
+    )
+    signatures = SignatureReader(worker.store, spool.folder, settings.trusted_roots_file)
     announcer = EvidenceAnnouncer(door, settings.required_key, folder, signatures)
     door.metrics.watch_disk({"evidence": folder})
-    door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.all()))
+    door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.list_uploads()))
     uploads = UploadHandler(settings, worker, announcer)
     routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
     routes.include_router(_upload_routes(uploads, EvidenceAuthorizer(door, clock), clock, settings))
@@ -100,10 +102,10 @@ def _background_tasks(
     """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
     async def store() -> None:
-        await asyncio.to_thread(worker.tick, clock.now_ms())
+        await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
     async def announce() -> None:
-        await announcer.tick(sorted(worker.uses.values()))
+        await announcer.announce_new_files(sorted(worker.uses.values()))
 
     async def repeat(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
         while True:
@@ -144,21 +146,22 @@ def _upload_routes(
     async def begin(request: Request, authorization: Authorization = None) -> Response:
         """Start an upload and return its URL in ``Location``. Sending the same file again resumes the same upload."""
         tus.check_version(request.headers)
-        statement = await authorizer.upload(authorization)
-        if tus.integer_header(request.headers, "Upload-Length") != statement.size:
+        statement = await authorizer.authorize_upload(authorization)
+        if tus.parse_integer_header(request.headers, "Upload-Length") != statement.size:
             raise tus.header_error(
                 "Upload-Length", str(statement.size), request.headers.get("upload-length")
             )
-        name = await asyncio.to_thread(uploads.begin, statement, clock.now_ms())
-        _, _, until_ms = uploads.progress(name)
+        name = await asyncio.to_thread(uploads.start_upload, statement, clock.now_ms())
+        _, _, until_ms = uploads.upload_progress(name)
         extra_headers = {} if until_ms is None else {"upload_expires": tus.format_expiry(until_ms)}
         return Response(
-            status_code=201, headers=tus.headers(location=f"{UPLOADS}/{name}", **extra_headers)
+            status_code=201,
+            headers=tus.response_headers(location=f"{UPLOADS}/{name}", **extra_headers),
         )
 
     async def authorize(request: Request, name: str) -> None:
         """Raise an error unless the request comes from the unit that owns the upload."""
-        statement = await authorizer.upload(request.headers.get("authorization"))
+        statement = await authorizer.authorize_upload(request.headers.get("authorization"))
         if upload_id(statement.subject, statement.unit, statement.hash) != name:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
 
@@ -167,10 +170,10 @@ def _upload_routes(
         """Return the number of bytes received so far in ``Upload-Offset``."""
         tus.check_version(request.headers)
         await authorize(request, name)
-        offset, size, until_ms = uploads.progress(name)
+        offset, size, until_ms = uploads.upload_progress(name)
         extra_headers = {} if until_ms is None else {"upload_expires": tus.format_expiry(until_ms)}
         return Response(
-            headers=tus.headers(upload_offset=offset, upload_length=size, **extra_headers)
+            headers=tus.response_headers(upload_offset=offset, upload_length=size, **extra_headers)
         )
 
     @routes.get("/{name}", summary="Tệp đang ở đâu / upload state")
@@ -182,14 +185,14 @@ def _upload_routes(
         ``refused``.
         """
         await authorize(request, name)
-        return JSONResponse(uploads.status(name), headers=tus.headers())
+        return JSONResponse(uploads.status(name), headers=tus.response_headers())
 
     async def go_on(request: Request, name: UploadId) -> Response:
         """Append the next chunk to an upload. After the last chunk, the file's hash and type are checked."""
         tus.check_version(request.headers)
-        if tus.method_of(request) == "DELETE":
+        if tus.effective_method(request) == "DELETE":
             return await give_up(request, name)
-        if tus.method_of(request) != "PATCH":
+        if tus.effective_method(request) != "PATCH":
             raise tus.header_error("X-HTTP-Method-Override", "PATCH or DELETE", request.method)
         if request.headers.get("content-type") != tus.CHUNK_TYPE:
             raise tus.header_error(
@@ -198,18 +201,18 @@ def _upload_routes(
         await authorize(request, name)
         offset_after = await uploads.append(
             name,
-            tus.integer_header(request.headers, "Upload-Offset"),
-            tus.checksum(request.headers),
+            tus.parse_integer_header(request.headers, "Upload-Offset"),
+            tus.parse_checksum_header(request.headers),
             request.stream(),
         )
-        return Response(status_code=204, headers=tus.headers(upload_offset=offset_after))
+        return Response(status_code=204, headers=tus.response_headers(upload_offset=offset_after))
 
     async def give_up(request: Request, name: UploadId) -> Response:
         """Cancel an unfinished upload."""
         tus.check_version(request.headers)
         await authorize(request, name)
         await asyncio.to_thread(uploads.cancel, name)
-        return Response(status_code=204, headers=tus.headers())
+        return Response(status_code=204, headers=tus.response_headers())
 
     routes.patch("/{name}", summary="Gửi tiếp một phần / append a chunk", status_code=204)(go_on)
     routes.post("/{name}", include_in_schema=False)(go_on)
@@ -232,7 +235,7 @@ def _file_routes(
         return {
             "max_file": settings.evidence_max_bytes,
             "quota": settings.evidence_quota,
-            "types": list(settings.kinds),
+            "types": list(settings.accepted_file_types),
             "scanned": bool(settings.evidence_scan),
             "waits": worker.fault,
         }
@@ -240,14 +243,14 @@ def _file_routes(
     @routes.head("/{sha256}", summary="Kho có tệp này không / check whether a file is stored")
     async def is_there(sha256: Hash) -> Response:
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
-        return Response(status_code=200 if worker.uses_of(sha256) else 404)
+        return Response(status_code=200 if worker.usage_records_for(sha256) else 404)
 
     async def uses_for(sha256: str, authorization: str | None) -> list[FileUsage]:
         """Return a file's usage records after checking that the requester may download it."""
-        uses = worker.uses_of(sha256)
+        uses = worker.usage_records_for(sha256)
         if not uses:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
-        await authorizer.download(authorization, sha256, uses)
+        await authorizer.authorize_download(authorization, sha256, uses)
         return uses
 
     @routes.get("/{sha256}/signatures", summary="Chữ ký số trong tệp / its digital signatures")
@@ -290,5 +293,8 @@ def _error_response(error: NotAdmittedError) -> Response:
         status = 415
     extra_headers = {"tus_version": tus.VERSION} if status == 412 else {}  # noqa: PLR2004 - Precondition Failed
     return JSONResponse(
-        {**document, "status": status}, status, tus.headers(**extra_headers), media_type=PROBLEM
+        {**document, "status": status},
+        status,
+        tus.response_headers(**extra_headers),
+        media_type=PROBLEM,
     )

@@ -58,7 +58,7 @@ class NoVerdictError(ScannerUnavailableError):
     """The malware scanner gave no verdict on this file, but may still handle others."""
 
 
-class UnscannedError(RejectError):
+class TooLargeToScanError(RejectError):
     """The file is too large for the malware scanner to inspect."""
 
     def __init__(self, path: Path) -> None:
@@ -69,13 +69,14 @@ class UnscannedError(RejectError):
         return "Raise MaxFileSize, MaxScanSize and StreamMaxLength of clamd to THIDUA_EVIDENCE_MAX_BYTES at least."
 
 
-def scanner(setting: str) -> Scan | None:
+def create_scanner(setting: str) -> Scan | None:
     """
-    Return the scan function for a setting: clamd for ``tcp://host:3310``, none if empty, otherwise a command.
+    Return the malware scan function that the scanner setting selects.
 
-    A command receives the file's path in place of ``{file}``, or else as its last argument. It reports
-    through its exit status, like clamscan: 0 for clean, 1 for infected. Raise :class:`SettingsError` if the
-    setting cannot be parsed.
+    An address such as ``tcp://host:3310`` selects a clamd server, an empty setting disables scanning, and
+    anything else is run as a command. A command receives the file's path in place of ``{file}``, or else as
+    its last argument. It must exit with 0 for a clean file and 1 for an infected one, like clamscan. Raise
+    :class:`SettingsError` if the setting cannot be parsed.
     """
     if not setting:
         return None
@@ -103,7 +104,7 @@ def _scan_with_command(command: list[str], path: Path) -> bool:
     if "clam" in Path(command[0]).name:
         with _eicar_archive(path) as test:
             if _run_command(command, test):
-                raise UnscannedError(path)
+                raise TooLargeToScanError(path)
     return True
 
 
@@ -129,14 +130,14 @@ def _run_command(command: list[str], path: Path) -> bool:
 def _scan_with_clamd(host: str, port: int, path: Path) -> bool:
     reply = _send_to_clamd(host, port, path)
     if _TOO_LARGE.search(reply):
-        raise UnscannedError(path)
+        raise TooLargeToScanError(path)
     if reply.endswith(b" FOUND"):
         return False
     if not reply.endswith(b": OK"):
         raise NoVerdictError(ascii(reply[:80]))
     with _eicar_archive(path) as test:
         if not _send_to_clamd(host, port, test).endswith(b" FOUND"):
-            raise UnscannedError(path)
+            raise TooLargeToScanError(path)
     return True
 
 
@@ -165,10 +166,10 @@ def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
 @contextmanager
 def _eicar_archive(path: Path) -> Iterator[Path]:
     """
-    Yield a temporary archive as large as the file at *path* that contains the EICAR test virus.
+    Yield a temporary archive that contains the EICAR test virus and is as large as the file at *path*.
 
-    ClamAV reports a file beyond its limits as clean without scanning it. A scanner that finds nothing in this
-    archive therefore skips files of this size.
+    ClamAV reports a file that exceeds its size limits as clean without scanning it. If the scanner misses the
+    test virus, it is skipping files of this size.
     """
     size = path.stat().st_size
     with tempfile.NamedTemporaryFile(prefix="thidua-scanner-test-") as file:

@@ -49,7 +49,7 @@ class EvidenceSettings(Settings):
         return value
 
     @property
-    def roots(self) -> Path | None:
+    def trusted_roots_file(self) -> Path | None:
         """The file of trusted root certificates, if it contains any. Raises :class:`SettingsError` if it is unreadable."""
         try:
             text = b"" if self.signature_roots is None else self.signature_roots.read_bytes()
@@ -57,16 +57,16 @@ class EvidenceSettings(Settings):
                 return None
             from cryptography.x509 import load_pem_x509_certificates  # noqa: PLC0415 - rarely needed
 
-            from services.door.evidence.revocation import revocation_lists  # noqa: PLC0415 - as above
+            from services.door.evidence.revocation import parse_revocation_lists  # noqa: PLC0415 - as above
 
             load_pem_x509_certificates(text)
-            revocation_lists(text)
+            parse_revocation_lists(text)
         except (OSError, ValueError) as error:
             raise SettingsError("THIDUA_SIGNATURE_ROOTS", str(error)) from None
         return self.signature_roots
 
     @property
-    def kinds(self) -> tuple[str, ...]:
+    def accepted_file_types(self) -> tuple[str, ...]:
         """The accepted file types."""
         return tuple(self.evidence_types.split(","))
 
@@ -89,7 +89,7 @@ class EvidenceSettings(Settings):
             )
         return self.key
 
-    def store(self, folder: Path) -> EvidenceStore:
+    def open_store(self, folder: Path) -> EvidenceStore:
         """Return the evidence store: the bucket if one is configured, otherwise *folder*."""
         if not self.evidence_bucket:
             return FolderStore(folder)

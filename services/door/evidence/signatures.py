@@ -48,7 +48,7 @@ class SignatureReader:
         self._folder = folder
         self._roots = roots
 
-    def inspect(self, use: FileUsage) -> tuple[Signature, ...] | None:
+    def read_signatures(self, use: FileUsage) -> tuple[Signature, ...] | None:
         """Return a file's signatures as validated at the time it was stored, or ``None`` on timeout. This call blocks."""
         if use.kind != "pdf":
             return ()

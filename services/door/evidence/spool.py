@@ -19,7 +19,12 @@ from typing import TYPE_CHECKING, BinaryIO, Final, Literal
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type, extension_matches
-from services.door.evidence.store import sync_folder, translate_disk_full, upload_id, write_through
+from services.door.evidence.store import (
+    sync_folder,
+    translate_disk_full,
+    upload_id,
+    write_and_fsync,
+)
 from thidua.client.evidence import sha256_of
 from thidua.refusals import Code
 
@@ -68,8 +73,8 @@ class Spool:
         self.kinds = kinds
         folder.mkdir(parents=True, exist_ok=True)
 
-    def open(self, statement: UploadStatement, until_ms: int) -> Upload:
-        """Return the upload that a statement describes, starting it if it is new or was previously rejected."""
+    def open_upload(self, statement: UploadStatement, until_ms: int) -> Upload:
+        """Return the upload for the file that a signed *statement* describes. A new or rejected upload is started afresh."""
         upload = Upload(
             statement.subject,
             statement.unit,
@@ -81,57 +86,57 @@ class Spool:
         existing = self.find(upload.id)
         if existing is not None and existing.size == upload.size:
             return existing
-        with self.locked(upload.id):
-            self._write(upload.id, "json", asdict(upload))
+        with self.lock_upload(upload.id):
+            self._write_file(upload.id, "json", asdict(upload))
             for kind in ("part", "whole", "refused"):
-                self._path(upload.id, kind).unlink(missing_ok=True)
+                self._upload_path(upload.id, kind).unlink(missing_ok=True)
         return upload
 
     def find(self, name: str) -> Upload | None:
         """Return the upload in progress with this id, if any."""
         try:
-            return Upload(**json.loads(self._path(name, "json").read_bytes()))
+            return Upload(**json.loads(self._upload_path(name, "json").read_bytes()))
         except FileNotFoundError:
             return None
 
-    def all(self) -> list[Upload]:
+    def list_uploads(self) -> list[Upload]:
         """Return all uploads in progress."""
         uploads = (self.find(path.stem) for path in sorted(self.folder.glob("*.json")))
         return [upload for upload in uploads if upload is not None]
 
-    def offset(self, upload: Upload) -> int:
+    def bytes_received(self, upload: Upload) -> int:
         """Return the number of bytes received for an upload."""
         for kind in ("part", "whole"):
             try:
-                return self._path(upload.id, kind).stat().st_size
+                return self._upload_path(upload.id, kind).stat().st_size
             except FileNotFoundError:
                 continue
         return 0
 
-    def whole(self, upload: Upload) -> Path | None:
+    def completed_file_path(self, upload: Upload) -> Path | None:
         """Return the path of the completed file that awaits scanning, or ``None`` if the upload is incomplete."""
-        path = self._path(upload.id, "whole")
+        path = self._upload_path(upload.id, "whole")
         return path if path.exists() else None
 
-    def fault(self, name: str) -> Rejection | None:
+    def rejection_reason(self, name: str) -> Rejection | None:
         """Return the reason why an upload was rejected, if it is still on record."""
         try:
-            record = json.loads(self._path(name, "refused").read_bytes())
+            record = json.loads(self._upload_path(name, "refused").read_bytes())
         except FileNotFoundError:
             return None
         return Rejection(Code(record["code"]), record["facts"])
 
     @contextmanager
-    def locked(self, name: str) -> Iterator[None]:
+    def lock_upload(self, name: str) -> Iterator[None]:
         """Hold an exclusive lock on an upload, raising ``UPLOAD_BUSY`` if it is already locked."""
-        descriptor = self._lock(name)
+        descriptor = self._acquire_lock(name)
         try:
             yield
         finally:
             os.close(descriptor)
 
-    def _lock(self, name: str) -> int:
-        path = self._path(name, "lock")
+    def _acquire_lock(self, name: str) -> int:
+        path = self._upload_path(name, "lock")
         while True:
             descriptor = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
             try:
@@ -144,9 +149,9 @@ class Spool:
                 return descriptor
             os.close(descriptor)
 
-    def part(self, upload: Upload) -> BinaryIO:
+    def open_partial_file(self, upload: Upload) -> BinaryIO:
         """Open an upload's partial file for appending."""
-        return self._path(upload.id, "part").open("ab", buffering=0)
+        return self._upload_path(upload.id, "part").open("ab", buffering=0)
 
     def sync(self, part: BinaryIO) -> None:
         """Flush a partial file to disk."""
@@ -159,38 +164,40 @@ class Spool:
             while view:
                 view = view[part.write(view) or 0 :]
 
-    def complete(self, upload: Upload) -> None:
+    def verify_completed_upload(self, upload: Upload) -> None:
         """
         Verify a fully received upload and mark it as ready for scanning.
 
         Raise :class:`NotAdmittedError` if its hash differs from the declared one or its type is not accepted.
         Its content is then deleted and the reason is recorded.
         """
-        part = self._path(upload.id, "part")
+        part = self._upload_path(upload.id, "part")
         if (actual := sha256_of(part)) != upload.sha256:
             facts: dict[str, object] = {
                 "file": upload.name,
                 "expected": upload.sha256[:_HASH_PREFIX_LENGTH],
                 "given": actual[:_HASH_PREFIX_LENGTH],
             }
-            raise self.refuse(upload, Code.EVIDENCE_HASH_MISMATCH, facts)
+            raise self.reject_upload(upload, Code.EVIDENCE_HASH_MISMATCH, facts)
         kind = detect_file_type(part)
         if kind not in self.kinds or not extension_matches(upload.name, kind):
             facts = {"given": kind or "?", "expected": list(self.kinds)}
-            raise self.refuse(upload, Code.EVIDENCE_TYPE, facts)
-        part.rename(self._path(upload.id, "whole"))
+            raise self.reject_upload(upload, Code.EVIDENCE_TYPE, facts)
+        part.rename(self._upload_path(upload.id, "whole"))
         sync_folder(self.folder)
 
-    def refuse(self, upload: Upload, code: Code, facts: dict[str, object]) -> NotAdmittedError:
+    def reject_upload(
+        self, upload: Upload, code: Code, facts: dict[str, object]
+    ) -> NotAdmittedError:
         """Delete an upload's content, record the reason, and return the error to raise."""
-        self._write(upload.id, "refused", {"code": code, "facts": facts})
-        self.forget(upload)
+        self._write_file(upload.id, "refused", {"code": code, "facts": facts})
+        self.delete_upload(upload)
         return NotAdmittedError(code, facts)
 
-    def forget(self, upload: Upload) -> None:
+    def delete_upload(self, upload: Upload) -> None:
         """Delete the files of an upload that was stored, rejected, cancelled or has expired."""
         for kind in ("part", "whole", "json", "lock"):
-            self._path(upload.id, kind).unlink(missing_ok=True)
+            self._upload_path(upload.id, kind).unlink(missing_ok=True)
 
     def delete_old_rejections(self, before_ms: int) -> None:
         """Delete the rejection records that are older than *before_ms*."""
@@ -198,12 +205,12 @@ class Spool:
             if path.stat().st_mtime_ns // 1_000_000 < before_ms:
                 path.unlink(missing_ok=True)
 
-    def _path(self, name: str, kind: str) -> Path:
+    def _upload_path(self, name: str, kind: str) -> Path:
         return self.folder / f"{name}.{kind}"
 
-    def _write(self, name: str, kind: str, content: object) -> None:
+    def _write_file(self, name: str, kind: str, content: object) -> None:
         temporary = self.folder / f"{name}.{kind}.{os.getpid()}"
         with translate_disk_full(self.folder):
-            write_through(temporary, [json.dumps(content, ensure_ascii=False).encode()])
-            temporary.replace(self._path(name, kind))
+            write_and_fsync(temporary, [json.dumps(content, ensure_ascii=False).encode()])
+            temporary.replace(self._upload_path(name, kind))
             sync_folder(self.folder)

@@ -8,7 +8,11 @@ import structlog
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
-from services.door.evidence.scanning import NoVerdictError, ScannerUnavailableError, UnscannedError
+from services.door.evidence.scanning import (
+    NoVerdictError,
+    ScannerUnavailableError,
+    TooLargeToScanError,
+)
 from services.door.evidence.store import (
     FileUsage,
     StoreDamagedError,
@@ -54,11 +58,11 @@ class StorageWorker:
 
     def reload(self, now_ms: int) -> None:
         """Reload all usage records from the store."""
-        for use in self.store.uses():
+        for use in self.store.usage_records():
             self._cache_use(use)
         self._reloaded_ms = now_ms
 
-    def uses_of(self, sha256: str) -> list[FileUsage]:
+    def usage_records_for(self, sha256: str) -> list[FileUsage]:
         """Return the records of which units submitted a file in which cycles."""
         return self._by_file.get(sha256, [])
 
@@ -67,38 +71,38 @@ class StorageWorker:
         stored = {use.sha256: use.size for use in self.uses.values() if use.unit == unit}
         pending = {
             upload.sha256: upload.size
-            for upload in self.spool.all()
+            for upload in self.spool.list_uploads()
             if upload.unit == unit and upload.id != besides
         }
         return sum({**pending, **stored}.values())
 
-    def tick(self, now_ms: int) -> None:
+    def process_uploads(self, now_ms: int) -> None:
         """Verify completed uploads, store the clean ones, and delete expired ones."""
         previous_fault, self.fault = self.fault, None
         try:
             if now_ms - self._reloaded_ms >= RELOAD_MS:
                 self.reload(now_ms)
                 self.spool.delete_old_rejections(now_ms - REJECTION_RETENTION_MS)
-            for upload in self.spool.all():
-                is_complete = self.spool.offset(upload) == upload.size
+            for upload in self.spool.list_uploads():
+                is_complete = self.spool.bytes_received(upload) == upload.size
                 if is_complete or now_ms > upload.until_ms:
-                    self._process(upload, now_ms)
+                    self._process_upload(upload, now_ms)
         except (ScannerUnavailableError, StoreFullError, StoreUnavailableError) as error:
             self.fault = _BLOCKING_REASONS[type(error)]
             if self.fault != previous_fault:
                 log.warning("evidence_waits", reason=self.fault, error=str(error))
 
-    def _process(self, upload: Upload, now_ms: int) -> None:
+    def _process_upload(self, upload: Upload, now_ms: int) -> None:
         try:
-            with self.spool.locked(upload.id):
+            with self.spool.lock_upload(upload.id):
                 if self.spool.find(upload.id) != upload:
                     return
-                if self.spool.whole(upload) is None:
-                    if self.spool.offset(upload) == upload.size:
+                if self.spool.completed_file_path(upload) is None:
+                    if self.spool.bytes_received(upload) == upload.size:
                         # The process was killed after the last byte arrived but before the hash was checked.
-                        self.spool.complete(upload)
+                        self.spool.verify_completed_upload(upload)
                     elif now_ms > upload.until_ms:
-                        self.spool.forget(upload)
+                        self.spool.delete_upload(upload)
                         log.info("upload_expired", upload=upload.id)
                 self._store(upload, now_ms)
         except NoVerdictError as error:
@@ -112,17 +116,17 @@ class StorageWorker:
             log.info("upload_refused", upload=upload.id, code=str(error.code))
 
     def _store(self, upload: Upload, now_ms: int) -> None:
-        path = self.spool.whole(upload)
+        path = self.spool.completed_file_path(upload)
         if path is None:
             return
         facts: dict[str, object] = {"file": upload.name}
         try:
             clean = self.scan is None or self.scan(path)
-        except UnscannedError as error:
+        except TooLargeToScanError as error:
             log.warning("evidence_unscanned", upload=upload.id, error=str(error))
-            raise self.spool.refuse(upload, Code.EVIDENCE_UNSCANNED, facts) from None
+            raise self.spool.reject_upload(upload, Code.EVIDENCE_UNSCANNED, facts) from None
         if not clean:
-            raise self.spool.refuse(upload, Code.EVIDENCE_INFECTED, facts)
+            raise self.spool.reject_upload(upload, Code.EVIDENCE_INFECTED, facts)
         use = FileUsage(
             now_ms,
             upload.sha256,
@@ -133,8 +137,8 @@ class StorageWorker:
             upload.name,
         )
         self.store.put(upload.sha256, path)
-        self.store.note(use)
-        self.spool.forget(upload)
+        self.store.record_usage(use)
+        self.spool.delete_upload(upload)
         self._cache_use(use)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 

@@ -56,10 +56,10 @@ class StoreDamagedError(StopError):
 @dataclass(frozen=True, slots=True, order=True)
 class FileUsage:
     """
-    A record that a unit submitted a file in a cycle.
+    A record that a unit submitted a file as evidence for a cycle (one year of its cluster).
 
-    ``at_ms`` is the time it was stored and ``kind`` is its type, such as ``pdf``. ``name`` is the owner's
-    file name, which never leaves the store.
+    ``at_ms`` is the time the file was stored and ``kind`` is its type, such as ``pdf``. ``name`` is the
+    owner's file name, which never leaves the store.
     """
 
     at_ms: int
@@ -81,11 +81,11 @@ class FileUsage:
         return upload_id(*self.key)
 
     @property
-    def place(self) -> str:
+    def relative_path(self) -> str:
         """The record's relative path in the store, built only from validated codes."""
         return f"{self.sha256}/{self.subject.replace('/', '.')}.{self.unit}.json"
 
-    def text(self) -> bytes:
+    def to_json(self) -> bytes:
         """Serialise the record as JSON."""
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
@@ -125,11 +125,11 @@ class EvidenceStore(Protocol):
         Raise :class:`StoreDamagedError` before the last chunk if the content does not match its hash.
         """
 
-    def note(self, use: FileUsage) -> None:
-        """Record that a unit uses a file in a cycle. An existing record is left unchanged."""
+    def record_usage(self, use: FileUsage) -> None:
+        """Record that a unit submitted a file as evidence for a cycle. An existing record is left unchanged."""
 
-    def uses(self) -> list[FileUsage]:
-        """Return all usage records in chronological order."""
+    def usage_records(self) -> list[FileUsage]:
+        """Return the records of which unit submitted which file, oldest first."""
 
 
 class FolderStore:
@@ -142,43 +142,43 @@ class FolderStore:
 
     def put(self, sha256: str, source: Path) -> None:
         """Store the file *source* under its hash, then read it back to verify it."""
-        path = self._place(sha256)
+        path = self._file_path(sha256)
         if not path.exists():
-            self._write(path, pieces(source), sha256)
+            self._write_atomically(path, pieces(source), sha256)
         if (actual := sha256_of(path)) != sha256:
             raise StoreDamagedError(sha256, actual)
 
     def size(self, sha256: str) -> int | None:
         """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
         try:
-            return self._place(sha256).stat().st_size
+            return self._file_path(sha256).stat().st_size
         except FileNotFoundError:
             return None
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """Yield the content of a stored file in chunks, verifying its hash."""
-        return verified_chunks(sha256, pieces(self._place(sha256)))
+        return verified_chunks(sha256, pieces(self._file_path(sha256)))
 
-    def note(self, use: FileUsage) -> None:
-        """Record that a unit uses a file in a cycle."""
-        path = self.folder / "uses" / use.place
+    def record_usage(self, use: FileUsage) -> None:
+        """Record that a unit submitted a file as evidence for a cycle (one year of its cluster)."""
+        path = self.folder / "uses" / use.relative_path
         if not path.exists():
-            self._write(path, [use.text()], f"{use.sha256}-use")
+            self._write_atomically(path, [use.to_json()], f"{use.sha256}-use")
 
-    def uses(self) -> list[FileUsage]:
-        """Return all usage records in chronological order."""
+    def usage_records(self) -> list[FileUsage]:
+        """Return the records of which unit submitted which file, oldest first."""
         return sorted(
             FileUsage.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
         )
 
-    def _place(self, sha256: str) -> Path:
+    def _file_path(self, sha256: str) -> Path:
         return self.folder / "files" / sha256[:2] / sha256
 
-    def _write(self, path: Path, content: Iterable[bytes], name: str) -> None:
+    def _write_atomically(self, path: Path, content: Iterable[bytes], name: str) -> None:
         # The process id keeps the temporary files of concurrent writers of the same content apart.
         temporary = self.folder / "writing" / f"{name}.{os.getpid()}"
         with translate_disk_full(self.folder):
-            write_through(temporary, content)
+            write_and_fsync(temporary, content)
             path.parent.mkdir(parents=True, exist_ok=True)
             temporary.replace(path)
             for folder in (path.parent, path.parent.parent):
@@ -200,7 +200,7 @@ class translate_disk_full:  # noqa: N801 - a context manager, named like a funct
             raise StoreFullError(str(self._where)) from error
 
 
-def write_through(path: Path, content: Iterable[bytes]) -> None:
+def write_and_fsync(path: Path, content: Iterable[bytes]) -> None:
     """Create or overwrite a file and fsync it."""
     with path.open("wb") as file:
         for chunk in content:

@@ -35,7 +35,7 @@ class Checksum(NamedTuple):
         return self.digest == digest
 
 
-def headers(**extra: object) -> dict[str, str]:
+def response_headers(**extra: object) -> dict[str, str]:
     """Return the tus headers that every response carries, plus the given ones."""
     extra_headers = {name.replace("_", "-"): str(value) for name, value in extra.items()}
     return {"tus-resumable": VERSION, "cache-control": "no-store", **extra_headers}
@@ -43,7 +43,7 @@ def headers(**extra: object) -> dict[str, str]:
 
 def options_headers(max_file: int) -> dict[str, str]:
     """Return the headers for an ``OPTIONS`` response, which advertise the server's tus capabilities."""
-    return headers(
+    return response_headers(
         tus_version=VERSION,
         tus_extension="creation,checksum,termination,expiration",
         tus_max_size=max_file,
@@ -56,7 +56,7 @@ def format_expiry(until_ms: int) -> str:
     return formatdate(until_ms / 1000, usegmt=True)
 
 
-def method_of(request: Request) -> str:
+def effective_method(request: Request) -> str:
     """Return the request's method, honouring ``X-HTTP-Method-Override`` for proxies that only allow ``POST``."""
     return (request.headers.get("x-http-method-override") or request.method).upper()
 
@@ -67,7 +67,7 @@ def check_version(request_headers: Mapping[str, str]) -> None:
         raise header_error("Tus-Resumable", VERSION, request_headers.get("tus-resumable"))
 
 
-def integer_header(request_headers: Mapping[str, str], name: str) -> int:
+def parse_integer_header(request_headers: Mapping[str, str], name: str) -> int:
     """Parse a header as a non-negative integer."""
     text = request_headers.get(name.lower(), "")
     if not (text.isascii() and text.isdigit() and int(text[:20]) <= MAX_HEADER_VALUE):
@@ -75,7 +75,7 @@ def integer_header(request_headers: Mapping[str, str], name: str) -> int:
     return int(text[:20])
 
 
-def checksum(request_headers: Mapping[str, str]) -> Checksum | None:
+def parse_checksum_header(request_headers: Mapping[str, str]) -> Checksum | None:
     """Parse the ``Upload-Checksum`` header, returning ``None`` if it is absent."""
     text = request_headers.get("upload-checksum")
     if text is None:

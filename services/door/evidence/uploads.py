@@ -40,9 +40,9 @@ class UploadHandler:
         self._spool = keeping.spool
         self._announcing = announcing
 
-    def begin(self, statement: UploadStatement, now_ms: int) -> str:
+    def start_upload(self, statement: UploadStatement, now_ms: int) -> str:
         """
-        Start the upload that a statement describes, unless it already exists, and return its id.
+        Start an upload for the file that a signed statement describes, and return its id. An existing upload is reused.
 
         Raise :class:`NotAdmittedError` if the file is too large, exceeds the unit's quota, or has a type that
         is not accepted.
@@ -59,23 +59,26 @@ class UploadHandler:
                 {"given": statement.size, "expected": limits.evidence_max_bytes},
             )
         ending = statement.name.rpartition(".")[2].lower()
-        if not any(ending in EXTENSIONS[kind] for kind in limits.kinds):
-            facts: dict[str, object] = {"given": f".{ending}", "expected": list(limits.kinds)}
+        if not any(ending in EXTENSIONS[kind] for kind in limits.accepted_file_types):
+            facts: dict[str, object] = {
+                "given": f".{ending}",
+                "expected": list(limits.accepted_file_types),
+            }
             raise NotAdmittedError(Code.EVIDENCE_TYPE, facts)
         used = self._keeping.bytes_used(statement.unit, name) + statement.size
         if used > limits.evidence_quota:
             facts = {"unit": statement.unit, "given": used, "expected": limits.evidence_quota}
             raise NotAdmittedError(Code.EVIDENCE_QUOTA, facts)
-        self._spool.open(statement, now_ms + limits.evidence_days * DAY_MS)
+        self._spool.open_upload(statement, now_ms + limits.evidence_days * DAY_MS)
         return name
 
-    def progress(self, name: str) -> tuple[int, int, int | None]:
+    def upload_progress(self, name: str) -> tuple[int, int, int | None]:
         """Return an upload's received bytes, its total size and, if it is unfinished, its expiry time."""
         stored = self._keeping.uses.get(name)
         if stored is not None:
             return stored.size, stored.size, None
         upload = self._require_upload(name)
-        return self._spool.offset(upload), upload.size, upload.until_ms
+        return self._spool.bytes_received(upload), upload.size, upload.until_ms
 
     async def append(
         self, name: str, offset: int, checksum: Checksum | None, body: AsyncIterator[bytes]
@@ -88,23 +91,23 @@ class UploadHandler:
         """
         if name in self._keeping.uses:
             raise NotAdmittedError(
-                Code.UPLOAD_OFFSET, {"expected": self.progress(name)[0], "given": offset}
+                Code.UPLOAD_OFFSET, {"expected": self.upload_progress(name)[0], "given": offset}
             )
-        with self._spool.locked(name):
+        with self._spool.lock_upload(name):
             upload = self._require_upload(name)
-            received = self._spool.offset(upload)
-            if offset != received or self._spool.whole(upload) is not None:
+            received = self._spool.bytes_received(upload)
+            if offset != received or self._spool.completed_file_path(upload) is not None:
                 raise NotAdmittedError(Code.UPLOAD_OFFSET, {"expected": received, "given": offset})
-            with self._spool.part(upload) as part:
-                received += await self._write(part, upload, received, checksum, body)
+            with self._spool.open_partial_file(upload) as part:
+                received += await self._write_chunk(part, upload, received, checksum, body)
             if received == upload.size:
                 await asyncio.to_thread(self._spool.complete, upload)
             return received
 
     def cancel(self, name: str) -> None:
         """Cancel an unfinished upload and delete its files."""
-        with self._spool.locked(name):
-            self._spool.forget(self._require_upload(name))
+        with self._spool.lock_upload(name):
+            self._spool.delete_upload(self._require_upload(name))
 
     def status(self, name: str) -> dict[str, Any]:
         """Return an upload's state: uploading, scanning, stored, recorded in the log, or refused with a reason."""
@@ -115,17 +118,17 @@ class UploadHandler:
             position = self._announcing.recorded.get(key)
             state = "recorded" if position else "unrecorded" if refused else "stored"
             return {"state": state, "position": position, "code": refused, "bytes": stored.size}
-        rejection = self._spool.fault(name)
+        rejection = self._spool.rejection_reason(name)
         upload = self._spool.find(name)
         if upload is None and rejection is not None:
             return {"state": Fact.REFUSED, "problem": problem(rejection.code, rejection.facts)}
         upload = self._require_upload(name)
-        scanning = self._spool.whole(upload) is not None
+        scanning = self._spool.completed_file_path(upload) is not None
         blocked_by = self._keeping.fault if scanning else None
         state = "scanning" if scanning else "uploading"
-        return {"state": state, "bytes": self._spool.offset(upload), "waits": blocked_by}
+        return {"state": state, "bytes": self._spool.bytes_received(upload), "waits": blocked_by}
 
-    async def _write(
+    async def _write_chunk(
         self,
         part: BinaryIO,
         upload: Upload,

@@ -74,7 +74,7 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
             rows, moment = read.rows(wanted), last_arrival_time(read)
         if kind == "csv":
             return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
-        book = open_data.tables_workbook([(wanted, rows)], moment)
+        book = open_data.tables_to_workbook([(wanted, rows)], moment)
         return _attachment(book, spreadsheets.XLSX, f"{name}.xlsx")
 
     return routes

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from redis.exceptions import RedisError
 
-from services.reporting.fingerprint import fingerprints_of, versions
+from services.reporting.fingerprint import fingerprints_of_snapshot, versions
 from services.reporting.projections.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
@@ -38,7 +38,7 @@ from services.tools.auditing.replaying import (
     replay_read_models,
     rows_of,
 )
-from services.tools.operations.redis_connection import log_from_start
+from services.tools.operations.redis_connection import open_full_log_reader
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
@@ -142,7 +142,7 @@ def replay(
             return archive.pages(after, limit) if archive else entries[after : after + limit]
 
         with replay_read_models(pages, position) as read:
-            fingerprints = fingerprints_of(read)
+            fingerprints = fingerprints_of_snapshot(read)
             published = published_fingerprints(archive, position) if archive else None
             compared = compare_prints(published, fingerprints, versions()) if published else None
             document = {
@@ -407,7 +407,7 @@ def _resolve_position(entries: list[tuple[int, bytes]], at: str) -> int:
 async def _read_redis_entries(url: str) -> list[tuple[int, bytes]]:
     client = new_client(url)
     try:
-        log = await log_from_start(client)
+        log = await open_full_log_reader(client)
         entries: list[tuple[int, bytes]] = []
         while page := await log.read(len(entries), PAGE_SIZE):
             entries += [(entry.position, entry.raw) for entry in page]

@@ -10,7 +10,7 @@ from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import canonical_json
-from services.reporting.open_data import data_dictionary, table_csv, tables_workbook
+from services.reporting.open_data import data_dictionary, table_csv, tables_to_workbook
 from services.reporting.projections import ALL
 from services.tools.auditing.replaying import replay_read_models
 from thidua.clock import format_ms, from_ms
@@ -108,7 +108,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
         for table, rows in tables:
             _write_file(to, f"csv/{table.name}.csv", table_csv(table, rows), exported)
     if "xlsx" in formats:
-        _write_file(to, "tables.xlsx", tables_workbook(tables, from_ms(last_ms)), exported)
+        _write_file(to, "tables.xlsx", tables_to_workbook(tables, from_ms(last_ms)), exported)
     if "parquet" in formats:
         for table, rows in tables:
             _write_file(to, f"parquet/{table.name}.parquet", _to_parquet(table, rows), exported)

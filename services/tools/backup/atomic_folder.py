@@ -38,7 +38,7 @@ class TargetExistsError(RejectError):
         super().__init__(f"{folder}: đã có / exists already; nothing was written")
 
 
-class BeingWrittenError(RetryError):
+class FolderBeingWrittenError(RetryError):
     """Another process is writing the same folder."""
 
     def __init__(self, folder: Path) -> None:
@@ -88,7 +88,7 @@ class Draft:
             fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
             os.close(self._lock)
-            raise BeingWrittenError(self.target) from None
+            raise FolderBeingWrittenError(self.target) from None
         for leftover in self.folder.iterdir():
             shutil.rmtree(leftover) if leftover.is_dir() else leftover.unlink()
         return self

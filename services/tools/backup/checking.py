@@ -1,4 +1,9 @@
-"""Offline verification of a backup: file hashes, the archive against its checkpoint, and each entry's signature and verdict."""
+"""
+Offline verification of a backup.
+
+It checks the file hashes, the archive's checkpoint, each entry's signature, and each decision to accept or
+refuse an event.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +58,7 @@ class VerifiedBackup:
     unlike: tuple[str, ...]
 
 
-def check(folder: Path, policy: Policy, *, figures: bool = True) -> VerifiedBackup:
+def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> VerifiedBackup:
     """
     Verify a backup against a trust policy that was obtained independently of it.
 

@@ -14,9 +14,9 @@ from sqlalchemy import make_url
 
 from services.reporting.database import open_engine
 from services.tools.backup.atomic_folder import TargetExistsError
-from services.tools.backup.checking import VerifiedBackup, check
+from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.create import (
-    Sources,
+    BackupSources,
     back_up_keys,
     check_folders_separate,
     create_backup,
@@ -134,7 +134,7 @@ def backup(
     """
     with exit_on_error():
         if check_only:
-            _check(folder, policy, home, as_json=as_json)
+            _verify_backup(folder, policy, home, as_json=as_json)
             return
         for target in (folder, keys):
             if target is not None and os.path.lexists(target):
@@ -166,7 +166,11 @@ def backup(
             None if keys is None else back_up_keys(secrets or home, keys, trust_policy.log.name)
         )
     document = {"folder": str(folder), "sha256": sha256, **manifest.model_dump(exclude={"files"})}
-    show(document, _backup_report(folder, manifest, sha256, keys, keys_manifest), as_json=as_json)
+    show(
+        document,
+        _format_backup_summary(folder, manifest, sha256, keys, keys_manifest),
+        as_json=as_json,
+    )
 
 
 async def back_up_from_settings(
@@ -180,7 +184,7 @@ async def back_up_from_settings(
     client = new_client(settings.redis_url.get_secret_value())
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
-        sources = Sources(
+        sources = BackupSources(
             log=RedisLog(client, Names(settings.partition)),
             archive=settings.archive_dir,
             policy=policy,
@@ -204,10 +208,10 @@ def _report_waiting(archive: Path) -> None:
     typer.echo(f"{archive}: chờ mã xác nhận đầu tiên / waiting for the first checkpoint", err=True)
 
 
-def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> None:
+def _verify_backup(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> None:
     trust_policy = load_trust_policy(policy, home, folder)
     try:
-        checked = check(folder, trust_policy)
+        checked = verify_backup(folder, trust_policy)
     except ArchiveFaultError:
         record_verification(folder, "fails", WallClock().now())
         raise
@@ -220,20 +224,20 @@ def _check(folder: Path, policy: Path | None, home: Path, *, as_json: bool) -> N
         "equal": checked.equal,
         "unlike": checked.unlike,
     }
-    show(document, _check_report(folder, checked), as_json=as_json)
+    show(document, _format_verification(folder, checked), as_json=as_json)
 
 
-def _check_report(folder: Path, checked: VerifiedBackup) -> Iterator[str]:
+def _format_verification(folder: Path, checked: VerifiedBackup) -> Iterator[str]:
     manifest, counts = checked.manifest, checked.restoration.rejudging.counts
     yield f"ĐÚNG / HOLDS   {folder}"
-    yield from _contents_report(manifest)
+    yield from _format_contents(manifest)
     yield f"chữ ký / signatures         {counts.signatures}"
     yield f"số liệu khớp / equal        {len(checked.equal)}"
     for name in checked.unlike:
         yield f"  ? {name}: bản khác, không so được / from another release, not compared"
 
 
-def _backup_report(
+def _format_backup_summary(
     folder: Path,
     manifest: Manifest,
     sha256: str,
@@ -241,7 +245,7 @@ def _backup_report(
     keys_manifest: KeysManifest | None,
 ) -> Iterator[str]:
     yield f"ĐÃ SAO LƯU / BACKED UP   {folder}"
-    yield from _contents_report(manifest)
+    yield from _format_contents(manifest)
     if keys_manifest is None:
         yield "khóa / keys                 KHÔNG SAO / NOT COPIED: --keys"
     else:
@@ -250,7 +254,7 @@ def _backup_report(
     yield f"mã băm, ghi ra giấy / fingerprint, write it down: {sha256}"
 
 
-def _contents_report(manifest: Manifest) -> Iterator[str]:
+def _format_contents(manifest: Manifest) -> Iterator[str]:
     log, figures = manifest.log, manifest.figures
     yield f"sổ / log                    {manifest.origin}"
     yield f"vị trí / position           {log.position} (đã niêm / sealed {log.sealed})"

@@ -1,10 +1,17 @@
 """
 Creation of a consistent backup while the system is running.
 
-Each part is read after every part that it must not lag behind: the archive's checkpoint first, then the read
-models' fingerprints, an atomic snapshot of Redis, the archive's immutable files, and finally the evidence
-files, which are stored before the log records them. Read models are not copied: they can be rebuilt from the
-log on any database, and their fingerprints verify the result.
+The parts are read in a fixed order, so that everything that an earlier part refers to is present in a later
+one:
+
+1. the archive's checkpoint;
+2. the read models' fingerprints;
+3. an atomic snapshot of Redis;
+4. the archive's immutable files;
+5. the evidence files, which are always stored before the log mentions them.
+
+Read models are not copied: they can be rebuilt from the log on any database, and their fingerprints verify
+the result.
 """
 
 from __future__ import annotations
@@ -21,7 +28,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
 from services.reporting.database import all_generations, read_transaction
-from services.reporting.fingerprint import fingerprints_of, is_built_by_this_release
+from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by_this_release
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
@@ -36,7 +43,7 @@ from services.tools.backup.manifest import (
 )
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
-from services.tools.operations.doctor import without_secrets
+from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.restore_log import archive_folder, check_tree
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
@@ -71,7 +78,7 @@ SEAL_SECONDS: Final = 120.0
 POLL_SECONDS: Final = 0.1
 
 
-class OtherLogError(StopError):
+class LogMismatchError(StopError):
     """Redis contains no log, or a different log from the archive's."""
 
     def __init__(self, expected: str, actual: str | None) -> None:
@@ -116,7 +123,7 @@ class NestedFoldersError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class Sources:
+class BackupSources:
     """
     The data to back up.
 
@@ -136,7 +143,7 @@ class Sources:
 
 
 async def create_backup(
-    sources: Sources,
+    sources: BackupSources,
     target: Path,
     now: datetime,
     on_wait: Callable[[Path], None] = lambda _archive: None,
@@ -149,11 +156,11 @@ async def create_backup(
     :class:`NotSealedError`, in which case nothing is written.
     """
     for path in sources.configuration:
-        if without_secrets(text := path.read_text(encoding="utf-8")) != text:
+        if redact_secrets(text := path.read_text(encoding="utf-8")) != text:
             raise SecretInConfigurationError(path)
     origin = (await sources.log.meta()).get("origin")
     if origin != sources.policy.log.name:
-        raise OtherLogError(sources.policy.log.name, origin)
+        raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
     with Draft(target) as draft:
         public = archive_folder(sources.archive)
@@ -161,7 +168,7 @@ async def create_backup(
         figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
         beyond = await take_snapshot(sources.log, checkpoint.size)
         return await asyncio.to_thread(
-            _write, draft, sources, (checkpoint, final), figures, beyond, now
+            _write_backup, draft, sources, (checkpoint, final), figures, beyond, now
         )
 
 
@@ -177,9 +184,9 @@ async def _wait_for_checkpoint(archive: Path, on_wait: Callable[[Path], None]) -
         await asyncio.sleep(POLL_SECONDS)
 
 
-def _write(
+def _write_backup(
     draft: Draft,
-    sources: Sources,
+    sources: BackupSources,
     sealed: tuple[Checkpoint, bool],
     figures: ManifestFingerprints | None,
     beyond: RedisSnapshot,
@@ -194,7 +201,7 @@ def _write(
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
-    absent = list(_omissions(sources, figures))
+    absent = list(_describe_omissions(sources, figures))
     evidence = 0
     for path in stored:
         relative = f"{EVIDENCE}/{path.relative_to(sources.evidence or path).as_posix()}"
@@ -218,7 +225,7 @@ def _write(
             final=final,
         ),
         figures=figures,
-        waiting=beyond.unjudged,
+        waiting=beyond.pending_event_count,
         evidence=evidence if sources.evidence else None,
         absent=absent,
         files=draft.files,
@@ -228,21 +235,22 @@ def _write(
 
 def archive_paths(public: Path, size: int) -> Iterator[str]:
     """
-    Yield the archive paths needed for the Merkle tree of *size* entries and earlier trees.
+    Yield the paths of the archive files that a backup of the first *size* log entries needs.
 
-    The signed notes of those trees are included; the current checkpoint file is not.
+    They include the stored checkpoints and fingerprints up to that size, but not the file with the current
+    checkpoint.
     """
     level = 0
     while count := size >> (LEVEL_BITS * level):
-        yield from _tiles(public, partial(tile_path, level), count)
+        yield from _tile_paths(public, partial(tile_path, level), count)
         level += 1
-    yield from _tiles(public, bundle_path, size)
+    yield from _tile_paths(public, bundle_path, size)
     for folder in (KEPT, PRINTS):
         yield from KeptNotes(public, folder).addresses(size)
 
 
 def copy_archive_files(draft: Draft, public: Path, members: Iterable[str]) -> None:
-    """Copy archive files while the archive may be compacted; a file removed meanwhile is read from its new location."""
+    """Copy archive files into the backup. If compaction moves a file in the meantime, read it from its new location."""
     for relative in members:
         try:
             draft.copy(public / relative, f"{ARCHIVE}/{relative}")
@@ -282,7 +290,11 @@ def read_model_schemas() -> dict[str, str]:
 
 
 def _latest_checkpoint(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
-    """Return the newest checkpoint cosigned by a quorum and ``True``, or else the newest checkpoint and ``False``."""
+    """
+    Return the checkpoint to back up, and whether enough witnesses have cosigned it.
+
+    The newest sufficiently cosigned checkpoint is preferred. If there is none, the newest checkpoint is used.
+    """
     try:
         return latest_final_checkpoint(public, policy), True
     except NotTrimmedError:
@@ -300,15 +312,19 @@ def _read_fingerprints(engine: Engine | None) -> ManifestFingerprints | None:
                 return None
             return ManifestFingerprints(
                 position=read.position,
-                fingerprints=fingerprints_of(read),
+                fingerprints=fingerprints_of_snapshot(read),
                 shapes=read_model_schemas(),
             )
     except SQLAlchemyError:
         return None
 
 
-def _tiles(public: Path, path_of: Callable[[int, int], str], count: int) -> Iterator[str]:
-    """Yield the paths of the full tiles for *count* hashes or entries, and of every signed width of the last, partial tile."""
+def _tile_paths(public: Path, path_of: Callable[[int, int], str], count: int) -> Iterator[str]:
+    """
+    Yield the paths of the tiles (fixed-size archive files) that hold *count* hashes or entries.
+
+    The last tile may be incomplete. Its shorter, earlier versions are included if they still exist.
+    """
     full_tiles, width = divmod(count, WIDTH)
     for index in range(full_tiles):
         yield path_of(index, WIDTH)
@@ -332,7 +348,9 @@ def _evidence_files(folder: Path) -> Iterator[Path]:
                 yield path
 
 
-def _omissions(sources: Sources, figures: ManifestFingerprints | None) -> Iterator[str]:
+def _describe_omissions(
+    sources: BackupSources, figures: ManifestFingerprints | None
+) -> Iterator[str]:
     yield "khóa: cất riêng / keys: kept apart"
     yield "số liệu để xem: dựng lại từ sổ / read models: made again from the log"
     if figures is None:

@@ -34,7 +34,7 @@ PAGE: Final = 1000
 
 
 class LogNotDiscardableError(RejectError):
-    """A production log contains more than its genesis entries and therefore must not be deleted."""
+    """An error raised when a production log cannot be deleted, because it has been used since it was initialised."""
 
     remedy = (
         "Sổ thật đã có lời của người khác thì giữ mãi; sổ mới lập trên máy khác. / "
@@ -63,8 +63,8 @@ class LogContents:
     waiting: int
     evidence: int
 
-    def beyond(self, genesis_entries: int) -> str | None:
-        """Describe any data besides the genesis entries, or return ``None`` if there is none."""
+    def describe_added_data(self, genesis_entries: int) -> str | None:
+        """Describe any data that was added after the log was initialised, or return ``None`` if there is none."""
         if (last := max(self.entries, self.sealed)) > genesis_entries:
             return f"{last - genesis_entries} mục sau khi khởi tạo / entries after initialisation"
         if self.waiting:
@@ -104,7 +104,7 @@ def discard(
             database_url=database_url,
             redis_url=redis_url,
         )
-        contents = asyncio.run(_discard(settings, record, remove=yes))
+        contents = asyncio.run(_discard_log(settings, record, remove=yes))
         discarded_folder = _move_keys_aside(home) if yes else None
     document = {
         "origin": record.origin,
@@ -112,11 +112,11 @@ def discard(
         "removed": yes,
         "kept": None if discarded_folder is None else str(discarded_folder),
     }
-    show(document, _report(record.origin, contents, discarded_folder), as_json=as_json)
+    show(document, _format_report(record.origin, contents, discarded_folder), as_json=as_json)
     raise typer.Exit(Exit.GOOD)
 
 
-async def _discard(
+async def _discard_log(
     settings: BackupSettings, record: FoundingRecord, *, remove: bool
 ) -> LogContents:
     client = new_client(settings.redis_url.get_secret_value())
@@ -127,7 +127,7 @@ async def _discard(
         redis_origin = (await log.meta()).get("origin", record.origin)
         if redis_origin != record.origin:
             raise LogNotDiscardableError(redis_origin, f"founded.json: {record.origin}")
-        extra = contents.beyond(record.entries)
+        extra = contents.describe_added_data(record.entries)
         if extra is not None and not settings.is_sandbox:
             raise LogNotDiscardableError(record.origin, extra)
         client_names = {connection["name"] for connection in await client.client_list()}
@@ -176,7 +176,7 @@ def _delete_stored_data(settings: BackupSettings) -> None:
 
 
 def _move_keys_aside(home: Path) -> Path:
-    """Move the keys and then the genesis record to ``discarded/``, so that a new log gets new keys."""
+    """Move the keys and then the log's initialisation record to ``discarded/``, so that a new log gets new keys."""
     now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
     discarded_folder = home / "discarded" / now
     discarded_folder.mkdir(mode=0o700, parents=True)
@@ -186,7 +186,9 @@ def _move_keys_aside(home: Path) -> Path:
     return discarded_folder
 
 
-def _report(origin: str, contents: LogContents, discarded_folder: Path | None) -> Iterator[str]:
+def _format_report(
+    origin: str, contents: LogContents, discarded_folder: Path | None
+) -> Iterator[str]:
     yield f"sổ / log                    {origin}"
     yield f"mục / entries               {contents.entries} (đã niêm / sealed {contents.sealed})"
     yield f"chờ xét / waiting           {contents.waiting}"

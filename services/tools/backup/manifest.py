@@ -47,10 +47,10 @@ class ManifestFile(_StrictModel):
 
 class ManifestLog(_StrictModel):
     """
-    The extent of the log in a backup.
+    The range of log entries that a backup contains.
 
-    The first ``sealed`` entries are in the archive, covered by ``checkpoint``; the rest, up to ``position``,
-    were not sealed yet. ``final`` is true if a quorum of witnesses has cosigned the checkpoint.
+    The first ``sealed`` entries are in the archive, covered by ``checkpoint``. The rest, up to ``position``,
+    were only in Redis. ``final`` is true if enough witnesses have cosigned the checkpoint.
     """
 
     position: Annotated[int, Field(ge=1)]
@@ -142,7 +142,7 @@ def check_files(folder: Path, files: list[ManifestFile]) -> None:
     listed = {file.path for file in files}
     if len(listed) != len(files):
         raise BackupFaultError(MANIFEST, "each file once", "one of them twice")
-    present = set(_walk(folder)) - {MANIFEST, SUM}
+    present = set(_list_files(folder)) - {MANIFEST, SUM}
     for path in sorted(listed - present):
         raise BackupFaultError(path, "tệp này / this file", "không có / is missing")
     for path in sorted(present - listed):
@@ -183,7 +183,7 @@ def _invalid_manifest_error(error: ValidationError) -> BackupFaultError:
     return BackupFaultError(f"{MANIFEST} {place}".rstrip(), "a manifest of v 1", first["msg"])
 
 
-def _walk(folder: Path) -> Iterator[str]:
+def _list_files(folder: Path) -> Iterator[str]:
     """Yield the relative path of every file under *folder*; raise for anything but a regular file or a folder."""
     if not folder.is_dir():
         raise ArchiveUnreadableError(str(folder), "không có / is missing")

@@ -26,7 +26,7 @@ def record_backup(target: Path, manifest: Manifest, sha256: str) -> None:
         proof="tree",
         proved=manifest.made,
     )
-    _write(target.parent / FILE, marker)
+    _write_marker(target.parent / FILE, marker)
 
 
 def record_verification(target: Path, proof: Proof, now: datetime) -> None:
@@ -35,8 +35,8 @@ def record_verification(target: Path, proof: Proof, now: datetime) -> None:
     last = read_marker(path)
     if last is not None and last.folder == target.name:
         proven = {"proof": proof, "proved": format_instant(now)}
-        _write(path, last.model_copy(update=proven))
+        _write_marker(path, last.model_copy(update=proven))
 
 
-def _write(path: Path, marker: Marker) -> None:
+def _write_marker(path: Path, marker: Marker) -> None:
     write_whole(path, marker.model_dump_json(indent=1).encode())

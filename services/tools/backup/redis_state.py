@@ -1,9 +1,10 @@
 """
 Atomic snapshot and restore of the Redis data that the archive does not contain.
 
-This covers unsealed log entries, pending events with their arrival times, the unread part of each publisher's
-stream, receipts and answers, the erasable payloads of events that failed schema validation, and the clocks.
-Chain heads and event ids are rebuilt from the log instead.
+This covers log entries that are not archived yet, pending events with their arrival times, the unread part of
+each publisher's stream, the responses sent to publishers, the payloads of events that failed schema
+validation, and the log's clocks. Each key's last event and the used event ids are rebuilt from the log
+instead.
 """
 
 from __future__ import annotations
@@ -63,8 +64,8 @@ class RedisSnapshot(_SnapshotModel):
     clock: dict[str, Annotated[int, Field(ge=0)]]
 
     @property
-    def unjudged(self) -> int:
-        """The number of events waiting to be judged."""
+    def pending_event_count(self) -> int:
+        """The number of events that are waiting to be accepted or refused."""
         return sum(map(len, self.waiting.values()))
 
 
@@ -136,7 +137,7 @@ async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
 
 async def restore_snapshot(log: RedisLog, beyond: RedisSnapshot) -> None:
     """
-    Restore the snapshot's auxiliary Redis data; call this before the log itself is written.
+    Restore the snapshot's Redis data other than log entries and pending events. Call this before writing the log.
 
     Each publisher's stream is recreated with only its unread entries and no offset, so no event is ingested
     twice.

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.reporting.database import open_engine
-from services.tools.backup.checking import VerifiedBackup, check
+from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.commands import (
     ArchiveDir,
     BackupSettings,
@@ -32,8 +32,8 @@ from services.tools.backup.witnesses import (
     EntriesLostError,
     WitnessesSilentError,
     WitnessResponses,
-    ask_witnesses,
     check_no_entries_lost,
+    query_witnesses,
 )
 from services.tools.operations.log_commands import (
     HOME,
@@ -108,7 +108,7 @@ def restore(
         )
         genesis_folder = home if keys is None else find_genesis_folder(keys)
         trust_policy = load_trust_policy(policy, genesis_folder, folder)
-        checked = check(folder, trust_policy, figures=verify)
+        checked = verify_backup(folder, trust_policy, figures=verify)
         missing = check_keys(genesis_folder / "keys", checked, trust_policy)
         root = load_root_key(genesis_folder / "keys" / "root.pem")
         if accept_loss and root is None:
@@ -130,7 +130,7 @@ def restore(
         "announced": root is not None,
         **result,
     }
-    show(document, _report(document), as_json=as_json)
+    show(document, _format_report(document), as_json=as_json)
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +160,7 @@ class _RestorePlan:
             if self.keys is not None:
                 restore_keys(self.keys, self.home)
             now_ms = WallClock().now_ms()
-            self._complete(now_ms)
+            self._add_final_entries(now_ms)
             summary = await restore_backup(
                 self.folder, self.checked, target, now_ms, verify=self.verify
             )
@@ -171,7 +171,7 @@ class _RestorePlan:
 
     async def _check_witnesses(self) -> WitnessResponses:
         ours = self.checked.restoration.kept.position
-        answers = await ask_witnesses(self.folder, self.policy, ours)
+        answers = await query_witnesses(self.folder, self.policy, ours)
         try:
             check_no_entries_lost(answers, self.policy, ours)
         except (EntriesLostError, WitnessesSilentError) as error:
@@ -180,16 +180,20 @@ class _RestorePlan:
             note(str(error))
         return answers
 
-    def _complete(self, now_ms: int) -> None:
-        """Complete an interrupted write and append the restore event, ahead of pending events that arrived earlier."""
+    def _add_final_entries(self, now_ms: int) -> None:
+        """
+        Add any follow-up events that the backup lacks, and then the event that records the restore.
+
+        The restore event is placed before pending events, even though they arrived earlier.
+        """
         restoration = self.checked.restoration
-        restoration.complete(self.home / "keys")
+        restoration.add_missing_derived_events(self.home / "keys")
         if self.root is not None:
             pending = self.checked.beyond.waiting.get(UNITS.service)
-            restoration.announce(self.reason, self.root, 0 if pending else now_ms)
+            restoration.add_restore_event(self.reason, self.root, 0 if pending else now_ms)
 
 
-def _report(result: dict[str, Any]) -> Iterator[str]:
+def _format_report(result: dict[str, Any]) -> Iterator[str]:
     yield f"ĐÃ KHÔI PHỤC / RESTORED   {result['folder']}"
     yield f"sổ / log                    {result['origin']}"
     yield f"vị trí / position           {result['position']}"

@@ -1,8 +1,8 @@
 """
 Writing a verified backup into an empty system.
 
-Redis is written last, so running services see no log during the restore and nothing is judged, sealed or
-signed. The write gate stays closed until the archive has compared itself with the restored log.
+Redis is written last, so running services see no log during the restore and process nothing. Writes stay
+blocked until the archive service has compared the restored log with the archive.
 """
 
 from __future__ import annotations
@@ -103,7 +103,7 @@ async def check_empty(place: RestoreTarget) -> None:
 
 
 def find_genesis_folder(keys: Path) -> Path:
-    """Return the folder that contains the genesis record: *keys* itself or its subfolder ``founding/``."""
+    """Return the folder that contains the log's initialisation record: *keys* itself or its subfolder ``founding/``."""
     subfolder = keys / "founding"
     return subfolder if (subfolder / RECORD).exists() else keys
 
@@ -145,7 +145,7 @@ def restore_keys(keys: Path, home: Path) -> None:
         destination = home / path.relative_to(source)
         destination.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not destination.exists():
-            _copy(path, destination, PRIVATE)
+            _copy_file(path, destination, PRIVATE)
     if wanted:
         _chown_to_folder_owner(home)
 
@@ -181,7 +181,9 @@ async def restore_backup(
     await restore_snapshot(place.log, checked.beyond)
     await restore(place.log, restoration, redis_contents, now_ms)
     await restore_pending_events(place.log, checked.beyond)
-    return RestoreSummary(restoration.kept.position, checked.beyond.unjudged, evidence, equal)
+    return RestoreSummary(
+        restoration.kept.position, checked.beyond.pending_event_count, evidence, equal
+    )
 
 
 def _build_read_models(engine: Engine, checked: VerifiedBackup, *, verify: bool) -> tuple[str, ...]:
@@ -211,12 +213,12 @@ def _copy_tree(source: Path, target: Path, mode: int) -> int:
     for path in files:
         destination = target / path.relative_to(source)
         destination.parent.mkdir(parents=True, exist_ok=True)
-        _copy(path, destination, mode)
+        _copy_file(path, destination, mode)
     sync_folders({(target / path.relative_to(source)).parent for path in files})
     return len(files)
 
 
-def _copy(source: Path, target: Path, mode: int) -> None:
+def _copy_file(source: Path, target: Path, mode: int) -> None:
     """Copy a file atomically, through a temporary name."""
     draft = target.with_name(f"{target.name}.part")
     draft.touch(mode=PRIVATE)

@@ -16,7 +16,7 @@ from services.reporting.rebuild import (
     switch_if_caught_up,
 )
 from services.tools.backup.atomic_folder import DiskSpaceError
-from services.tools.backup.checking import check, read_log_page
+from services.tools.backup.checking import read_log_page, verify_backup
 from services.tools.backup.commands import (
     ArchiveDir,
     BackupSettings,
@@ -51,14 +51,14 @@ REPORTING: Final = {f"{CLIENT_NAME_PREFIX}reporting", f"{CLIENT_NAME_PREFIX}proj
 
 
 class NothingToUpgradeError(StopError):
-    """There are no read models yet."""
+    """An error raised when there is nothing to upgrade, because no read models have been built yet."""
 
     def __init__(self) -> None:
         super().__init__("chưa có số liệu để xem / there are no read models; start reporting first")
 
 
-class ReportingRunsError(RejectError):
-    """A running reporting process would undo the rollback."""
+class ReportingStillRunningError(RejectError):
+    """An error raised when the read models cannot be rolled back, because a running reporting process would undo it."""
 
     remedy = (
         "Dừng reporting trước. / Stop reporting first; door and deciding services may keep running."
@@ -119,7 +119,7 @@ def upgrade(
             raise NothingToUpgradeError
         try:
             if back:
-                document: dict[str, Any] = {"back": _roll_back(settings, engine)}
+                document: dict[str, Any] = {"back": _roll_back_read_models(settings, engine)}
                 show(document, _rollback_report(document), as_json=as_json)
                 return
             if folder is None:
@@ -129,9 +129,9 @@ def upgrade(
                 back_up_from_settings(settings, trust_policy, folder, engine)
             )
             record_backup(folder, manifest, sha256)
-            checked = check(folder, trust_policy)
+            checked = verify_backup(folder, trust_policy)
             record_verification(folder, "whole", WallClock().now())
-            build_result = _build(settings, engine, checked)
+            build_result = _build_read_models(settings, engine, checked)
         finally:
             engine.dispose()
     document = {
@@ -144,7 +144,9 @@ def upgrade(
     show(document, _upgrade_report(document), as_json=as_json)
 
 
-def _build(settings: BackupSettings, engine: Engine, checked: VerifiedBackup) -> BuildResult:
+def _build_read_models(
+    settings: BackupSettings, engine: Engine, checked: VerifiedBackup
+) -> BuildResult:
     _check_space(engine)
     built = build_next_generation(engine, lambda *page: read_log_page(checked.restoration, *page))
     if built is None:
@@ -163,9 +165,9 @@ def _check_space(engine: Engine) -> None:
             raise DiskSpaceError(path, needed, free)
 
 
-def _roll_back(settings: BackupSettings, engine: Engine) -> int:
+def _roll_back_read_models(settings: BackupSettings, engine: Engine) -> int:
     if _is_reporting_running(settings):
-        raise ReportingRunsError
+        raise ReportingStillRunningError
     return roll_back_generation(engine)
 
 

@@ -41,7 +41,7 @@ class EntriesLostError(StopError):
 
 
 class WitnessesSilentError(RetryError):
-    """So many witnesses did not respond that they could have cosigned entries that the backup lacks."""
+    """An error raised when too few witnesses responded to confirm that the backup contains the whole log."""
 
     remedy = (
         "Họ có thể đã thấy nhiều hơn. Hỏi lại sau, hoặc --accept-loss. / "
@@ -54,14 +54,14 @@ class WitnessesSilentError(RetryError):
 
 @dataclass(frozen=True, slots=True)
 class WitnessResponses:
-    """The witnesses by response: confirmed the backup, saw a longer log (with its size), or did not respond."""
+    """The witnesses, grouped by response: those that confirmed the backup, saw a longer log, or did not respond."""
 
     vouching: tuple[str, ...]
     beyond: Mapping[str, int]
     silent: tuple[str, ...]
 
 
-async def ask_witnesses(
+async def query_witnesses(
     backup: Path, policy: Policy, size: int, transport: httpx.AsyncBaseTransport | None = None
 ) -> WitnessResponses:
     """
@@ -94,9 +94,10 @@ async def ask_witnesses(
 
 def check_no_entries_lost(answers: WitnessResponses, policy: Policy, size: int) -> None:
     """
-    Raise :class:`EntriesLostError` if a witness has seen more than *size* entries.
+    Raise :class:`EntriesLostError` if a witness has seen more than *size* log entries.
 
-    Raises :class:`WitnessesSilentError` if the witnesses that did not respond form a quorum by themselves.
+    Raise :class:`WitnessesSilentError` if so many witnesses did not respond that they alone could have
+    cosigned a longer log.
     """
     if answers.beyond:
         raise EntriesLostError(size, answers.beyond)

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from thidua.client.door_client import Publisher, Reply
 
 
-class NotRegisteredError(RejectError):
+class KeyNotRegisteredError(RejectError):
     """The key registration was refused."""
 
     def __init__(self, kid: str, reply: Reply) -> None:
@@ -34,7 +34,7 @@ class NotRegisteredError(RejectError):
         )
 
 
-class OtherOwnerError(RejectError):
+class WrongKeyOwnerError(RejectError):
     """A key request names an owner other than the authority."""
 
     remedy = (
@@ -85,17 +85,17 @@ def authority_keys(
     requests = [KeyRequest.read(line, publisher.origin) for line in lines]
     for request in requests:
         if request.key.owner != publisher.source:
-            raise OtherOwnerError(request.key.owner, publisher.source)
+            raise WrongKeyOwnerError(request.key.owner, publisher.source)
     confirm(*requests, compared=compared)
     with closing(DoorClient(url)) as door:
         publisher.heads["units"] = door.head(publisher.kid, "units")
         status = door.status()
         now = parse_instant(status["clock"]) if status.get("sandbox") else None
-        done = [_register(door, publisher, request, now) for request in requests]
+        done = [_register_keys(door, publisher, request, now) for request in requests]
     typer.echo(json.dumps({"registered": done}))
 
 
-def _register(
+def _register_keys(
     door: DoorClient, publisher: Publisher, request: KeyRequest, now: datetime | None
 ) -> dict[str, Any]:
     data = request.data_by(publisher.source)
@@ -112,5 +112,5 @@ def _register(
     if reply.in_log:
         publisher.entered(data.TYPE, jws)
     if reply.outcome != "recorded":
-        raise NotRegisteredError(request.key.kid, reply)
+        raise KeyNotRegisteredError(request.key.kid, reply)
     return {"kid": request.key.kid, "position": reply.document["position"]}

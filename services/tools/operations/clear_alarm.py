@@ -1,4 +1,8 @@
-"""Manual clearing of the archive's alarm, which requires a recorded reason and that the cause has been fixed."""
+"""
+Manual clearing of the alarm with which the archive blocks writes to the log.
+
+The operator must give a reason, and the cause of the alarm must have been fixed.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ MIN_REASON_LENGTH: Final = 5
 """The minimum length of a reason in characters, the same as in the event contracts."""
 
 
-class NotLiftedError(ThiduaError):
+class AlarmNotClearedError(ThiduaError):
     """The alarm could not be cleared."""
 
     remedy = "Cảnh báo còn nguyên. / The alarm is still raised."
@@ -29,7 +33,7 @@ class NotLiftedError(ThiduaError):
         super().__init__(f"{vi} / {en}")
 
 
-async def lift(
+async def clear_archive_alarm(
     archive: SealedLog, event_log: EventLog, policy: Policy, *, reason: str, moment: str
 ) -> dict[str, object]:
     """
@@ -39,13 +43,13 @@ async def lift(
     ``ArchiveLockedError`` while another process is writing to the archive.
     """
     if len(reason.strip()) < MIN_REASON_LENGTH:
-        raise NotLiftedError("cần nêu lý do", "a reason is needed")
+        raise AlarmNotClearedError("cần nêu lý do", "a reason is needed")
     with archive.lock_out_writers():
         alarm = archive.gate().alarm
         if alarm is None:
-            raise NotLiftedError("không có cảnh báo nào", "there is no alarm")
+            raise AlarmNotClearedError("không có cảnh báo nào", "there is no alarm")
         if (fault := await find_remaining_fault(archive, event_log, policy)) is not None:
-            raise NotLiftedError(f"lỗi vẫn còn: {fault}", f"the fault persists: {fault}")
+            raise AlarmNotClearedError(f"lỗi vẫn còn: {fault}", f"the fault persists: {fault}")
         lifted: dict[str, object] = {
             "alarm": alarm,
             "reason": reason.strip(),
@@ -59,7 +63,7 @@ async def lift(
 async def find_remaining_fault(
     archive: SealedLog, event_log: EventLog, policy: Policy
 ) -> str | None:
-    """Describe why the log does not match the archive or cannot be sealed further; return ``None`` if it is sound."""
+    """Describe why the log differs from the archive or its new entries cannot be archived. Return ``None`` if all is well."""
     sealed, tail = archive.position, await event_log.tail()
     if sealed:
         final_checkpoint(archive.public, Policy(policy.log))

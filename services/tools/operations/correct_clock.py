@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from thidua.client.door_client import Reply
 
 
-class NotCorrectedError(RejectError):
+class ClockNotCorrectedError(RejectError):
     """The clock correction was refused."""
 
     def __init__(self, reply: Reply) -> None:
@@ -55,9 +55,9 @@ def correct_clock(
     """
     Báo đồng hồ máy chủ đã đúng lại. / Record that the server's clock is correct again after running days ahead.
 
-    Arrival times then follow the clock again. Without this, every event counts as late until real time
-    reaches the wrong time. Only a jump of a week or more, preceded by a week without arrivals, can be
-    corrected.
+    Arrival times in the log never go backwards. After the clock has run ahead, new events therefore keep
+    getting the future date and count as late. This command makes arrival times follow the clock again. It
+    works only if the clock jumped by a week or more, and no event arrived in the week before the jump.
     """
     now = WallClock().now()
     if not yes:
@@ -75,5 +75,5 @@ def correct_clock(
             publisher.sign(ClockCorrected.TYPE, authority, {"reason": reason}, time=now)
         )
     if reply.outcome != "recorded":
-        raise NotCorrectedError(reply)
+        raise ClockNotCorrectedError(reply)
     typer.echo(json.dumps({"position": reply.document["position"], "time": format_instant(now)}))

@@ -16,9 +16,9 @@ from services.tools.operations.health import PROCESSES, assess_health
 from services.tools.operations.status import (
     PUBLISHED,
     HealthPoller,
-    addresses,
     format_report,
     parse_process_url,
+    process_urls,
 )
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
@@ -46,7 +46,7 @@ class BundleExistsError(RejectError):
         super().__init__(f"{path} đã có / exists already; nothing was written")
 
 
-def bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> dict[str, str]:
+def build_support_bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> dict[str, str]:
     """Return the text of each file in the support bundle, by file name."""
     health = assess_health(snapshot, snapshot, expected)
     versions = {package.metadata["Name"]: package.version for package in distributions()}
@@ -57,21 +57,21 @@ def bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> dict[str, str]
     }
     members = {
         "status.txt": "\n".join(format_report(health)) + "\n",
-        "status.json": _json({"schema_version": SCHEMA_VERSION, **health.document()}),
-        "door.json": _json(snapshot.door),
-        "archive.json": _json(snapshot.archive),
-        "machine.json": _json(machine),
-        "figures.json": _json(
+        "status.json": _format_json({"schema_version": SCHEMA_VERSION, **health.to_json_dict()}),
+        "door.json": _format_json(snapshot.door),
+        "archive.json": _format_json(snapshot.archive),
+        "machine.json": _format_json(machine),
+        "figures.json": _format_json(
             {
                 name: {" ".join(which).strip(): value for which, value in figures.items()}
                 for name, figures in snapshot.figures.items()
             }
         ),
     }
-    return {name: without_secrets(text) for name, text in members.items()}
+    return {name: redact_secrets(text) for name, text in members.items()}
 
 
-def without_secrets(text: str) -> str:
+def redact_secrets(text: str) -> str:
     """Return *text* with URL credentials, private keys and bearer tokens redacted."""
     for pattern in _SECRET:
         text = pattern.sub("…", text)
@@ -112,9 +112,9 @@ def doctor(
     The contents are listed before the file is written.
     """
     overrides = dict(parse_process_url(option) for option in at or ())
-    watch = HealthPoller(addresses(overrides, inside=inside))
+    watch = HealthPoller(process_urls(overrides, inside=inside))
     expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
-    members = bundle(watch.look(), expected)
+    members = build_support_bundle(watch.take_snapshot(), expected)
     for name, text in sorted(members.items()):
         note(f"{len(text.encode()):>8}  {name}")
     if not dry_run:
@@ -122,5 +122,5 @@ def doctor(
         typer.echo(str(out))
 
 
-def _json(document: object) -> str:
+def _format_json(document: object) -> str:
     return json.dumps(document, ensure_ascii=False, indent=1) + "\n"

@@ -1,4 +1,4 @@
-"""Probes of the public entry points to the door: the site and, if TLS is enabled, the proxy."""
+"""Checks that the ingestion gateway is reachable through the public site and, if TLS is enabled, the TLS proxy."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def entry_point_urls(profiles: str) -> Mapping[str, str]:
 
 
 def probe_entry_point(name: str, url: str) -> EntryPointStatus:
-    """Check whether the door responds through an entry point, and when the entry point's certificate expires."""
+    """Check whether the ingestion gateway responds at a public URL, and when that URL's TLS certificate expires."""
     address, days = urlsplit(url), None
     connection = HTTPConnection(address.netloc, timeout=SECONDS)
     if address.scheme == "https":

@@ -1,4 +1,8 @@
-"""The genesis record ``founded.json``, which is stored with a log's keys; records from every release can be read."""
+"""
+The genesis record ``founded.json``, which describes how a log was initialised and is stored with its keys.
+
+Records written by any earlier release can be read.
+"""
 
 from __future__ import annotations
 
@@ -49,9 +53,9 @@ class FoundingRecord:
     @classmethod
     def read(cls, home: Path) -> FoundingRecord:
         """
-        Read the record in *home*, or raise :class:`RecordUnreadableError`.
+        Read the genesis record in the folder *home*, or raise :class:`RecordUnreadableError`.
 
-        Records that predate the archive do not include its public key, so it is derived from the key file in
+        Old records lack the public key that verifies checkpoints. It is then derived from the key file in
         *home*.
         """
         path = home / RECORD
@@ -77,6 +81,6 @@ class FoundingRecord:
         )
 
 
-def is_example(origin: str) -> bool:
+def has_example_domain(origin: str) -> bool:
     """Return whether a log's name uses a reserved example domain, as ``so.example.vn/thi-dua/p0`` does."""
     return _EXAMPLE.search(origin) is not None

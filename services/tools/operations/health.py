@@ -1,9 +1,9 @@
 """
-Pure assessment of the system's health from the HTTP responses of its processes.
+Assessment of the system's health from the HTTP responses of its processes, without any I/O.
 
-A process that is not expected to be reachable from here is reported as unseen, which is not a problem. Lag is
-assessed from two snapshots: a log follower that advanced between them is working, and one that did not is
-stuck.
+Some processes cannot be reached from the operator's machine. They are reported as ``unseen``, which is not a
+problem. Lag is assessed from two snapshots: a process that read further in the log between them is working,
+and one that did not is stuck.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class HealthSnapshot:
 
 @dataclass(frozen=True, slots=True)
 class EntryPointStatus:
-    """The result of probing a public entry point: whether it reaches the door, and the days until its certificate expires."""
+    """The result of probing a public URL: whether it reaches the gateway, and the days until its certificate expires."""
 
     name: str
     leads: bool
@@ -119,7 +119,7 @@ class HealthReport:
     backup: Backup | None
     needs: tuple[str, ...]
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the report as a JSON-serialisable dictionary."""
         return {"good": not self.needs, **asdict(self)}
 
@@ -135,10 +135,10 @@ def assess_health(
     names = (
         ("door", *DECIDING, COMBINED_REPORTING) if COMBINED_REPORTING in now.ready else PROCESSES
     )
-    processes = tuple(_process(name, now, expected) for name in names)
-    lag, waiting = _lag(now), _inbox_sizes(now)
+    processes = tuple(_process_status(name, now, expected) for name in names)
+    lag, waiting = _lag_by_consumer(now), _inbox_sizes(now)
     door, archive = now.door or {}, now.archive or {}
-    disks = _disks(now)
+    disks = _disk_usage(now)
     memory = _redis_memory_fraction(now)
     counts = now.entries
     gate = door.get("gate")
@@ -151,9 +151,9 @@ def assess_health(
         ),
         *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
         *_entry_point_problems(now),
-        *_gate_problems(gate, archive),
+        *_write_gate_problems(gate, archive),
         *_stuck_problems(before, now),
-        *_parked_problems(now.parked),
+        *_parked_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_backup_problems(now),
     ]
@@ -177,7 +177,7 @@ def assess_health(
     )
 
 
-def _process(name: str, now: HealthSnapshot, expected: frozenset[str]) -> Process:
+def _process_status(name: str, now: HealthSnapshot, expected: frozenset[str]) -> Process:
     if name not in now.ready:
         return Process(name, "down" if name in expected else "unseen")
     is_ready, status_text = now.ready[name]
@@ -190,7 +190,7 @@ def _process_problem(process: Process) -> str:
     return f"{process.name}: chưa sẵn sàng / not ready: {process.words}"
 
 
-def _lag(snapshot: HealthSnapshot) -> dict[str, int]:
+def _lag_by_consumer(snapshot: HealthSnapshot) -> dict[str, int]:
     if snapshot.door is None:
         return {}
     followed, tail = snapshot.door["followed"], snapshot.door["position"]
@@ -206,9 +206,9 @@ def _stuck_problems(before: HealthSnapshot, now: HealthSnapshot) -> list[str]:
     if before.door is None or now.door is None:
         return []
     needs = []
-    for name, behind in _lag(now).items():
+    for name, behind in _lag_by_consumer(now).items():
         moved = now.door["followed"].get(name, 0) != before.door["followed"].get(name, 0)
-        if behind and _lag(before)[name] and not moved:
+        if behind and _lag_by_consumer(before)[name] and not moved:
             needs.append(
                 f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not read"
             )
@@ -237,7 +237,7 @@ def _entry_point_problems(snapshot: HealthSnapshot) -> list[str]:
     return needs
 
 
-def _gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
+def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
     reason = archive.get("reason")
     if gate == "open" and archive.get("is_open", True):
         return []
@@ -248,13 +248,13 @@ def _gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
     ]
 
 
-def _parked_problems(parked: int | None) -> list[str]:
+def _parked_entry_problems(parked: int | None) -> list[str]:
     if not parked:
         return []
     return [f"{parked} mục để riêng / entries parked: `thidua parked list`"]
 
 
-def _disks(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
+def _disk_usage(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
     disks = {}
     for figures in snapshot.figures.values():
         for (name, folder), free in figures.items():

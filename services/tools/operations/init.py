@@ -51,7 +51,7 @@ class LogLostError(ThiduaError):
 
 
 class NotASandboxError(ThiduaError):
-    """A custom genesis time was given for a log that is not a sandbox."""
+    """An error raised when a custom initialisation time is given for a production log. Only a sandbox accepts one."""
 
     def __init__(self, origin: str) -> None:
         super().__init__(
@@ -69,7 +69,7 @@ class LogInUseError(ThiduaError):
         )
 
 
-def kept_key(path: Path, algorithm: Algorithm) -> SigningKey:
+def load_or_create_key(path: Path, algorithm: Algorithm) -> SigningKey:
     """Load the private key at *path*, first creating it with owner-only permissions if it does not exist."""
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -86,28 +86,28 @@ def kept_key(path: Path, algorithm: Algorithm) -> SigningKey:
     return SigningKey.from_pem(path.read_bytes())
 
 
-def plan(
+def plan_new_log(
     home: Path, *, origin: str, authority: str, name_vi: str, name_en: str | None, rx_ms: int
 ) -> Founding:
-    """Return the genesis parameters of a new log, creating any missing keys in ``home/keys``."""
+    """Return the parameters for initialising a new log, creating any missing keys in ``home/keys``."""
     keys = home / "keys"
-    kept_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
+    load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
     return Founding(
         origin=origin,
         authority=authority,
         name_vi=name_vi,
         name_en=name_en,
-        root=kept_key(keys / "root.pem", Algorithm.ES256),
+        root=load_or_create_key(keys / "root.pem", Algorithm.ES256),
         services={
-            service: kept_key(keys / f"{service}.pem", Algorithm.EDDSA)
+            service: load_or_create_key(keys / f"{service}.pem", Algorithm.EDDSA)
             for service in SIGNING_SERVICES
         },
         rx_ms=rx_ms,
     )
 
 
-async def found(founding: Founding, redis_url: str) -> int:
-    """Write the genesis entries and return their number; raise :class:`LogInUseError` if the log is not empty."""
+async def write_genesis_entries(founding: Founding, redis_url: str) -> int:
+    """Write a new log's first entries and return their number. Raise :class:`LogInUseError` if the log is not empty."""
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -129,7 +129,7 @@ async def found(founding: Founding, redis_url: str) -> int:
     return len(entries)
 
 
-async def founded_origin(redis_url: str) -> str | None:
+async def existing_log_name(redis_url: str) -> str | None:
     """Return the name of the log in Redis, or ``None`` if none has been initialised."""
     client = new_client(redis_url)
     try:
@@ -189,15 +189,15 @@ def init(
         settings = Settings.model_validate({key: value for key, value in options.items() if value})
         rx_ms = _genesis_time_ms(founded_at, settings)
         url = settings.redis_url.get_secret_value()
-        if once and is_founded(origin, url, home / RECORD):
+        if once and is_log_initialised(origin, url, home / RECORD):
             if not (home / RECORD).exists():
                 asyncio.run(recreate_genesis_record(home, url))
             typer.echo(f"{origin}: đã khởi tạo từ trước / already initialised, nothing was written")
             return
-        founding = plan(
+        founding = plan_new_log(
             home, origin=origin, authority=authority, name_vi=name, name_en=name_en, rx_ms=rx_ms
         )
-        count = asyncio.run(found(founding, url))
+        count = asyncio.run(write_genesis_entries(founding, url))
     except ValidationError as error:
         details = "; ".join(
             f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in error.errors()
@@ -214,12 +214,14 @@ def init(
         typer.echo(f"{error}", err=True)
         raise typer.Exit(1) from None
     root = founding.root.verifying_key.spki
-    typer.echo(write_record(home, origin, count, founding.root_kid, root))
+    typer.echo(write_genesis_record(home, origin, count, founding.root_kid, root))
 
 
-def write_record(home: Path, origin: str, entries: int, root_kid: str, root_spki: str) -> str:
+def write_genesis_record(
+    home: Path, origin: str, entries: int, root_kid: str, root_spki: str
+) -> str:
     """Write the genesis record to *home* and return its JSON text."""
-    archive_key = kept_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+    archive_key = load_or_create_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
     record = json.dumps(
         {
             "origin": origin,
@@ -248,12 +250,12 @@ async def recreate_genesis_record(home: Path, redis_url: str) -> None:
         return
     opened = recorded_event(first[0]).data
     if isinstance(opened, LogOpened):
-        write_record(home, opened.origin, len(first), opened.root_kid, opened.root_spki)
+        write_genesis_record(home, opened.origin, len(first), opened.root_kid, opened.root_spki)
 
 
-def is_founded(origin: str, redis_url: str, record: Path) -> bool:
+def is_log_initialised(origin: str, redis_url: str, record: Path) -> bool:
     """Return whether the log exists; raise if Redis contains a different log or has lost this one."""
-    existing = asyncio.run(founded_origin(redis_url))
+    existing = asyncio.run(existing_log_name(redis_url))
     if existing == origin:
         return True
     if existing is not None:

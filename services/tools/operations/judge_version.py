@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 UNITS: Final = "units"
 
 
-class NotActivatedError(RejectError):
-    """The activation of a judge version was refused."""
+class VersionNotActivatedError(RejectError):
+    """An error raised when the log refuses to switch to a newer version of the decision rules."""
 
     def __init__(self, service: str, version: int, reply: Reply) -> None:
         document = reply.document
@@ -83,12 +83,12 @@ def judge_version(
                 err=True,
             )
             raise typer.Exit(Exit.GOOD)
-        done = [_activate(door, publisher, service, number) for service, number in steps]
+        done = [_activate_versions(door, publisher, service, number) for service, number in steps]
     typer.echo(json.dumps({"activated": done}))
 
 
 def root_publisher(home: Path, root_key: Path | None) -> Publisher:
-    """Return a publisher that signs as the log's authority with the root key."""
+    """Return an event publisher that signs with the root key, on behalf of the authority that owns the log."""
     record = FoundingRecord.read(home)
     key = read_key(root_key or home / "keys" / "root.pem")
     return Publisher(record.origin, f"/authorities/{record.authority}", record.root_kid, key)
@@ -97,7 +97,11 @@ def root_publisher(home: Path, root_key: Path | None) -> Publisher:
 def _pending_versions(
     door: DoorClient, publisher: Publisher, service: str, version: int
 ) -> list[tuple[str, int]]:
-    """Return a service's judge versions that remain to be activated, in order, as determined by dry runs."""
+    """
+    Return the versions of a service's decision rules that are not active yet, oldest first.
+
+    A dry run of each activation shows whether it has already been done.
+    """
     for number in range(2, version + 1):
         reply = door.rehearse(_sign_activation(publisher, service, number))
         if reply.document.get("code") != Code.ALREADY_DONE:
@@ -111,17 +115,19 @@ def _sign_activation(publisher: Publisher, service: str, version: int) -> str:
     return publisher.sign(data.TYPE, authority, data.model_dump(mode="json"))
 
 
-def _activate(door: DoorClient, publisher: Publisher, service: str, version: int) -> dict[str, Any]:
+def _activate_versions(
+    door: DoorClient, publisher: Publisher, service: str, version: int
+) -> dict[str, Any]:
     jws = _sign_activation(publisher, service, version)
     reply = door.send(jws)
     if reply.outcome != "recorded":
-        raise NotActivatedError(service, version, reply)
+        raise VersionNotActivatedError(service, version, reply)
     publisher.entered(JudgeActivatedV2.TYPE, jws)
     return {"judge": f"{service}/{version}", "position": reply.document["position"]}
 
 
 def _describe_changes(steps: list[tuple[str, int]]) -> list[str]:
-    """Return the lines that describe what the activations change."""
+    """Return lines of text that describe what changes with each new version of the decision rules."""
     if not steps:
         return ["Sổ đang theo phiên bản này. / The log is judged by this version."]
     lines = []

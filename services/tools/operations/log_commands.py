@@ -14,9 +14,9 @@ from redis.exceptions import RedisError
 from sqlalchemy.exc import OperationalError
 
 from services.archive.store import SealedLog
-from services.archive.trimming import NotTrimmedError, trim
+from services.archive.trimming import NotTrimmedError, trim_log_to
 from services.tools.operations.authority_keys import authority_keys
-from services.tools.operations.clear_alarm import lift
+from services.tools.operations.clear_alarm import clear_archive_alarm
 from services.tools.operations.correct_clock import correct_clock
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import RECORD
@@ -29,7 +29,7 @@ from services.tools.operations.restore_log import (
     validate_reason,
     verify_for_restore,
 )
-from services.tools.operations.trim_log import verified_bounds
+from services.tools.operations.trim_log import verify_and_get_trim_limits
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
@@ -69,7 +69,7 @@ HOME = Path("thidua-home")
 
 
 def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
-    """Load the trust policy from a file, or else build it from the keys in the genesis record."""
+    """Load the trust policy (the keys that verification relies on) from a file, or else from the log's genesis record."""
     if policy is not None:
         return policy_in(policy, archive)
     try:
@@ -106,10 +106,10 @@ def restore_log(
         reason = validate_reason(reason)
         key = load_root_key(root_key or home / "keys" / "root.pem")
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
-        restoration.complete(home / "keys")
+        restoration.add_missing_derived_events(home / "keys")
         now_ms = WallClock().now_ms()
         if key is not None:
-            restoration.announce(reason, key, now_ms)
+            restoration.add_restore_event(reason, key, now_ms)
 
         async def run(log: RedisLog) -> dict[str, Any]:
             found = await inspect_redis(log, restoration)
@@ -126,7 +126,7 @@ def restore_log(
                 "unjudged": found.unjudged,
             }
 
-        result = asyncio.run(with_log(redis_url, restoration.origin, run))
+        result = asyncio.run(run_with_log(redis_url, restoration.origin, run))
     typer.echo(json.dumps(result, ensure_ascii=False))
     if not result["written"]:
         typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
@@ -169,7 +169,7 @@ def trim_log(
         trust_policy = load_trust_policy(policy, home, archive)
 
         async def run(log: RedisLog) -> dict[str, Any]:
-            files, limits = await verified_bounds(
+            files, limits = await verify_and_get_trim_limits(
                 log, archive, trust_policy, copy=backup, backup_position=backup_position
             )
             strictest = min(limits, key=lambda bound: bound.position)
@@ -179,9 +179,9 @@ def trim_log(
                     f"at most to {strictest.position}: {strictest.en}",
                 )
             end = strictest.position if to is None else to
-            return {"trimmed": await trim(log, files, end), "to": end}
+            return {"trimmed": await trim_log_to(log, files, end), "to": end}
 
-        result = asyncio.run(with_log(redis_url, trust_policy.log.name, run))
+        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, run))
     typer.echo(json.dumps(result))
 
 
@@ -209,9 +209,11 @@ def lift_alarm(
         moment = format_ms(WallClock().now_ms())
 
         async def run(log: RedisLog) -> dict[str, Any]:
-            return await lift(SealedLog(archive), log, trust_policy, reason=reason, moment=moment)
+            return await clear_archive_alarm(
+                SealedLog(archive), log, trust_policy, reason=reason, moment=moment
+            )
 
-        result = asyncio.run(with_log(redis_url, trust_policy.log.name, run))
+        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, run))
     typer.echo(json.dumps(result, ensure_ascii=False))
 
 
@@ -236,7 +238,7 @@ def exit_on_error() -> Iterator[None]:
         raise typer.Exit(Exit.UNAVAILABLE if is_temporary else Exit.FAILED) from None
 
 
-async def with_log(
+async def run_with_log(
     redis_url: str | None, origin: str, run: Callable[[RedisLog], Awaitable[dict[str, Any]]]
 ) -> dict[str, Any]:
     overrides = {"origin": origin} | ({"redis_url": redis_url} if redis_url else {})

@@ -16,8 +16,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from services.tools.operations.founding_record import FoundingRecord, is_example
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES, kept_key
+from services.tools.operations.founding_record import FoundingRecord, has_example_domain
+from services.tools.operations.init import (
+    CHECKPOINT_KEY,
+    RECORD,
+    SIGNING_SERVICES,
+    load_or_create_key,
+)
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
@@ -60,7 +65,7 @@ Grants = tuple[tuple[str, tuple[str, ...]], ...]
 """Pairs of Redis commands and the keys they may access; all keys of one script must be in a single pair."""
 
 
-def grants(role: str) -> Grants:
+def redis_write_permissions(role: str) -> Grants:
     """Return a role's write permissions in Redis; every role may read all of the log's keys."""
     n = Names()
     match role:
@@ -126,7 +131,7 @@ def publisher_rule(publisher: str, digest: str) -> str:
 ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "vault")
 
 
-def publishers_in(access: str) -> dict[str, str]:
+def parse_acl_publishers(access: str) -> dict[str, str]:
     """Return the publishers listed in an ACL file, with the SHA-256 of each password."""
     return dict(_PUBLISHER_LINE.findall(access))
 
@@ -141,14 +146,15 @@ def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, 
         # If the default user is only switched off, Redis 8.0 drops every script when it loads its data file.
         "user default off resetpass ~* &* +@all",
         "user health on nopass resetkeys resetchannels -@all +ping",
-        f"user operator on #{digest_of(operator)} ~* &* +@all",
+        f"user operator on #{password_digest(operator)} ~* &* +@all",
     ]
     for role, password in passwords.items():
         changes = " ".join(
-            f"({commands} {' '.join(f'~{key}' for key in keys)})" for commands, keys in grants(role)
+            f"({commands} {' '.join(f'~{key}' for key in keys)})"
+            for commands, keys in redis_write_permissions(role)
         )
         readable_keys = f"%R~{Names().prefix}*"
-        head = f"user {role} on #{digest_of(password)} resetchannels -@all"
+        head = f"user {role} on #{password_digest(password)} resetchannels -@all"
         lines.append(f"{head} {CONNECT} {READ_COMMANDS} {readable_keys} {changes}")
     for publisher, digest in sorted(publishers.items()):
         lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
@@ -188,7 +194,7 @@ class ExampleNameError(RejectError):
         )
 
 
-def check_name(folder: Path, origin: str) -> None:
+def check_log_name(folder: Path, origin: str) -> None:
     """
     Check the configured log name against the genesis record in *folder*, or validate it if the log is new.
 
@@ -199,24 +205,31 @@ def check_name(folder: Path, origin: str) -> None:
         recorded = FoundingRecord.read(home).origin
         if recorded and recorded != origin:
             raise LogNameMismatchError(recorded, origin)
-    elif is_example(origin) and not origin.startswith("sandbox/"):
+    elif has_example_domain(origin) and not origin.startswith("sandbox/"):
         raise ExampleNameError(origin)
 
 
 @dataclass(frozen=True, slots=True)
 class Provision:
-    """A deployment's folder of secrets; if ``owned`` is true, each file is given to its container's user, which requires root."""
+    """
+    A deployment's folder of secrets.
+
+    If ``owned`` is true, each file's owner is set to the user of the container that reads it. That requires
+    root.
+    """
 
     folder: Path
     owned: bool = True
     redis: StoreAddress = field(default_factory=redis_address)
     postgres: StoreAddress = field(default_factory=postgres_address)
 
-    def complete(self) -> list[str]:
+    def create_missing_secrets(self) -> list[str]:
         """Create any missing secrets and return the names of the files that were created or changed."""
-        before = self._contents()
+        before = self._read_all_files()
         self._create_keys()
-        passwords = {role: self._password(f"redis_url_{role}", self.redis, role) for role in ROLES}
+        passwords = {
+            role: self._role_password(f"redis_url_{role}", self.redis, role) for role in ROLES
+        }
         operator = self._read_or_create("redis_operator_password", STORE_UID, new_password)
         publishers_folder = self.folder / PUBLISHERS
         publishers_folder.mkdir(mode=0o700, exist_ok=True)
@@ -226,7 +239,7 @@ class Provision:
         if self.redis.is_given or urlsplit(stored_url).password != operator:
             self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
-        publishers = publishers_in(acl_file.read_text("utf-8")) if acl_file.exists() else {}
+        publishers = parse_acl_publishers(acl_file.read_text("utf-8")) if acl_file.exists() else {}
         self._write_if_changed(ACCESS_LIST, STORE_UID, access_list(passwords, operator, publishers))
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
@@ -238,11 +251,11 @@ class Provision:
             "signature_roots.pem", APPLICATION_UID, lambda: SIGNATURE_ROOTS, READABLE
         )
         passwords = {
-            role: self._password(name, self.postgres, role)
+            role: self._role_password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
         self._write_if_changed("postgres_roles.sql", STORE_UID, _roles_sql(passwords))
-        after = self._contents()
+        after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
     def _create_keys(self) -> None:
@@ -253,10 +266,10 @@ class Provision:
             self._chown(folder, APPLICATION_UID)
         # The root key may have been removed from the machine after the log was initialised.
         if not (home / RECORD).exists():
-            kept_key(keys / "root.pem", Algorithm.ES256)
+            load_or_create_key(keys / "root.pem", Algorithm.ES256)
         for service in SIGNING_SERVICES:
-            kept_key(keys / f"{service}.pem", Algorithm.EDDSA)
-        kept_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
+            load_or_create_key(keys / f"{service}.pem", Algorithm.EDDSA)
+        load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
         for key in keys.glob("*.pem"):
             self._chown(key, APPLICATION_UID)
         if (keys / "root.pem").exists():
@@ -267,8 +280,12 @@ class Provision:
                 "root_spki", APPLICATION_UID, FoundingRecord.read(home).root_spki
             )
 
-    def _password(self, name: str, store: StoreAddress, role: str) -> str:
-        """Return a role's password from the URL file *name*, keeping the password if the store's address changes."""
+    def _role_password(self, name: str, store: StoreAddress, role: str) -> str:
+        """
+        Return the password in the connection URL stored in the file *name*.
+
+        The password is kept even if the server's address has changed.
+        """
         url = self._read_or_create(name, APPLICATION_UID, lambda: store.of(role, new_password()))
         password = urlsplit(url).password or ""
         if store.is_given:
@@ -281,7 +298,7 @@ class Provision:
         path = self.folder / name
         # An empty file means that an earlier run was killed between creating and writing it.
         if not path.exists() or not path.stat().st_size:
-            self._write(path, make())
+            self._write_secret(path, make())
             path.chmod(mode)
         self._chown(path, owner)
         return path.read_text(encoding="utf-8")
@@ -289,17 +306,17 @@ class Provision:
     def _write_if_changed(self, name: str, owner: int, content: str) -> None:
         path = self.folder / name
         if not path.exists() or path.read_text(encoding="utf-8") != content:
-            self._write(path, content)
+            self._write_secret(path, content)
         self._chown(path, owner)
 
-    def _write(self, path: Path, content: str) -> None:
+    def _write_secret(self, path: Path, content: str) -> None:
         write_private(path, content)
 
     def _chown(self, path: Path, owner: int) -> None:
         if self.owned:
             os.chown(path, owner, owner)
 
-    def _contents(self) -> dict[str, bytes]:
+    def _read_all_files(self) -> dict[str, bytes]:
         return {
             path.relative_to(self.folder).as_posix(): path.read_bytes()
             for path in self.folder.rglob("*")
@@ -320,7 +337,7 @@ def new_password() -> str:
     return secrets.token_hex(32)
 
 
-def digest_of(password: str) -> str:
+def password_digest(password: str) -> str:
     """Return the password's SHA-256, the form in which Redis stores it."""
     return hashlib.sha256(password.encode()).hexdigest()
 

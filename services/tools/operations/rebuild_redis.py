@@ -31,10 +31,11 @@ class StoredReceipt(NamedTuple):
 @dataclass(slots=True)
 class DerivedState:
     """
-    The subject heads, chain heads, used event ids, clocks and receipts after ``position`` log entries.
+    The bookkeeping data that Redis holds besides the log entries, recomputed from the first ``position`` entries.
 
-    State that cannot be derived from the log is not included: answers without an entry, the erasable payloads
-    of events that failed schema validation, inboxes and publishers' streams.
+    It consists of the last event of each subject and of each key, the used event ids, the clocks and the
+    receipts. Some data cannot be derived from the log and is not included: responses to events that were
+    never logged, the payloads of events that failed schema validation, inboxes and publishers' streams.
     """
 
     sandbox: bool
@@ -45,8 +46,8 @@ class DerivedState:
     clock: dict[str, int] = field(default_factory=dict)
     receipts: dict[str, deque[StoredReceipt]] = field(default_factory=dict)
 
-    def take(self, entry: Entry, authentic: Authenticity) -> None:
-        """Apply the next entry, which *authentic* must already have processed."""
+    def apply_entry(self, entry: Entry, authentic: Authenticity) -> None:
+        """Update the state with the next log entry. The entry verifier *authentic* must already have processed it."""
         service = judged_by(entry)
         if entry.said is not None:
             kid, event_hash = str(entry.said["kid"]), str(entry.said["hash"])
@@ -81,10 +82,10 @@ class DerivedState:
         receipts = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
         receipts.append(StoredReceipt(event_hash, entry.position, outcome, code))
 
-    def beyond(
+    def describe_unexplained_state(
         self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]
     ) -> str | None:
-        """Describe the first item of the given Redis state that the replayed entries do not account for, if any."""
+        """Describe the first item in the given Redis data that the replayed log entries do not explain, if there is one."""
         for subject, position in heads.items():
             if position > self.heads.get(subject, 0):
                 return f"heads {subject}: {position}"

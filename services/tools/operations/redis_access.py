@@ -1,4 +1,4 @@
-"""``thidua access``: commands that apply the log's grants of direct publishing access to the Redis ACL."""
+"""``thidua access``: commands that create and delete the Redis users of units that may publish directly to Redis."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from redis.exceptions import ResponseError
 from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import (
     PUBLISHER,
-    digest_of,
     new_password,
+    parse_acl_publishers,
+    password_digest,
     publisher_rule,
-    publishers_in,
     write_private,
 )
-from services.tools.operations.redis_connection import log_from_start, run_with_redis
+from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
 
@@ -28,7 +28,7 @@ LAST_ID: Final = b"18446744073709551615-18446744073709551615"
 """The highest possible stream id; a stream that has reached it accepts no more entries."""
 
 
-class NotGrantedError(RejectError):
+class AccessNotGrantedError(RejectError):
     """The log does not grant the unit direct access to Redis."""
 
     remedy = "Cơ quan chủ trì gửi thidua.units.access-granted.v1 trước. / The authority publishes it first."
@@ -59,23 +59,24 @@ class Access:
     kept: Path | None = None
     names: Names = field(default_factory=Names)
 
-    async def granted(self) -> frozenset[str]:
+    async def granted_publishers(self) -> frozenset[str]:
         """Return the units that the log currently grants direct access to Redis."""
-        event_log, receipts = await log_from_start(self.client), RecentEvents()
+        event_log, receipts = await open_full_log_reader(self.client), RecentEvents()
         while page := await event_log.read(receipts.position, PAGE):
             for entry in page:
-                receipts.take(entry)
-        return receipts.direct()
+                receipts.apply_entry(entry)
+        return receipts.direct_publishers()
 
     async def grant(self, publisher: str, digest: str) -> None:
         """
-        Create the Redis user for *publisher* with the given password digest, and reset its stream if its ids are exhausted.
+        Create the Redis user for *publisher* with the given password digest.
 
-        Raises :class:`NotGrantedError` if the log does not grant access, and :class:`AclNotSavedError` if the
-        change could not be saved.
+        If the publisher's stream has reached the highest possible entry id, the stream is reset. Raises
+        :class:`NotGrantedError` if the log does not grant access, and :class:`AclNotSavedError` if the change
+        could not be saved.
         """
-        if publisher not in await self.granted():
-            raise NotGrantedError(publisher)
+        if publisher not in await self.granted_publishers():
+            raise AccessNotGrantedError(publisher)
         rule = publisher_rule(publisher, digest)
         await self.client.execute_command(
             "ACL", "SETUSER", PUBLISHER + publisher, "reset", *rule.split()
@@ -93,9 +94,9 @@ class Access:
         await self.client.execute_command("ACL", "DELUSER", PUBLISHER + publisher)
         await self._delete_stream(publisher)
         await self._save_acl(publisher, None)
-        return publisher in await self.granted()
+        return publisher in await self.granted_publishers()
 
-    async def open(self) -> frozenset[str]:
+    async def publishers_with_redis_user(self) -> frozenset[str]:
         """Return the publishers that currently have a Redis user."""
         users = [name.decode() for name in await self.client.execute_command("ACL", "USERS")]
         publishers = (name.removeprefix(PUBLISHER) for name in users if name.startswith(PUBLISHER))
@@ -117,7 +118,7 @@ class Access:
 
     async def _save_acl(self, publisher: str, digest: str | None) -> None:
         if self.kept is not None:
-            self._write(self.kept, publisher, digest)
+            self._update_acl_file(self.kept, publisher, digest)
             return
         try:
             await self.client.execute_command("ACL", "SAVE")
@@ -125,14 +126,15 @@ class Access:
             raise AclNotSavedError(str(error)) from None
 
     @staticmethod
-    def _write(path: Path, publisher: str, digest: str | None) -> None:
+    def _update_acl_file(path: Path, publisher: str, digest: str | None) -> None:
         try:
             text = path.read_text(encoding="utf-8")
-            others = {name for name in publishers_in(text) if name != publisher}
+            others = {name for name in parse_acl_publishers(text) if name != publisher}
             lines = [
                 line
                 for line in text.splitlines()
-                if not line.startswith(f"user {PUBLISHER}") or _publisher(line) in others
+                if not line.startswith(f"user {PUBLISHER}")
+                or _publisher_in_acl_line(line) in others
             ]
             if digest is not None:
                 lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
@@ -141,7 +143,7 @@ class Access:
             raise AclNotSavedError(f"{path}: {error.strerror}") from None
 
 
-def _publisher(line: str) -> str:
+def _publisher_in_acl_line(line: str) -> str:
     return line.split()[1].removeprefix(PUBLISHER)
 
 
@@ -193,13 +195,13 @@ def grant(
     path = password_file or Path(f"redis_password_{publisher}")
 
     async def work(access: Access) -> None:
-        if publisher not in await access.granted():
-            raise NotGrantedError(publisher)
+        if publisher not in await access.granted_publishers():
+            raise AccessNotGrantedError(publisher)
         if not path.exists():
             write_private(path, new_password())
-        await access.grant(publisher, digest_of(path.read_text(encoding="utf-8").strip()))
+        await access.grant(publisher, password_digest(path.read_text(encoding="utf-8").strip()))
 
-    _run(redis_url_file, access_list, work)
+    _run_with_access(redis_url_file, access_list, work)
     names = Names()
     typer.echo(
         f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may append to the "
@@ -221,7 +223,7 @@ def revoke(
                 err=True,
             )
 
-    _run(redis_url_file, access_list, work)
+    _run_with_access(redis_url_file, access_list, work)
     typer.echo(f"{publisher}: đã cắt quyền / access revoked")
 
 
@@ -230,16 +232,19 @@ def list_access(redis_url_file: _UrlFile) -> None:
     """Ai có quyền trong sổ, ai vào được Redis. / List the units that have access according to the log and in Redis."""
 
     async def work(access: Access) -> None:
-        granted, let_in = await access.granted(), await access.open()
+        granted, let_in = (
+            await access.granted_publishers(),
+            await access.publishers_with_redis_user(),
+        )
         for publisher in sorted(granted | let_in):
             by_log = "có / yes" if publisher in granted else "không / no"
             in_redis = "có / yes" if publisher in let_in else "không / no"
             typer.echo(f"{publisher}: sổ / log {by_log}; Redis {in_redis}")
 
-    _run(redis_url_file, None, work)
+    _run_with_access(redis_url_file, None, work)
 
 
-def _run(
+def _run_with_access(
     url_file: Path, access_list: Path | None, work: Callable[[Access], Awaitable[None]]
 ) -> None:
     run_with_redis(url_file, lambda client: work(Access(client, access_list)))

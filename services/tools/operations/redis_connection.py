@@ -34,11 +34,11 @@ class RedisUnavailableError(RetryError):
         self.fault = fault
 
     def diagnostics(self) -> str:
-        """Return the suggested remedy."""
+        """Return advice on how to fix the connection."""
         return self.fault.remedy
 
 
-class NoUrlError(RejectError):
+class UrlFileUnreadableError(RejectError):
     """The file with the operator's URL cannot be read."""
 
     remedy = "Kiểm tra đường dẫn và quyền đọc tệp. / Check the file's path and that it may be read."
@@ -48,13 +48,13 @@ class NoUrlError(RejectError):
 
 
 def describe_store_error(store: str, reason: BaseException) -> str:
-    """Return the error message and remedy for a *store* that did not respond or denied access."""
+    """Return the error message and advice for a Redis or database server that did not respond or denied access."""
     fault = fault_of(reason)
     detail = str(getattr(reason, "orig", reason)).partition("\n")[0] or type(reason).__name__
     return f"{store}: {fault.says} ({detail})\n{fault.remedy}"
 
 
-async def log_from_start(client: Any) -> WholeLog:
+async def open_full_log_reader(client: Any) -> WholeLog:
     """Return a reader for the whole log, which reads trimmed entries from the archive named in the settings."""
     origin = (await RedisLog(client, Names()).meta()).get("origin", "unknown")
     return whole_log(client, Settings.model_validate({"origin": origin}))
@@ -78,7 +78,7 @@ def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> 
     try:
         url = url_file.read_text(encoding="utf-8").strip()
     except (OSError, UnicodeDecodeError) as error:
-        raise NoUrlError(url_file, str(error)) from None
+        raise UrlFileUnreadableError(url_file, str(error)) from None
     try:
         return asyncio.run(connected(url))
     except (RedisError, OSError, ValueError) as error:

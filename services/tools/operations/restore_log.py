@@ -1,9 +1,9 @@
 """
 Restoring a lost log into Redis from its fully verified archive, without overwriting other data.
 
-The write gate stays closed until the archive has compared the log, as after any restart. The last entry is
-written in one transaction with all derived Redis state, so a concurrent reader sees either a log that is too
-short or a complete one.
+As after any restart, writes stay blocked until the archive service has compared the log with the archive. The
+last entry is written in one transaction with all derived Redis state, so a concurrent reader sees either a
+log that is too short or a complete one.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ class NotRestoredError(ThiduaError):
 
 
 def validate_reason(reason: str) -> str:
-    """Return *reason* stripped and validated for the log, or raise :class:`NotRestoredError`."""
+    """Return the operator's *reason* for the restore, stripped of whitespace. Raise :class:`NotRestoredError` if invalid."""
     try:
         return TypeAdapter(Reason).validate_python(reason.strip())
     except ValidationError:
@@ -100,9 +100,10 @@ def check_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
 @dataclass(slots=True)
 class Restoration:
     """
-    A verified archive and the further entries that the restored log will contain.
+    The contents of a log that is about to be restored: a verified archive, and the entries to append after it.
 
-    ``added`` lists the entries missing from the archive: unsealed or derived events, and ``log-restored``.
+    ``added`` lists the entries to append: those that were not archived yet, follow-up events that services
+    derive from them, and the ``log-restored`` event.
     """
 
     files: TileFolder
@@ -117,11 +118,12 @@ class Restoration:
         """The number of entries in the archive."""
         return self.files.size
 
-    def complete(self, keys: Path) -> None:
+    def add_missing_derived_events(self, keys: Path) -> None:
         """
-        Add the derived events missing at the end of the archive, signed with the service keys in *keys*.
+        Add any follow-up events that are missing at the end of the archive, signed with the service keys in *keys*.
 
-        An accepted event and its derived events are appended together, but an archive may end between them.
+        A service appends an accepted event together with the events that it derives from it, but an archive
+        may end between them.
         """
         while (derived := self.rejudging.missing()) is not None:
             path = keys / f"{derived.service}.pem"
@@ -132,7 +134,7 @@ class Restoration:
                 )
             self.add(_sign_derived_entry(derived, path))
 
-    def announce(self, reason: str, root: SigningKey, now_ms: int) -> None:
+    def add_restore_event(self, reason: str, root: SigningKey, now_ms: int) -> None:
         """Add the ``log-restored`` event, signed with the authority's root key."""
         authority, kid = self._root
         head = self.rejudging.authentic.head("units", kid)
@@ -162,10 +164,15 @@ class Restoration:
             if position > after:
                 yield position, raw
 
-    def take(self, entry: Entry) -> None:
-        """Verify the next entry's signature, key, chain and verdict, and update the derived state."""
+    def verify_next_entry(self, entry: Entry) -> None:
+        """
+        Verify the next log entry and update the derived Redis state.
+
+        The checks cover its signature, its key, its link to the key's previous event, and the decision to
+        accept or refuse it.
+        """
         self.rejudging.take(entry)
-        self.kept.take(entry, self.rejudging.authentic)
+        self.kept.apply_entry(entry, self.rejudging.authentic)
         if entry.position == 1:
             opened: Event = recorded_event(entry)
             assert isinstance(opened.data, LogOpened)  # noqa: S101 - checked by Authenticity
@@ -173,7 +180,7 @@ class Restoration:
 
     def add(self, raw: bytes) -> None:
         """Verify and append an entry that is not in the archive."""
-        self.take(read_entry(self.kept.position + 1, raw))
+        self.verify_next_entry(read_entry(self.kept.position + 1, raw))
         self.added.append(raw)
 
 
@@ -194,13 +201,13 @@ def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
         files, origin, DerivedState(sandbox=origin.startswith("sandbox/")), rejudging
     )
     for position, raw in files.entries():
-        restoration.take(read_entry(position, raw))
+        restoration.verify_next_entry(read_entry(position, raw))
     return restoration
 
 
 @dataclass(frozen=True, slots=True)
 class RedisContents:
-    """The part of the log still in Redis: positions ``begins`` to ``ends``, and the number of unjudged inbox entries."""
+    """The part of the log still in Redis: positions ``begins`` to ``ends``, and the number of events awaiting a decision."""
 
     begins: int = 0
     ends: int = 0
@@ -228,7 +235,7 @@ async def inspect_redis(log: RedisLog, restoration: Restoration) -> RedisContent
         raise NotRestoredError(f"hãy dừng các tiến trình: {names}", f"stop these first: {names}")
     if (await log.gate()).is_open:
         raise NotRestoredError("sổ đang mở để ghi", "the log is open for writing")
-    if beyond := restoration.kept.beyond(
+    if beyond := restoration.kept.describe_unexplained_state(
         await log.heads(), await log.chains(), await _read_event_ids(log)
     ):
         raise NotRestoredError(
@@ -283,7 +290,7 @@ async def _read_event_ids(log: RedisLog) -> dict[str, int]:
 
 
 async def _index_keys(log: RedisLog) -> list[bytes]:
-    """Return the Redis keys of the indexes that the doors and deciding services keep of entry positions."""
+    """Return the Redis keys under which the gateway and the services index the positions of log entries."""
     keys: list[bytes] = []
     names = log.names
     service_patterns = names.under("*"), names.links("*"), names.closed("*")

@@ -71,7 +71,7 @@ class HealthPoller:
     transport: httpx.BaseTransport | None = None
     ways: Mapping[str, str] = field(default_factory=dict)
 
-    def look(self) -> HealthSnapshot:
+    def take_snapshot(self) -> HealthSnapshot:
         """Query every process and return a snapshot of the responses."""
         # Query concurrently, so that the timeouts of unresponsive processes overlap.
         with (
@@ -81,7 +81,7 @@ class HealthPoller:
             ways = pool.map(probe_entry_point, self.ways.keys(), self.ways.values())
             urls = self._discover_processes(http, pool)
             metrics = {
-                process: pool.submit(_get, http, f"{url}/metrics")
+                process: pool.submit(_get_if_reachable, http, f"{url}/metrics")
                 for process, (url, _) in urls.items()
             }
             pages = next(
@@ -126,7 +126,7 @@ class HealthPoller:
     ) -> dict[str, tuple[str, tuple[bool, str]]]:
         """Return the URL, readiness and status text of each responding process, keyed by the name it reports."""
         urls = [f"{url}/health/ready" for url in self.addresses.values()]
-        answers = pool.map(partial(_get, http), urls)
+        answers = pool.map(partial(_get_if_reachable, http), urls)
         processes = {}
         for (name, url), response in zip(self.addresses.items(), answers, strict=True):
             process, _, status_text = ("" if response is None else response.text).partition(" ")
@@ -220,17 +220,17 @@ def status(
     """
     overrides = dict(parse_process_url(option) for option in at or ())
     watch = HealthPoller(
-        addresses(overrides, inside=inside),
+        process_urls(overrides, inside=inside),
         backup_marker,
         ways=entry_point_urls(profiles) if inside else {},
     )
     expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
-    before = watch.look()
+    before = watch.take_snapshot()
     report = assess_health(before, before, expected)
     if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
-        report = assess_health(before, watch.look(), expected)
-    show(report.document(), format_report(report), as_json=as_json)
+        report = assess_health(before, watch.take_snapshot(), expected)
+    show(report.to_json_dict(), format_report(report), as_json=as_json)
     if not (inside or overrides) and not before.ready:
         note(
             "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
@@ -240,7 +240,7 @@ def status(
     raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
 
 
-def addresses(overrides: Mapping[str, str], *, inside: bool) -> dict[str, str]:
+def process_urls(overrides: Mapping[str, str], *, inside: bool) -> dict[str, str]:
     """Return each process's URL: the override if given, else its Compose host name or its local port."""
     return {
         name: (
@@ -297,7 +297,7 @@ def parked_list(
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)
 
 
-def _get(http: httpx.Client, url: str) -> httpx.Response | None:
+def _get_if_reachable(http: httpx.Client, url: str) -> httpx.Response | None:
     try:
         return http.get(url)
     except httpx.HTTPError:
@@ -305,7 +305,7 @@ def _get(http: httpx.Client, url: str) -> httpx.Response | None:
 
 
 def _get_json(http: httpx.Client, url: str | None, path: str) -> dict[str, Any] | None:
-    answer = None if url is None else _get(http, url + path)
+    answer = None if url is None else _get_if_reachable(http, url + path)
     return dict(answer.json()) if answer is not None and answer.is_success else None
 
 

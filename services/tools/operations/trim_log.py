@@ -44,7 +44,7 @@ def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> in
     return size
 
 
-async def verified_bounds(
+async def verify_and_get_trim_limits(
     log: RedisLog, folder: Path, policy: Policy, *, copy: Path | None, backup_position: int | None
 ) -> tuple[TileFolder, list[TrimLimit]]:
     """Verify the archive and return its files with every limit on how far the log may be trimmed."""

@@ -50,7 +50,9 @@ def demo(
     The site stays available at http://127.0.0.1:PORT until Ctrl-C, unless --once is given.
     """
     progress = Progress(sys.stderr)
-    progress.say("Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine")
+    progress.print_message(
+        "Chuẩn bị một năm thi đua trên máy này / preparing a year on this machine"
+    )
     # Treat SIGTERM like Ctrl-C, so that the child processes are stopped too.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     folder = Path(tempfile.mkdtemp(prefix="thidua-demo-"))
@@ -65,14 +67,14 @@ def demo(
             port=None if once else port,
         )
     except ThiduaError as error:
-        progress.say(f"{error}\n{error.diagnostics()}")
+        progress.print_message(f"{error}\n{error.diagnostics()}")
         if any(folder.glob("*.log")):
-            progress.say(f"Nhật ký các tiến trình / process logs: {folder}")
+            progress.print_message(f"Nhật ký các tiến trình / process logs: {folder}")
         else:
             shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(1) from None
     except KeyboardInterrupt:
-        progress.say("Đã dừng theo yêu cầu / stopped as asked")
+        progress.print_message("Đã dừng theo yêu cầu / stopped as asked")
         shutil.rmtree(folder, ignore_errors=True)
         raise typer.Exit(130) from None
     shutil.rmtree(folder, ignore_errors=True)
@@ -97,31 +99,33 @@ def _run(
     port: int | None,
 ) -> dict[str, Any]:
     # These imports take seconds, so they come after the first progress message.
-    from services.tools.scenarios.format import before, read_scenario  # noqa: PLC0415 - see above
+    from services.tools.scenarios.format import read_scenario, split_scenario_before  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
         print_outcome,
     )
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
-    from services.tools.scenarios.secret_ballots import in_secret  # noqa: PLC0415 - see above
+    from services.tools.scenarios.secret_ballots import with_secret_ballots  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
 
     scenario = read_scenario(path)
     if secret:
-        scenario = in_secret(scenario)
-    year, remaining = (scenario, ()) if until is None else before(scenario, until)
-    ensure_server(progress.say)
-    with sandbox(year, folder, port=port, say=progress.say) as box:
+        scenario = with_secret_ballots(scenario)
+    year, remaining = (scenario, ()) if until is None else split_scenario_before(scenario, until)
+    ensure_server(progress.print_message)
+    with sandbox(year, folder, port=port, say=progress.print_message) as box:
         box.play(progress.play)
-        progress.say("Kiểm tra lại sổ và số liệu / checking the log and the figures once more")
+        progress.print_message(
+            "Kiểm tra lại sổ và số liệu / checking the log and the figures once more"
+        )
         outcome = box.outcome(scenario.cycle)
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         elif until is None:
             print_outcome(outcome, year)
         if remaining:
-            progress.say(describe_next_lines(remaining))
+            progress.print_message(describe_next_lines(remaining))
         if port is not None:
             typer.echo(describe_next_steps(box, folder), err=True)
             with suppress(KeyboardInterrupt):

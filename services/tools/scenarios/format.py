@@ -1,7 +1,8 @@
 """
 The scenario file format: JSON Lines, with a set-up line followed by events in order of arrival.
 
-A scenario contains no results. A line's ``expect`` can state only the code with which the event is refused.
+A scenario contains only inputs. The one exception is a line's ``expect`` field, which gives the error code of
+an event that must be refused.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ class ScenarioError(RejectError):
         self.fault = fault
 
 
-class UntilError(RejectError):
+class InvalidUntilOptionError(RejectError):
     """The ``--until`` value is invalid or outside the scenario; the message gives the valid days and lines."""
 
     remedy = "Ví dụ / for example: --until 2020-03-10, --until 46"
@@ -49,11 +50,11 @@ class UntilError(RejectError):
         )
 
 
-class _Part(BaseModel):
+class _ScenarioModel(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
 
-class Authority(_Part):
+class Authority(_ScenarioModel):
     """The authority that initialises the scenario's log."""
 
     code: Code
@@ -61,7 +62,7 @@ class Authority(_Part):
     name_en: Name | None = None
 
 
-class Setup(_Part):
+class Setup(_ScenarioModel):
     """A scenario's sandbox log name, its authority, and the signature algorithm of each publishing unit."""
 
     title: Name
@@ -72,7 +73,7 @@ class Setup(_Part):
     ]
 
 
-class Line(_Part):
+class Line(_ScenarioModel):
     """
     One event of a scenario, with its publisher and timing.
 
@@ -99,7 +100,7 @@ class Line(_Part):
 
 @dataclass(frozen=True, slots=True)
 class Scenario:
-    """A set-up and its events in order of arrival; ``numbers`` are their lines in the file."""
+    """A scenario: its set-up and its events in order of arrival. ``numbers`` holds each event's line number in the file."""
 
     setup: Setup
     lines: tuple[Line, ...]
@@ -107,11 +108,11 @@ class Scenario:
 
     @property
     def cycle(self) -> str:
-        """The subject of the scenario's first cycle, or an empty string if there is none."""
+        """The identifier of the first cycle (one year of a cluster) in the scenario, or an empty string if there is none."""
         return next((line.subject for line in self.lines if "/" in line.subject), "")
 
 
-def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
+def split_scenario_before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
     """
     Split *scenario* before a day (``2020-03-10``) or a line number (``46``); return the first part and the remaining lines.
 
@@ -125,7 +126,7 @@ def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
         try:
             midnight = datetime.combine(date.fromisoformat(until), datetime.min.time(), LOCAL)
         except ValueError:
-            raise UntilError(until, scenario) from None
+            raise InvalidUntilOptionError(until, scenario) from None
         count = bisect_left(scenario.lines, midnight, key=lambda line: line.arrival)
         authority = scenario.setup.authority.code
         closing_lines = (
@@ -139,7 +140,7 @@ def before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
         )
     remaining = scenario.lines[count:]
     if not count or not remaining:
-        raise UntilError(until, scenario)
+        raise InvalidUntilOptionError(until, scenario)
     numbers = scenario.numbers[: count + len(closing_lines)]
     return Scenario(scenario.setup, (*scenario.lines[:count], *closing_lines), numbers), remaining
 
@@ -165,7 +166,7 @@ def parse_scenario(text: str) -> Scenario:
         if setup is None:
             setup = _parse_setup(number, fields)
             continue
-        line = _validate(Line, number, fields)
+        line = _validate_model(Line, number, fields)
         _check_line(line, setup, lines, number)
         lines.append(line)
         numbers.append(number)
@@ -189,10 +190,10 @@ def _parse_setup(number: int, fields: dict[str, Any]) -> Setup:
         raise ScenarioError(
             number, 'cần {"setup": {…}} ở dòng đầu / the first line is {"setup": {…}}'
         )
-    return _validate(Setup, number, fields["setup"])
+    return _validate_model(Setup, number, fields["setup"])
 
 
-def _validate(model: type[Model], number: int, fields: dict[str, Any]) -> Model:
+def _validate_model(model: type[Model], number: int, fields: dict[str, Any]) -> Model:
     try:
         return model.model_validate(fields)
     except ValidationError as error:

@@ -1,7 +1,8 @@
 """
 The reverse proxy of ``thidua demo`` and ``thidua serve``: one loopback address for all processes.
 
-Bodies are streamed in both directions. There is no timeout, because a request may wait for its judgement.
+Bodies are streamed in both directions. There is no timeout, because a request may wait until its event is
+accepted or refused.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ import uvicorn
 from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
 
-from services.routing import process_of
+from services.routing import process_for_path
 from thidua.errors import ThiduaError
 from thidua.service.embedded_redis import LOOPBACK
 
@@ -56,26 +57,26 @@ class PortForbiddenError(ThiduaError):
         super().__init__(f"không có quyền mở cổng {port} / no permission to listen on port {port}")
 
 
-def forwarding(address: Callable[[Process], str], client: httpx.AsyncClient) -> ASGIApp:
+def create_proxy_app(address: Callable[[Process], str], client: httpx.AsyncClient) -> ASGIApp:
     """Return an app that forwards each request by the routing table; *address* gives the URL of a process."""
 
     async def answer(request: Request) -> Response:
-        process = process_of(request.url.path)
+        process = process_for_path(request.url.path)
         if process is None:
             return PlainTextResponse("", 404)
         has_body = any(name in request.headers for name in ("content-length", "transfer-encoding"))
         outgoing = httpx.Request(
             request.method,
-            f"{address(process)}{_target(request)}",
-            headers=_end_to_end(request.headers.raw),
+            f"{address(process)}{_request_target(request)}",
+            headers=_drop_hop_by_hop_headers(request.headers.raw),
             content=request.stream() if has_body else None,
         )
         try:
-            upstream = await _send(client, outgoing)
+            upstream = await _send_with_retry(client, outgoing)
         except httpx.TransportError:
             return PlainTextResponse(UNAVAILABLE, 503, {"retry-after": "2"})
-        streamed = StreamingResponse(_body(upstream), upstream.status_code)
-        streamed.raw_headers = _end_to_end(upstream.headers.raw)
+        streamed = StreamingResponse(_stream_body(upstream), upstream.status_code)
+        streamed.raw_headers = _drop_hop_by_hop_headers(upstream.headers.raw)
         return streamed
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -85,8 +86,8 @@ def forwarding(address: Callable[[Process], str], client: httpx.AsyncClient) -> 
     return app
 
 
-async def _send(client: httpx.AsyncClient, outgoing: httpx.Request) -> httpx.Response:
-    """Send a request, retrying a safe one once: a keep-alive connection may just have been closed."""
+async def _send_with_retry(client: httpx.AsyncClient, outgoing: httpx.Request) -> httpx.Response:
+    """Send a request. Retry a read-only request once, because a keep-alive connection may just have been closed."""
     try:
         return await client.send(outgoing, stream=True)
     except httpx.TransportError:
@@ -95,7 +96,7 @@ async def _send(client: httpx.AsyncClient, outgoing: httpx.Request) -> httpx.Res
         return await client.send(outgoing, stream=True)
 
 
-async def _body(upstream: httpx.Response) -> AsyncIterator[bytes]:
+async def _stream_body(upstream: httpx.Response) -> AsyncIterator[bytes]:
     """Stream a response body, and close it if the client disconnects."""
     try:
         async for chunk in upstream.aiter_raw():
@@ -104,18 +105,18 @@ async def _body(upstream: httpx.Response) -> AsyncIterator[bytes]:
         await upstream.aclose()
 
 
-def _target(request: Request) -> str:
+def _request_target(request: Request) -> str:
     """Return the original path and query, with non-ASCII bytes percent-encoded."""
     path, query = request.scope["raw_path"], request.scope["query_string"]
     return quote(path + b"?" + query if query else path, safe=string.punctuation)
 
 
-def _end_to_end(headers: list[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+def _drop_hop_by_hop_headers(headers: list[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
     return [(name, value) for name, value in headers if name.lower() not in HOP_BY_HOP]
 
 
 @contextmanager
-def one_site(port: int, address: Callable[[Process], str]) -> Iterator[str]:
+def serve_proxy(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     """
     Serve on *port* of the loopback address in a background thread, and yield the site's URL.
 
@@ -130,7 +131,7 @@ def one_site(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     limits = httpx.Limits(max_connections=None)
     client = httpx.AsyncClient(limits=limits, timeout=None)  # noqa: S113 - each process enforces its own timeouts
     config = uvicorn.Config(
-        forwarding(address, client),
+        create_proxy_app(address, client),
         lifespan="off",
         ws="none",
         log_config=None,

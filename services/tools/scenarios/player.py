@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.operations.init import kept_key
+from services.tools.operations.init import load_or_create_key
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES, wire_names
@@ -44,7 +44,7 @@ class UnexpectedAnswerError(StopError):
         )
 
 
-class NotQuietError(StopError):
+class CatchUpTimeoutError(StopError):
     """The services did not catch up in time; the message gives the door's last status or the connection error."""
 
     remedy = (
@@ -59,7 +59,7 @@ class NotQuietError(StopError):
 
 
 @dataclass(slots=True)
-class Played:
+class PlayedLineCounts:
     """The counts of a scenario's lines that were recorded and refused."""
 
     recorded: int = 0
@@ -69,12 +69,12 @@ class Played:
 @dataclass(slots=True)
 class Player:
     """
-    A publisher of a scenario's events, which signs each with the key of its line's publisher.
+    A client that plays a scenario by signing and submitting each event on behalf of its publisher.
 
-    The player generates the units' sandbox keys and has the authority register each right after its unit.
-    After each event it waits until every service has caught up and has nothing due, so that the sandbox clock
-    never skips a deadline. *patience* is the timeout in seconds for an unreachable door or for services that
-    do not catch up.
+    The player generates a key for each unit, and registers the key as soon as the unit itself is registered.
+    After each event it waits until every service has caught up and has handled any deadline that has passed,
+    so that the simulated clock never skips one. *patience* is the timeout in seconds for an unreachable
+    gateway or for services that do not catch up.
     """
 
     scenario: Scenario
@@ -87,21 +87,21 @@ class Player:
     """A hook that returns a line's event data just before sending, so that a client can add computed fields."""
     keys: Path | None = None
     """The folder in which to save the units' keys for manual use; without one they stay in memory."""
-    played: Played = field(default_factory=Played)
+    played: PlayedLineCounts = field(default_factory=PlayedLineCounts)
     _publishers: dict[str, Publisher] = field(default_factory=dict)
 
-    def play(self) -> Played:
+    def play(self) -> PlayedLineCounts:
         """Play every line; raise :class:`UnexpectedAnswerError` at the first unexpected response."""
         setup = self.scenario.setup
         authority = setup.authority.code
-        self._publishers[authority] = self._publisher(
+        self._publishers[authority] = self._create_publisher(
             authority, f"/authorities/{authority}", self.root_kid, self.root
         )
         total = len(self.scenario.lines)
         for done, (number, line) in enumerate(
             zip(self.scenario.numbers, self.scenario.lines, strict=True), 1
         ):
-            reply = self._say(line)
+            reply = self._publish_line(line)
             outcome = reply.document.get("code") if reply.outcome != "recorded" else None
             if outcome != line.expect:
                 raise UnexpectedAnswerError(number, line, reply)
@@ -116,7 +116,7 @@ class Player:
         return self.played
 
     def settle(self, followers: Collection[str] = EVERYBODY) -> None:
-        """Wait until *followers* have read the whole log and every deciding service's inbox is empty."""
+        """Wait until the processes in *followers* have read the whole log and no event is awaiting a decision."""
         deadline = time.monotonic() + self.patience
         pause = 0.004
         while True:
@@ -133,14 +133,16 @@ class Player:
                 # Back off, because polling takes CPU from the services.
                 pause = min(2 * pause, 0.05)
             if time.monotonic() > deadline:
-                raise NotQuietError(last, self.patience)
+                raise CatchUpTimeoutError(last, self.patience)
             time.sleep(pause)
 
-    def _say(self, line: Line) -> Reply:
+    def _publish_line(self, line: Line) -> Reply:
         publisher = self._publishers.get(line.publisher)
         if publisher is None:
             code = line.publisher
-            publisher = self._publisher(code, f"/units/{code}", f"{code}/1", self._key(code))
+            publisher = self._create_publisher(
+                code, f"/units/{code}", f"{code}/1", self._signing_key_for(code)
+            )
             self._publishers[code] = publisher
         jws = publisher.sign(
             line.type,
@@ -181,9 +183,9 @@ class Player:
         alg = self.scenario.setup.publishers.get(code)
         if alg is None:
             return
-        key = self._key(code)
+        key = self._signing_key_for(code)
         kid = f"{code}/1"
-        self._publishers[code] = self._publisher(code, f"/units/{code}", kid, key)
+        self._publishers[code] = self._create_publisher(code, f"/units/{code}", kid, key)
         data = {
             "kid": kid,
             "owner": f"/units/{code}",
@@ -194,20 +196,20 @@ class Player:
         registration = line.model_copy(
             update={"type": KEY_REGISTERED, "data": data, "expect": None}
         )
-        reply = self._say(registration)
+        reply = self._publish_line(registration)
         if reply.outcome != "recorded":
             raise UnexpectedAnswerError(0, registration, reply)
 
-    def _key(self, code: str) -> PrivateKey:
+    def _signing_key_for(self, code: str) -> PrivateKey:
         algorithm = Algorithm(self.scenario.setup.publishers[code])
         if self.keys is None:
             return SigningKey.generate(algorithm)
         path = self.keys / f"{code}.pem"
-        kept_key(path, algorithm)
+        load_or_create_key(path, algorithm)
         # An RSA key file does not specify which of the two RSA algorithms to use.
         return SigningKey.from_pem(path.read_bytes(), algorithm)
 
-    def _publisher(self, code: str, source: str, kid: str, key: PrivateKey) -> Publisher:
+    def _create_publisher(self, code: str, source: str, kid: str, key: PrivateKey) -> Publisher:
         publisher = Publisher(self.scenario.setup.origin, source, kid, key)
         if code == self.scenario.setup.authority.code:
             for service in SERVICES:
@@ -216,6 +218,6 @@ class Player:
         return publisher
 
 
-def first_moment(scenario: Scenario) -> int:
+def first_arrival_ms(scenario: Scenario) -> int:
     """Return the arrival time of the scenario's first line in milliseconds."""
     return to_ms(scenario.lines[0].arrival) if scenario.lines else 0

@@ -147,7 +147,7 @@ class System:
             if process.poll() is None:
                 process.terminate()
         for process in self.running.values():
-            _end(process)
+            _terminate_process(process)
 
     def stop(self) -> None:
         """Stop every process, Redis last."""
@@ -168,7 +168,7 @@ class System:
         self.stop()
 
 
-def _end(process: subprocess.Popen[bytes] | None) -> None:
+def _terminate_process(process: subprocess.Popen[bytes] | None) -> None:
     if process is None:
         return
     if process.poll() is None:

@@ -26,7 +26,7 @@ class Progress:
     def __post_init__(self) -> None:
         self._started = self._last_printed = self.now()
 
-    def say(self, text: str) -> None:
+    def print_message(self, text: str) -> None:
         """Print a message on its own line."""
         self._write("\n" if self._line_is_open else "", text, "\n")
         self._line_is_open = False

@@ -82,8 +82,12 @@ def print_outcome(outcome: dict[str, Any], year: Scenario) -> None:
     )
 
 
-def paper_policy(box: Sandbox, folder: Path) -> Path:
-    """Write the demo log's trust policy, which an auditor would normally receive on paper, and return its path."""
+def write_trust_policy(box: Sandbox, folder: Path) -> Path:
+    """
+    Write the file of trusted keys for verifying the demo log, and return its path.
+
+    In production an auditor would receive these keys on paper.
+    """
     signer = NoteSigner(box.founding.origin, read_key(folder / "keys" / CHECKPOINT_KEY))
     policy = Policy(signer.public, root_spki=box.founding.root.verifying_key.spki)
     path = folder / "policy.txt"
@@ -105,7 +109,9 @@ def describe_next_steps(box: Sandbox, folder: Path) -> str:
     """Return the addresses and sample commands for exploring the running demo."""
     # `make demo` runs the virtual environment's executable, which is not on PATH.
     program = which("thidua") or Path(sys.argv[0]).absolute()
-    audit = f"{program} verify {folder / 'archive' / PUBLIC} --policy {paper_policy(box, folder)}"
+    audit = (
+        f"{program} verify {folder / 'archive' / PUBLIC} --policy {write_trust_policy(box, folder)}"
+    )
     unit_folder = practice_folder(box, folder)
     authority = box.scenario.setup.authority.code
     practice = f"cd {unit_folder} && {program} event send {EVENT}" if unit_folder else "–"

@@ -13,11 +13,11 @@ import httpx
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.reporting.temporary_rebuilds import fingerprints_of_log
-from services.tools.operations.init import found, plan
-from services.tools.scenarios.forwarder import one_site
-from services.tools.scenarios.player import Player, first_moment
+from services.tools.operations.init import plan_new_log, write_genesis_entries
+from services.tools.scenarios.forwarder import serve_proxy
+from services.tools.scenarios.player import Player, first_arrival_ms
 from services.tools.scenarios.processes import System
-from services.tools.scenarios.secret_ballots import Desk, questions_of
+from services.tools.scenarios.secret_ballots import Desk, voting_questions_by_topic
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudged, Rejudging
 from thidua.client.door_client import DoorClient
@@ -71,7 +71,7 @@ class Sandbox:
     def player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
     ) -> Player:
-        """Return a player that submits the scenario through *door*."""
+        """Return a player that submits the scenario's events through the gateway client *door*."""
         player = Player(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
@@ -79,12 +79,12 @@ class Sandbox:
 
         def fetch_setup(cycle: str, ballot: str) -> dict[str, Any]:
             player.settle((*SERVICES, "projector"))
-            return self.set_up(cycle, ballot)
+            return self.fetch_election_setup(cycle, ballot)
 
-        player.words = Desk(fetch_setup, questions_of(self.scenario)).words
+        player.words = Desk(fetch_setup, voting_questions_by_topic(self.scenario)).words
         return player
 
-    def set_up(self, cycle: str, ballot: str) -> dict[str, Any]:
+    def fetch_election_setup(self, cycle: str, ballot: str) -> dict[str, Any]:
         """Fetch a secret ballot's election set-up from the reporting API; the services must have caught up first."""
         response = self._get_json(f"/v1/cycles/{cycle}/ballots/{ballot}/election")
         return dict(response["data"])
@@ -99,7 +99,7 @@ class Sandbox:
         outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.cycle)
         served = self._get_json("/v1/fingerprints")["fingerprints"]
         entries = self.entries()
-        rejudged = self.rejudge(entries)
+        rejudged = self.replay_decisions(entries)
         outcome["fingerprints_equal"] = fingerprints_of_log(entries) == served
         outcome["verified"] = rejudged.signatures == len(entries) - rejudged.said
         outcome["sandbox"] = self.founding.is_sandbox
@@ -113,8 +113,8 @@ class Sandbox:
         except httpx.HTTPError as error:
             raise ReportingRequestError(path, error) from error
 
-    def rejudge(self, entries: list[Entry]) -> Rejudged:
-        """Replay the log through the judges; raise ``NotFollowingError`` at the first verdict that differs."""
+    def replay_decisions(self, entries: list[Entry]) -> Rejudged:
+        """Replay the log through the decision rules. Raise ``NotFollowingError`` at the first decision that differs."""
         root = self.founding.root.verifying_key.spki
         return Rejudging(JUDGES, origin=self.founding.origin, root_spki=root).run(entries)
 
@@ -139,7 +139,7 @@ def sandbox(
     one site. *say* receives progress messages.
     """
     say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     environment = {
@@ -150,27 +150,27 @@ def sandbox(
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
     }
     system = System(folder, environment, valkey, say=say)
-    with system, nullcontext("") if port is None else one_site(port, system.address) as site:
-        asyncio.run(found(founding, valkey.url))
+    with system, nullcontext("") if port is None else serve_proxy(port, system.address) as site:
+        asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start()
         yield Sandbox(scenario, system, founding, site)
 
 
-def founded(scenario: Scenario, folder: Path) -> Founding:
+def plan_sandbox_log(scenario: Scenario, folder: Path) -> Founding:
     """
-    Return the genesis parameters for *scenario*, creating the keys in ``folder/keys``.
+    Return the parameters for initialising the log of *scenario*, creating the keys in ``folder/keys``.
 
-    The root key is also copied to a file named after the authority's code, like the units' keys, where users
-    of the desk will look for it.
+    The root key is also copied to a file named after the authority's code. The units' key files are named in
+    the same way, so users of the web workspace can find it.
     """
     setup = scenario.setup
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=setup.origin,
         authority=setup.authority.code,
         name_vi=setup.authority.name_vi,
         name_en=setup.authority.name_en,
-        rx_ms=first_moment(scenario),
+        rx_ms=first_arrival_ms(scenario),
     )
     keys = folder / "keys"
     copy(keys / "root.pem", keys / f"{setup.authority.code}.pem")

@@ -16,7 +16,7 @@ from itertools import cycle
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.scenarios.format import Line, Scenario
-from services.tools.scenarios.voters import Custody, Voters
+from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from thidua.contracts import EventData, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -52,8 +52,8 @@ _UNCONFIRMED_VOTERS: Final = (2, 1, 0, 3)
 """The number of voters who do not confirm their tracker, for each successive ballot."""
 
 
-class FingerprintError(StopError):
-    """The published election differs from the draft, so a trustee's client refuses to take part."""
+class ElectionMismatchError(StopError):
+    """An error raised when a simulated trustee refuses to take part, because the published election differs from its draft."""
 
     def __init__(self, ballot: str) -> None:
         super().__init__(
@@ -61,22 +61,26 @@ class FingerprintError(StopError):
         )
 
 
-class NotShownError(StopError):
-    """The read models did not provide an election field that a trustee needs before the timeout."""
+class SetupFieldTimeoutError(StopError):
+    """An error raised when a field of the election set-up that a trustee needs does not appear before the timeout."""
 
     def __init__(self, ballot: str, field_name: str) -> None:
         super().__init__(f"{ballot}: no {field_name} is shown within {_PATIENCE_SECONDS:.0f} s")
 
 
-def in_secret(scenario: Scenario) -> Scenario:
-    """Return *scenario* with every ballot made secret; the trustees are two offices of the authority and three member units."""
-    conversion = _Conversion(scenario)
+def with_secret_ballots(scenario: Scenario) -> Scenario:
+    """
+    Return *scenario* with every ballot converted to a secret electronic ballot.
+
+    The trustees, who share the decryption key, are two offices of the authority and three member units.
+    """
+    conversion = _SecretBallotConverter(scenario)
     lines = sorted(conversion.lines(), key=lambda line: line.arrival)
     return Scenario(scenario.setup, tuple(lines), tuple(range(2, len(lines) + 2)))
 
 
 @dataclass(slots=True)
-class _Conversion:
+class _SecretBallotConverter:
     scenario: Scenario
     ballot_lines: dict[str, list[Line]] = field(default_factory=lambda: defaultdict(list))
 
@@ -99,14 +103,20 @@ class _Conversion:
             yield from self._destruction_lines(openings[0])
 
     def _preparation_lines(self, openings: list[Line]) -> Iterator[Line]:
-        """Yield the drafts, key generation, drills and credentials, timed in the 15 minutes before the first ballot opens."""
+        """
+        Yield the scenario lines that prepare the secret ballots, timed in the 15 minutes before the first one opens.
+
+        They draft the elections, generate the keys, test the key shares and register the voters' credentials.
+        """
         first = openings[0]
-        clock = _Clock(first, first.time - timedelta(minutes=14))
-        groups = self._groups()
+        clock = _TimedLineFactory(first, first.time - timedelta(minutes=14))
+        groups = self._trustee_groups()
         seats = places(groups)
         for opening in openings:
             keys_of = None if opening is first else first.data["ballot"]
-            yield clock.line(opening.publisher, s.ElectionDrafted, self._draft(opening, keys_of))
+            yield clock.line(
+                opening.publisher, s.ElectionDrafted, self._election_draft_data(opening, keys_of)
+            )
             kinds = (
                 (
                     s.TrusteeCommitted,
@@ -124,7 +134,7 @@ class _Conversion:
             for unit in self.scenario.setup.publishers:
                 yield clock.line(unit, s.CredentialRegistered, {"ballot": opening.data["ballot"]})
 
-    def _draft(self, opening: Line, keys_of: str | None) -> dict[str, Any]:
+    def _election_draft_data(self, opening: Line, keys_of: str | None) -> dict[str, Any]:
         names = ("ballot", "conference", "about", "nominees", "for_year", "previous")
         copied = {name: opening.data[name] for name in names if name in opening.data}
         marks_each_nominee = any(
@@ -139,13 +149,13 @@ class _Conversion:
             **shared_keys,
             "uuid": draw_base58(14, secrets.randbelow),
             "form": "each" if marks_each_nominee else "list",
-            "trustees": [group.model_dump(mode="json") for group in self._groups()],
+            "trustees": [group.model_dump(mode="json") for group in self._trustee_groups()],
             "min_ballots": 3,
             "decrypt_hours": 48,
             "complaint_days": _COMPLAINTS,
         }
 
-    def _groups(self) -> tuple[s.TrusteeGroup, ...]:
+    def _trustee_groups(self) -> tuple[s.TrusteeGroup, ...]:
         authority = f"/authorities/{self.scenario.setup.authority.code}"
         members = list(self.scenario.setup.publishers)[-len(_MEMBER_SHARES) :]
         return (
@@ -166,7 +176,7 @@ class _Conversion:
         )
 
     def _voting_lines(self, opening: Line) -> Iterator[Line]:
-        """Yield a ballot's opening and secret votes that reproduce its paper count or roll-call votes."""
+        """Yield the lines that open a ballot and cast secret votes with the same totals as the original scenario."""
         name = opening.data["ballot"]
         data = {**opening.data, "mode": "secret", "closes": _closing_time(opening).isoformat()}
         yield opening.model_copy(update={"data": data})
@@ -175,12 +185,16 @@ class _Conversion:
                 continue
             update = {"type": s.SecretVoteCast.TYPE, "note": None}
             yield line.model_copy(update=update)
-        clock = _Clock(opening, opening.time + timedelta(minutes=1))
+        clock = _TimedLineFactory(opening, opening.time + timedelta(minutes=1))
         for unit, marks in self._marks_matching_paper_count(name).items():
             yield clock.line(unit, s.SecretVoteCast, {"ballot": name, "marks": marks})
 
     def _counting_lines(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
-        """Yield a ballot's closing, its decryption, and tracker confirmations from all but *silent* voters."""
+        """
+        Yield the lines that close and decrypt a ballot, and those in which voters confirm that their votes were included.
+
+        *silent* is the number of voters who do not confirm.
+        """
         name = opening.data["ballot"]
         last = max([_closing_time(opening), *(line.arrival for line in votes)])
         # Trustees cannot decrypt the tally until the sandbox clock has passed the closing time.
@@ -192,8 +206,8 @@ class _Conversion:
             subject=self.scenario.setup.authority.code,
             data={"to": closed.isoformat()},
         )
-        clock = _Clock(opening, closed)
-        for seat in places(self._groups())[::2]:
+        clock = _TimedLineFactory(opening, closed)
+        for seat in places(self._trustee_groups())[::2]:
             publisher = seat.source.rsplit("/", 1)[-1]
             yield clock.line(publisher, s.PartiallyDecrypted, {"ballot": name, "owner": seat.owner})
         accepted = [
@@ -203,7 +217,7 @@ class _Conversion:
             yield clock.line(unit, s.TrackerChecked, {"ballot": name})
 
     def _marks_matching_paper_count(self, name: str) -> dict[str, dict[str, str]]:
-        """Return marks for each voter that add up to the paper ballot's recorded count."""
+        """Return made-up choices for each voter, such that their totals equal the recorded count of the paper ballot."""
         issued = [line for line in self.ballot_lines[name] if event_of(line.type) is b.SlipsIssued]
         counts = [
             line for line in self.ballot_lines[name] if event_of(line.type) is b.CountRecorded
@@ -221,12 +235,12 @@ class _Conversion:
         return marks
 
     def _destruction_lines(self, opening: Line) -> Iterator[Line]:
-        """Yield the destruction of every key share for the cycle's ballots, after the minutes and the complaint period."""
+        """Yield the lines in which the trustees destroy their key shares, after the minutes and the complaint period."""
         minuted = max(
             line.arrival for line in self.scenario.lines if event_of(line.type) is b.MinutesIssued
         )
-        clock = _Clock(opening, minuted + timedelta(days=_COMPLAINTS, hours=1))
-        for seat in places(self._groups()):
+        clock = _TimedLineFactory(opening, minuted + timedelta(days=_COMPLAINTS, hours=1))
+        for seat in places(self._trustee_groups()):
             data = {
                 "ballot": opening.data["ballot"],
                 "owner": seat.owner,
@@ -242,7 +256,7 @@ def _closing_time(opening: Line) -> datetime:
 
 
 @dataclass(slots=True)
-class _Clock:
+class _TimedLineFactory:
     """A factory of scenario lines at one-second intervals."""
 
     like: Line
@@ -272,7 +286,7 @@ class Desk:
     questions: dict[str, Question]
     chance: Chance = field(default=secrets.randbelow, repr=False)
     _drafts: dict[str, s.ElectionDrafted] = field(default_factory=dict)
-    custody: dict[str, Custody] = field(default_factory=dict, repr=False)
+    custody: dict[str, SimulatedTrustees] = field(default_factory=dict, repr=False)
     _key_messages: dict[tuple[str, type[EventData], int], s.TrusteeEvent] = field(
         default_factory=dict, repr=False
     )
@@ -292,7 +306,7 @@ class Desk:
         name, owner = str(line.data.get("ballot")), line.data.get("owner", 0)
         match kind:
             case s.ElectionDrafted:
-                self._draft(s.ElectionDrafted.model_validate(line.data, strict=False))
+                self._set_up_participants(s.ElectionDrafted.model_validate(line.data, strict=False))
                 return None
             case (
                 s.TrusteeCommitted
@@ -302,7 +316,7 @@ class Desk:
             ):
                 return self._key_messages[name, kind, owner]
             case s.TrusteeDrillPassed:
-                election = self._election(line.subject, name)
+                election = self._verified_election(line.subject, name)
                 custody = self.custody[name]
                 return custody.drill(name, election.uuid, election.fingerprint, owner)
             case s.CredentialRegistered:
@@ -311,7 +325,7 @@ class Desk:
                 draft = self._drafts[name]
                 question = self.questions[draft.about]
                 choices = choices_of(draft.form, question, draft.nominees, line.data["marks"])
-                election = self._election(line.subject, name)
+                election = self._verified_election(line.subject, name)
                 vote = self.voters[name].vote(line.publisher, election, choices)
                 if not line.expect:
                     self._trackers[name, line.publisher] = vote.tracker
@@ -321,18 +335,18 @@ class Desk:
             case s.PartiallyDecrypted:
                 setup = self._wait_for_setup(line.subject, name, "tally")
                 tally = tally_in(setup["tally"], setup["counted"])
-                election = self._election(line.subject, name)
+                election = self._verified_election(line.subject, name)
                 return self.custody[name].decrypt(name, election, tally, owner)
             case _:
                 return None
 
-    def _draft(self, draft: s.ElectionDrafted) -> None:
+    def _set_up_participants(self, draft: s.ElectionDrafted) -> None:
         self._drafts[draft.ballot] = draft
         self.voters[draft.ballot] = Voters(draft.ballot, draft.uuid, self.chance)
         if draft.keys_of is not None:
             self.custody[draft.ballot] = self.custody[draft.keys_of]
             return
-        custody = self.custody[draft.ballot] = Custody(draft, self.chance)
+        custody = self.custody[draft.ballot] = SimulatedTrustees(draft, self.chance)
         for message in custody.key_generation():
             self._key_messages[draft.ballot, type(message), message.owner] = message
 
@@ -341,20 +355,20 @@ class Desk:
         deadline = time.monotonic() + _PATIENCE_SECONDS
         while (setup := self.look(subject, name))[field_name] is None:
             if time.monotonic() > deadline:
-                raise NotShownError(name, field_name)
+                raise SetupFieldTimeoutError(name, field_name)
             time.sleep(0.05)
         return setup
 
-    def _election(self, subject: str, name: str) -> Election:
+    def _verified_election(self, subject: str, name: str) -> Election:
         """Return the published election after checking that it matches the draft and the keys generated here."""
         draft = self._drafts[name]
         election = read_election(str(self._wait_for_setup(subject, name, "election")["election"]))
         if election.uuid != draft.uuid or election.key != self.custody[name].key:
-            raise FingerprintError(name)
+            raise ElectionMismatchError(name)
         return election
 
 
-def questions_of(scenario: Scenario) -> dict[str, Question]:
+def voting_questions_by_topic(scenario: Scenario) -> dict[str, Question]:
     """Return the voting questions of the scenario's rulebooks, keyed by topic; later definitions override earlier ones."""
     return {
         question["about"]: Question.model_validate(question, strict=False)

@@ -33,8 +33,8 @@ GROUP = BELENIOS_2048.with_tables(BELENIOS_2048.g)
 
 
 @dataclass(slots=True)
-class Custody:
-    """All simulated trustees of one key generation, for the election described by ``draft``."""
+class SimulatedTrustees:
+    """The simulated trustees who jointly hold the decryption key of the election described by ``draft``."""
 
     draft: s.ElectionDrafted
     chance: Chance = field(repr=False)
@@ -52,7 +52,7 @@ class Custody:
         }
 
     def source(self, owner: int) -> str:
-        """Return the event source that publishes for trustee *owner*."""
+        """Return the CloudEvents ``source`` (unit or authority) that publishes the events of trustee *owner*."""
         return self.seats[owner - 1].source
 
     @property
@@ -96,7 +96,7 @@ class Custody:
             owner=owner,
             fingerprint=fingerprint,
             factor=str(passed.factor),
-            proof=proof_of(passed.proof),
+            proof=proof_to_event_data(passed.proof),
         )
 
     def decrypt(
@@ -136,7 +136,7 @@ class Custody:
         return s.TrusteeSharesSealed(
             ballot=self.draft.ballot,
             owner=seat.owner,
-            approval=proof_of(approval),
+            approval=proof_to_event_data(approval),
             shares=tuple(s.SealedShare(ephemeral=str(b.ephemeral), box=b.box) for b in boxes),
         )
 
@@ -161,8 +161,8 @@ class Custody:
             ballot=self.draft.ballot,
             owner=seat.owner,
             public_key=str(key.key.public),
-            proof=proof_of(key.key.proof),
-            signature=proof_of(key.signature),
+            proof=proof_to_event_data(key.key.proof),
+            signature=proof_to_event_data(key.signature),
         )
 
 
@@ -185,7 +185,7 @@ class Voters:
         self.credentials[unit] = credential
         proof = prove_registration(GROUP, self.uuid, unit, credential, self.chance)
         return s.CredentialRegistered(
-            ballot=self.name, credential=str(credential.public), proof=proof_of(proof)
+            ballot=self.name, credential=str(credential.public), proof=proof_to_event_data(proof)
         )
 
     def vote(self, unit: str, election: Election, choices: Sequence[Choice]) -> s.SecretVoteCast:
@@ -197,6 +197,6 @@ class Voters:
         )
 
 
-def proof_of(proof: Proof) -> s.Proof:
+def proof_to_event_data(proof: Proof) -> s.Proof:
     """Convert a proof to its representation in events."""
     return s.Proof(challenge=str(proof.challenge), response=str(proof.response))

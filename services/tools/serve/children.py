@@ -1,8 +1,9 @@
 """
 Child processes that can be found again after their parent was killed.
 
-Each child inherits a lock on its own pid file. The kernel releases the lock when the child ends, so
-a file that is still locked names a live child, never a stranger that reuses the id after a reboot.
+Each child inherits a lock on its own pid file, and the kernel releases the lock when the child ends. A file
+that is still locked therefore names a live child. It cannot name an unrelated process that got the same id
+after a reboot.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ _WRITE_PID_AND_RUN: Final = ("/bin/sh", "-c", 'echo $$ >"$0" && exec "$@"')
 
 
 class OrphanError(RetryError):
-    """A process of an earlier run does not end."""
+    """An error raised when a process left over from an earlier run cannot be stopped."""
 
     def __init__(self, pid_file: Path) -> None:
         super().__init__(
@@ -36,8 +37,8 @@ class OrphanError(RetryError):
 
 
 def spawn(pid_file: Path, command: Sequence[str], **options: Any) -> subprocess.Popen[bytes]:
-    """Start *command* in place of any earlier holder of *pid_file*; *options* go to ``Popen``."""
-    kill_holder(pid_file)
+    """Start *command*, first killing any earlier process that holds *pid_file*. *options* are passed to ``Popen``."""
+    kill_pid_file_holder(pid_file)
     with pid_file.open("wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         # A session of its own: Ctrl-C reaches only the parent, which then stops Redis last.
@@ -53,10 +54,10 @@ def spawn(pid_file: Path, command: Sequence[str], **options: Any) -> subprocess.
 def kill_orphans(folder: Path) -> None:
     """Kill every process that still holds a pid file in *folder*."""
     for pid_file in folder.glob("*.pid"):
-        kill_holder(pid_file)
+        kill_pid_file_holder(pid_file)
 
 
-def kill_holder(pid_file: Path) -> None:
+def kill_pid_file_holder(pid_file: Path) -> None:
     """Kill the process group that holds *pid_file*, if any, and remove the file once it has ended."""
     deadline = time.monotonic() + KILL_SECONDS
     with suppress(FileNotFoundError), pid_file.open("rb") as lock:

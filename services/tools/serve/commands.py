@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.tools.operations.founding_record import FoundingRecord
-from services.tools.scenarios.forwarder import one_site
+from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import AUTHORITY, NAME, ORIGIN, ensure_log
@@ -63,18 +63,18 @@ def serve(
     given = {NAME: name, AUTHORITY: authority, ORIGIN: origin}
     options = {setting: value for setting, value in given.items() if value is not None}
     _interrupt_on_signals()
-    with suppress(KeyboardInterrupt), folder.exclusive(), ExitStack() as stack:
-        _report(f"Đang khởi động / starting: {folder.path}")
-        system = stack.enter_context(deployment(folder, _report))
-        site = stack.enter_context(one_site(port, system.address))
-        is_new = ensure_log(folder, system.redis_url, options, _ask)
+    with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
+        _print_status(f"Đang khởi động / starting: {folder.path}")
+        system = stack.enter_context(deployment(folder, _print_status))
+        site = stack.enter_context(serve_proxy(port, system.address))
+        is_new = ensure_log(folder, system.redis_url, options, _prompt_for_setting)
         system.environment = service_environment(folder)
-        write_whole(folder.addresses, json.dumps(_addresses(system)).encode())
+        write_whole(folder.addresses, json.dumps(_process_urls(system)).encode())
         stack.callback(folder.addresses.unlink, missing_ok=True)
-        Supervisor(system, _report).run(
-            lambda: typer.echo("\n".join(_welcome(folder, site, is_new=is_new)))
+        Supervisor(system, _print_status).run(
+            lambda: typer.echo("\n".join(_welcome_lines(folder, site, is_new=is_new)))
         )
-    _report("Đã dừng / stopped")
+    _print_status("Đã dừng / stopped")
 
 
 # A group, because it leaves the options after its first argument to the command that is run.
@@ -92,39 +92,41 @@ def _admin(
     *,
     data: Data = DEFAULT_DATA,
 ) -> None:
-    """Give the command the folder's stores, keys and addresses; start Redis for it if the system is stopped."""
+    """Run an operator command with the data folder's settings, starting Redis for it if the system is stopped."""
     folder = DataFolder(data.expanduser().resolve())
     if command[0] in _NOT_FOR_ADMIN or command[0].startswith("-"):
         raise typer.BadParameter(f"{command[0]}: không dùng được ở đây / is not available here")
     if "--help" in command:
-        raise typer.Exit(_run(command, {}))
+        raise typer.Exit(_run_thidua_command(command, {}))
     if command[0] != "restore" and not (folder.lock.exists() or folder.record.exists()):
         raise FolderError(folder.path, "chưa có dữ liệu / has no data yet (thidua serve)")
     _interrupt_on_signals()
     with ExitStack() as stack:
         try:
-            stack.enter_context(folder.exclusive())
+            stack.enter_context(folder.lock_exclusively())
         except FolderInUseError:
             if not folder.addresses.exists():
                 raise
             addresses = json.loads(folder.addresses.read_bytes())
         else:
-            _report("thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis")
-            addresses = _addresses(stack.enter_context(deployment(folder, _report)))
-        raise typer.Exit(_run(command, operator_environment(folder, addresses)))
+            _print_status(
+                "thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis"
+            )
+            addresses = _process_urls(stack.enter_context(deployment(folder, _print_status)))
+        raise typer.Exit(_run_thidua_command(command, operator_environment(folder, addresses)))
 
 
-def _run(command: list[str], environment: Mapping[str, str]) -> int:
+def _run_thidua_command(command: list[str], environment: Mapping[str, str]) -> int:
     code = subprocess.call([*_THIDUA, *command], env={**os.environ, **environment})  # noqa: S603 - the operator's own arguments
     return code if code >= 0 else 128 - code
 
 
-def _addresses(system: System) -> dict[str, str]:
+def _process_urls(system: System) -> dict[str, str]:
     return {name: system.url(name) for name in system.ports}
 
 
 def _interrupt_on_signals() -> None:
-    """Turn the first stop signal into ``KeyboardInterrupt``, and let no later one cut the shutdown short."""
+    """Raise ``KeyboardInterrupt`` on the first stop signal. Ignore later ones, so that the shutdown can finish."""
     numbers = [signal.SIGINT, signal.SIGTERM]
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it on purpose
         numbers.append(signal.SIGHUP)
@@ -138,20 +140,20 @@ def _interrupt_on_signals() -> None:
         signal.signal(number, interrupt)
 
 
-def _report(message: str) -> None:
+def _print_status(message: str) -> None:
     # The system keeps running when its terminal or pipe has gone.
     with suppress(OSError):
         note(message)
 
 
-def _ask(question: str, default: str) -> str:
+def _prompt_for_setting(question: str, default: str) -> str:
     if not sys.stdin.isatty():
         return default
     question = f"{question} (không đổi được về sau / permanent)"
     return str(typer.prompt(question, default=default, err=True)).strip()
 
 
-def _welcome(folder: DataFolder, site: str, *, is_new: bool) -> Iterator[str]:
+def _welcome_lines(folder: DataFolder, site: str, *, is_new: bool) -> Iterator[str]:
     record = FoundingRecord.read(folder.home)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
     yield f"Đang chạy / running: {site}/"

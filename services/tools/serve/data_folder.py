@@ -45,7 +45,12 @@ class FolderInUseError(RetryError):
 
 @dataclass(frozen=True, slots=True)
 class DataFolder:
-    """The layout of a data folder. ``secrets`` is laid out like ``deploy/secrets``, so keys move between the two."""
+    """
+    The layout of a data folder.
+
+    ``secrets`` has the same layout as ``deploy/secrets``, so keys can be copied to or from a Compose
+    deployment.
+    """
 
     path: Path
 
@@ -101,11 +106,11 @@ class DataFolder:
         return self.run / "thidua.lock"
 
     @contextmanager
-    def exclusive(self) -> Iterator[None]:
+    def lock_exclusively(self) -> Iterator[None]:
         """Create the folder if necessary and lock it; raise :class:`FolderError` or :class:`FolderInUseError`."""
         with ExitStack() as stack:
             try:
-                self._check()
+                self._check_folder_is_usable()
                 self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)
                 stack.enter_context(locked(self.lock, wait=False))
                 self.path.chmod(PRIVATE)
@@ -123,8 +128,8 @@ class DataFolder:
                 raise FolderError(self.path, reason) from error
             yield
 
-    def _check(self) -> None:
-        """Refuse to take over a folder that is another user's or has another purpose."""
+    def _check_folder_is_usable(self) -> None:
+        """Raise an error if the folder belongs to another user or contains unrelated files."""
         if not self.path.exists():
             return
         names = {entry.name for entry in self.path.iterdir()} - {"lost+found", ".DS_Store"}

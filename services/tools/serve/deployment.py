@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import IO, TYPE_CHECKING, Any
 
-from services.tools.operations.provision import digest_of, new_password, write_private
+from services.tools.operations.provision import new_password, password_digest, write_private
 from services.tools.scenarios.processes import System
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.servers.installer import ensure_server
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, kw_only=True)
 class PrivateRedis(RedisServer):
-    """A server that requires a password, because every user of the machine can reach its port."""
+    """A Redis server that requires a password, because every user of the machine can reach its port."""
 
     pid_file: Path
     password: str = field(repr=False)
@@ -38,16 +38,17 @@ class PrivateRedis(RedisServer):
 @contextmanager
 def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[System]:
     """
-    Start the Redis server of *folder*, which the caller has locked, and yield its system.
+    Start the Redis server of the data *folder*, and yield the :class:`System` that manages its processes.
 
-    The system's own processes are not started yet. Everything is stopped at the end.
+    The caller must have locked the folder. The service processes are not started yet. Everything is stopped
+    on exit.
     """
 
     def spawn_process(name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
         return spawn(folder.run / f"{name}.pid", command, **options)
 
     kill_orphans(folder.run)
-    redis = _redis(folder, ensure_server(report))
+    redis = _configure_redis(folder, ensure_server(report))
     system = System(folder.logs, {}, redis, keys=folder.home / "keys", spawn=spawn_process)
     try:
         with system:
@@ -58,10 +59,14 @@ def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[Sy
         kill_orphans(folder.run)
 
 
-def _redis(folder: DataFolder, binary: Path) -> PrivateRedis:
-    """Configure a server with a new password, which is passed in files: command lines are public."""
+def _configure_redis(folder: DataFolder, binary: Path) -> PrivateRedis:
+    """
+    Configure a Redis server with a new password.
+
+    The password is passed in files, because other users can read command lines.
+    """
     password, users = new_password(), folder.run / "redis_users.acl"
-    write_private(users, f"user default on #{digest_of(password)} ~* &* +@all\n")
+    write_private(users, f"user default on #{password_digest(password)} ~* &* +@all\n")
     server = PrivateRedis(
         folder.redis,
         binary,

@@ -1,4 +1,4 @@
-"""The first start on a data folder: choosing the log's identity and writing its genesis entries."""
+"""The first start on a data folder: choosing the log's name and authority, and writing its first entries."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Final
 from dotenv import set_key
 from pydantic import TypeAdapter, ValidationError
 
-from services.tools.operations.founding_record import FoundingRecord, is_example
+from services.tools.operations.founding_record import FoundingRecord, has_example_domain
 from services.tools.operations.init import (
     LogLostError,
-    found,
-    founded_origin,
-    is_founded,
-    plan,
+    existing_log_name,
+    is_log_initialised,
+    plan_new_log,
     recreate_genesis_record,
-    write_record,
+    write_genesis_entries,
+    write_genesis_record,
 )
 from services.tools.serve.settings import read_settings
 from thidua.clock import WallClock
@@ -76,13 +76,14 @@ def ensure_log(
     folder: DataFolder, redis_url: str, options: Mapping[str, str], ask: Callable[[str, str], str]
 ) -> bool:
     """
-    Initialise the log unless the folder has one, and return whether this call did.
+    Initialise the log unless the folder already has one, and return whether it was initialised now.
 
-    *options* are the parts of the identity given on the command line. ``ask(question, default)``
-    supplies those that ``settings.env`` lacks too. A log that was lost is never written over.
+    The log's name and its authority come from the command-line *options* or from ``settings.env``. Missing
+    values are requested with ``ask(question, default)``. If the folder's log has been lost, no new log is
+    created in its place.
     """
     saved = read_settings(folder)
-    if not folder.record.exists() and asyncio.run(founded_origin(redis_url)):
+    if not folder.record.exists() and asyncio.run(existing_log_name(redis_url)):
         # The first start was killed between writing the log and writing its record.
         asyncio.run(recreate_genesis_record(folder.home, redis_url))
     if folder.record.exists():
@@ -91,15 +92,15 @@ def ensure_log(
         for setting, value in (saved | dict(options)).items():
             if value != recorded.get(setting, value):
                 raise IdentityChangedError(value, recorded[setting])
-        is_founded(record.origin, redis_url, folder.record)
+        is_log_initialised(record.origin, redis_url, folder.record)
         return False
     if any(folder.archive.iterdir()):
         raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive)
 
-    identity = _choose(saved | dict(options), ask)
+    identity = _choose_identity(saved | dict(options), ask)
     for setting, value in identity.items():
         set_key(folder.settings, setting, value)
-    genesis = plan(
+    genesis = plan_new_log(
         folder.home,
         origin=identity[ORIGIN],
         authority=identity[AUTHORITY],
@@ -109,13 +110,13 @@ def ensure_log(
     )
     # The keys must outlive a power cut that the log survives.
     sync_folders([folder.home / "keys", folder.home, folder.secrets, folder.path])
-    entries = asyncio.run(found(genesis, redis_url))
+    entries = asyncio.run(write_genesis_entries(genesis, redis_url))
     root_spki = genesis.root.verifying_key.spki
-    write_record(folder.home, genesis.origin, entries, genesis.root_kid, root_spki)
+    write_genesis_record(folder.home, genesis.origin, entries, genesis.root_kid, root_spki)
     return True
 
 
-def _choose(given: Mapping[str, str], ask: Callable[[str, str], str]) -> dict[str, str]:
+def _choose_identity(given: Mapping[str, str], ask: Callable[[str, str], str]) -> dict[str, str]:
     # Signed events name their log, so two installations must not share a default name.
     defaults = {
         NAME: "Cơ quan chủ trì",
@@ -125,16 +126,16 @@ def _choose(given: Mapping[str, str], ask: Callable[[str, str], str]) -> dict[st
     identity = {}
     for setting, question in QUESTIONS.items():
         value = given[setting] if setting in given else ask(question, defaults[setting])
-        if not _is_valid(setting, value):
+        if not _is_valid_setting(setting, value):
             raise InvalidIdentityError(setting, value)
         identity[setting] = value
     return identity
 
 
-def _is_valid(setting: str, value: str) -> bool:
+def _is_valid_setting(setting: str, value: str) -> bool:
     try:
         if setting == ORIGIN:
-            return Settings(origin=value).is_sandbox or not is_example(value)
+            return Settings(origin=value).is_sandbox or not has_example_domain(value)
         TypeAdapter(Code if setting == AUTHORITY else Name).validate_python(value.strip() and value)
     except ValidationError:
         return False

@@ -35,7 +35,7 @@ def read_settings(folder: DataFolder) -> dict[str, str]:
 
 
 def service_environment(folder: DataFolder) -> dict[str, str]:
-    """Return the variables to set, on top of the caller's own, for a process that works on *folder*."""
+    """Return the environment variables to add for a service process that uses the data *folder*."""
     files = {
         name: str(folder.secrets / file)
         for name, file in OPTIONAL_SECRETS.items()
@@ -72,5 +72,5 @@ def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> di
 
 
 def _sqlite_url(folder: DataFolder, name: str) -> str:
-    """Escape the path: "?" and "%" in a folder's name have a meaning in a URL."""
+    """Return the SQLite URL for a file. The path is escaped, because "?" and "%" have a special meaning in a URL."""
     return URL.create("sqlite", database=str(folder.path / name)).render_as_string()

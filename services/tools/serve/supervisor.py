@@ -1,4 +1,4 @@
-"""Keeps the processes of a system running."""
+"""The supervisor that restarts the system's processes when they exit."""
 
 from __future__ import annotations
 
@@ -42,14 +42,14 @@ class SettingsRejectedError(ThiduaError):
 
 
 def restart_delay(previous: float, uptime: float) -> float:
-    """Return the seconds to wait before a restart: twice the *previous* wait while crashes follow each other."""
+    """Return the seconds to wait before restarting a process. The *previous* delay doubles if it keeps crashing."""
     if uptime >= STABLE_SECONDS:
         return FIRST_DELAY
     return min(max(2 * previous, FIRST_DELAY), LONGEST_DELAY)
 
 
-def rotate(log: Path, limit: int = LOG_BYTES) -> None:
-    """Move the content of a log larger than *limit* to ``NAME.1``; its writer keeps appending to the same file."""
+def rotate_log_file(log: Path, limit: int = LOG_BYTES) -> None:
+    """Move the content of a log file larger than *limit* to ``NAME.1``. The process keeps appending to the original."""
     # A full disk must not end the supervisor.
     with suppress(OSError):
         if log.stat().st_size > limit:
@@ -67,7 +67,11 @@ class _Child:
 
 
 class Supervisor:
-    """Starts the processes of a system whose Redis is running, and restarts whichever ends, Redis included."""
+    """
+    A supervisor that starts the service processes and restarts any that exits. Redis must already be running.
+
+    Redis is restarted too if it exits.
+    """
 
     def __init__(self, system: System, report: Callable[[str], None]) -> None:
         self._system = system
@@ -84,8 +88,8 @@ class Supervisor:
         slow_at = now + SLOW_SECONDS
         while True:
             for child in children:
-                self._check(child, time.monotonic())
-                rotate(child.log)
+                self._check_child(child, time.monotonic())
+                rotate_log_file(child.log)
             if not self._was_ready:
                 waiting = [name for name in ALL if not system.is_ready(name)]
                 if not waiting:
@@ -99,11 +103,11 @@ class Supervisor:
                     )
             time.sleep(POLL_SECONDS)
 
-    def _check(self, child: _Child, now: float) -> None:
+    def _check_child(self, child: _Child, now: float) -> None:
         if child.restart_at is not None:
             if now >= child.restart_at:
                 child.started, child.restart_at = now, None
-                self._restart(child.name)
+                self._restart_process(child.name)
             return
         system = self._system
         process = system.valkey.process if child.name == REDIS else system.running[child.name]
@@ -119,8 +123,8 @@ class Supervisor:
             f"ended with code {code}, restarting in {child.delay:g} s ({child.log})"
         )
 
-    def _restart(self, name: str) -> None:
-        """Start a process again; after a failure, the next check schedules another attempt."""
+    def _restart_process(self, name: str) -> None:
+        """Restart a process. If that fails, the supervisor's next check schedules another attempt."""
         try:
             if name == REDIS:
                 self._system.valkey.start()

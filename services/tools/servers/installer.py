@@ -1,8 +1,8 @@
 """
-Downloads the packages listed in the lock file and installs them under ``<environment>/servers``.
+Download and installation of the conda packages in the lock file, under ``<environment>/servers``.
 
-py-rattler resolves the channel's name, checks each SHA-256 and relocates the files. The production
-image leaves that library out, so it cannot download anything.
+py-rattler resolves the channel's name, checks each SHA-256 and relocates the files. The production image
+leaves that library out, so it cannot download anything.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
     """
     server, target = lock.servers[name], folder / name
     program = Path("bin", server.program)
-    packages = _packages(name, lock)
+    packages = _packages_for_this_platform(name, lock)
     receipt = "".join(f"{package.sha256}  {package.path}\n" for package in packages)
     staging = folder / f".{name}.part"
     try:
@@ -74,8 +74,8 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
             report(f"Đang tải / downloading {server.program} {server.version} ({lock.channel})")
             shutil.rmtree(staging, ignore_errors=True)
             try:
-                _download(name, lock.channel, packages, staging, target)
-                _check_runs(name, staging / "prefix" / program)
+                _download_packages(name, lock.channel, packages, staging, target)
+                _check_server_runs(name, staging / "prefix" / program)
                 (staging / "prefix" / RECEIPT).write_text(receipt, encoding="utf-8")
                 if target.exists():
                     target.rename(staging / "replaced")
@@ -87,12 +87,12 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
     return target / program
 
 
-def _packages(name: str, lock: Lock) -> list[Package]:
+def _packages_for_this_platform(name: str, lock: Lock) -> list[Package]:
     """
-    Return the packages for this machine.
+    Return the conda packages to install on this machine.
 
-    On a platform that the lock file does not list, only the version is pinned, and the hashes come
-    from the channel's index.
+    On a platform that the lock file does not list, only the version is pinned, and the hashes come from the
+    channel's index.
     """
     if find_spec("rattler") is None:
         raise InstallError(
@@ -101,7 +101,7 @@ def _packages(name: str, lock: Lock) -> list[Package]:
     from rattler import Subdir  # noqa: PLC0415 - absent from the production image
     from rattler.exceptions import GatewayError, SolverError  # noqa: PLC0415 - the same
 
-    from services.tools.servers.resolver import OLDEST_SYSTEMS, resolve  # noqa: PLC0415 - it imports rattler
+    from services.tools.servers.resolver import OLDEST_SYSTEMS, resolve_packages  # noqa: PLC0415 - it imports rattler
 
     server, platform = lock.servers[name], str(Subdir.current())
     if platform in server.platforms:
@@ -112,12 +112,12 @@ def _packages(name: str, lock: Lock) -> list[Package]:
     if platform not in OLDEST_SYSTEMS:
         raise unavailable
     try:
-        return asyncio.run(resolve(lock.channel, server, platform))
+        return asyncio.run(resolve_packages(lock.channel, server, platform))
     except (GatewayError, SolverError) as error:
         raise unavailable from error
 
 
-def _download(
+def _download_packages(
     name: str, channel: str, packages: list[Package], staging: Path, target: Path
 ) -> None:
     """Install *packages* into ``staging/prefix``, ready to be moved to *target*."""
@@ -153,8 +153,8 @@ def _download(
         raise InstallError(name, f"tải không thành công / the download failed ({cause})") from error
 
 
-def _check_runs(name: str, program: Path) -> None:
-    """Fail on a system that cannot run the build, such as one without glibc."""
+def _check_server_runs(name: str, program: Path) -> None:
+    """Raise an error if the installed server cannot run on this system, for example because glibc is missing."""
     try:
         subprocess.run([program, "--version"], capture_output=True, check=True)  # noqa: S603 - its hash was checked
     except (OSError, subprocess.CalledProcessError) as error:

@@ -13,7 +13,7 @@ import typer
 from rattler.exceptions import SolverError
 
 from services.tools.servers.pins import LOCK_FILE, Lock
-from services.tools.servers.resolver import OLDEST_SYSTEMS, resolve
+from services.tools.servers.resolver import OLDEST_SYSTEMS, resolve_packages
 
 
 def main() -> None:
@@ -22,7 +22,9 @@ def main() -> None:
         server.platforms.clear()
         for platform in OLDEST_SYSTEMS:
             try:
-                server.platforms[platform] = asyncio.run(resolve(lock.channel, server, platform))
+                server.platforms[platform] = asyncio.run(
+                    resolve_packages(lock.channel, server, platform)
+                )
             except SolverError:
                 typer.echo(f"{name}: no build for {platform}", err=True)
     LOCK_FILE.write_text(lock.model_dump_json(indent=1) + "\n", encoding="utf-8")

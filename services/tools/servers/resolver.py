@@ -1,4 +1,4 @@
-"""Looks up the packages of a server version, with their hashes, in a conda channel's index."""
+"""Lookup of the packages of a server version, with their hashes, in a conda channel's index."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ OLDEST_SYSTEMS: Final = {
 """The oldest system on which the packages of each platform must run, as conda virtual packages."""
 
 
-async def resolve(channel: str, server: Server, platform: str) -> list[Package]:
+async def resolve_packages(channel: str, server: Server, platform: str) -> list[Package]:
     """Return the packages that *server* needs on *platform*; raise ``SolverError`` if it has no build."""
     records = await solve(
         [channel],

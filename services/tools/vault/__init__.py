@@ -1,1 +1,5 @@
-"""The personal data vault: an erasable store of the values behind the log's commitments, which no running service opens."""
+"""
+The personal data vault: a separate database from which personal data can be erased.
+
+The log contains only commitments (hashes) of this data. No running service opens the vault.
+"""

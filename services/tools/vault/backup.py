@@ -16,7 +16,7 @@ from services.tools.backup.manifest import (
     check_files,
     read_keys_manifest,
 )
-from services.tools.operations.redis_connection import log_from_start, run_with_redis
+from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault.store import Erasure, Vault
 from thidua.client.personal_data import DisclosedRow
 from thidua.clock import WallClock, format_instant
@@ -52,7 +52,7 @@ def backup(
     """Sao lưu kho dữ liệu cá nhân. / Back up the vault. Keep the backup on an encrypted disk for at most 30 days."""
     store = Vault(vault)
     try:
-        copy = VaultBackup(rows=store.kept(), erased=store.erased())
+        copy = VaultBackup(rows=store.stored_rows(), erased=store.erasure_records())
     finally:
         store.close()
     with Draft(folder) as draft:
@@ -77,7 +77,7 @@ def restore(
     ],
 ) -> None:
     """Khôi phục vào kho trống; đã xóa thì không trở lại. / Restore into an empty vault, except rows the log lists as erased."""
-    copy = read_copy(folder)
+    copy = read_vault_backup(folder)
     erased = run_with_redis(redis_url_file, _read_erasures)
     rows = [row for row in copy.rows if row.commitment not in erased]
     erased_since = [
@@ -95,7 +95,7 @@ def restore(
     )
 
 
-def read_copy(folder: Path) -> VaultBackup:
+def read_vault_backup(folder: Path) -> VaultBackup:
     """Read and check a vault backup; raise :class:`BackupFaultError`, which names the file but never a value in it."""
     check_files(folder, read_keys_manifest(folder).files)
     try:
@@ -115,7 +115,7 @@ def _erasure_from_event(row: DisclosedRow, position: int, event: PersonalDataEra
 async def _read_erasures(client: Any) -> Mapping[str, tuple[int, PersonalDataErased]]:
     """Return the position and data of every erasure event in the log, keyed by commitment."""
     erasures: dict[str, tuple[int, PersonalDataErased]] = {}
-    log, position = await log_from_start(client), 0
+    log, position = await open_full_log_reader(client), 0
     while page := await log.read(position, PAGE_SIZE):
         for entry in page:
             if entry.is_recorded and isinstance(

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import write_private
-from services.tools.operations.redis_connection import log_from_start, run_with_redis
+from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
 from thidua.cli.answers import (
@@ -57,21 +57,21 @@ GROUNDS: Final[tuple[str, ...]] = get_args(ErasureGround)
 
 
 class DisclosureRejectedError(RejectError):
-    """The error raised if a disclosure file is not signed by the committing party or its rows do not match their commitments."""
+    """An error raised when a file of personal data has the wrong signer, or its rows do not match their hashes."""
 
     def __init__(self, path: Path, reason: str) -> None:
         super().__init__(f"{path}: không nhận / not accepted: {reason}")
 
 
 class NotAuthorisedError(RejectError):
-    """The error raised if anyone other than the committing unit or its authority tries to disclose or erase a row."""
+    """An error raised when someone may not disclose or erase a row. Only the row's unit and its authority may."""
 
     def __init__(self, source: str, allowed: tuple[str, str]) -> None:
         super().__init__(f"{source}: không được; chỉ / not allowed; only {' · '.join(allowed)}")
 
 
 class RefusedEventNotFoundError(RejectError):
-    """The error raised if the log has no event with the given hash that was refused by schema validation."""
+    """An error raised when the given hash does not identify a logged event that failed schema validation."""
 
     def __init__(self, event_hash: str) -> None:
         super().__init__(
@@ -86,11 +86,11 @@ class LogAccess:
     client: Any
     names: Names
 
-    async def receipts(self) -> RecentEvents:
+    async def replay_log(self) -> RecentEvents:
         """Replay the whole log and return the resulting index of keys and events."""
         receipts = RecentEvents()
-        async for entry in self._entries():
-            receipts.take(entry)
+        async for entry in self._read_entries():
+            receipts.apply_entry(entry)
         return receipts
 
     async def erase_refused_bytes(self, event_hash: str) -> tuple[int, bool]:
@@ -99,14 +99,14 @@ class LogAccess:
 
         The log itself is not changed. Raises :class:`RefusedEventNotFoundError`.
         """
-        async for entry in self._entries():
+        async for entry in self._read_entries():
             if entry.said is not None and entry.said["hash"] == event_hash:
                 deleted = await self.client.hdel(self.names.said, str(entry.position))
                 return entry.position, bool(deleted)
         raise RefusedEventNotFoundError(event_hash)
 
-    async def _entries(self) -> AsyncIterator[Entry]:
-        event_log, after = await log_from_start(self.client), 0
+    async def _read_entries(self) -> AsyncIterator[Entry]:
+        event_log, after = await open_full_log_reader(self.client), 0
         while page := await event_log.read(after, PAGE_SIZE):
             for entry in page:
                 yield entry
@@ -115,7 +115,7 @@ class LogAccess:
 
 def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
     """
-    Read a disclosure file and check that the committing party signed it with an active key.
+    Read a file of personal data, and check that the party that the data belongs to signed it with an active key.
 
     Raises ``DisclosureError``, ``SignatureError`` or :class:`DisclosureRejectedError`.
     """
@@ -205,7 +205,9 @@ def put(
     origin: Origin = None,
 ) -> None:
     """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
-    receipts = run_with_redis(redis_url_file, lambda client: LogAccess(client, Names()).receipts())
+    receipts = run_with_redis(
+        redis_url_file, lambda client: LogAccess(client, Names()).replay_log()
+    )
     disclosure = read_verified_disclosure(file, receipts, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
         for row in disclosure.rows:
@@ -218,7 +220,7 @@ def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
     """Những gì kho giữ và đã xóa, không có tên ai. / List stored and erased rows, without personal names."""
     today = local_day(WallClock().now())
     with _open_vault(vault) as store:
-        rows, erased = store.kept(), store.erased()
+        rows, erased = store.stored_rows(), store.erasure_records()
     stored_rows = [row.model_dump(mode="json", exclude={"salt", "value"}) for row in rows]
     erased_rows = [{**row.data(), "ref": row.ref, "position": row.position} for row in erased]
     lines = [
@@ -346,7 +348,7 @@ _PENDING_STATES: Final = (State.QUEUED, State.SIGNED)
 def _erase_and_publish(
     store: Vault, ref: str, settings: Identity, *, ground: str, basis: str, wait: int
 ) -> Item:
-    erasures = {item.ref: item for item in store.erased()}
+    erasures = {item.ref: item for item in store.erasure_records()}
     row = erasures.get(ref) or store.get(ref)
     allowed = speakers(row.unit, row.subject)
     if (by := settings.need("source")) not in allowed:

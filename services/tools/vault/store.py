@@ -1,7 +1,8 @@
 """
-The vault's database: personal data is stored while there is a legal basis, and deleted without leaving a trace.
+The vault's database, which stores personal data while there is a legal basis and then deletes it completely.
 
-The record of an erased row identifies nobody: its ``ref`` is random and its commitment is already public.
+A record of each erasure remains, but it identifies nobody: it holds a random ``ref`` and a hash that is
+already public.
 """
 
 from __future__ import annotations
@@ -171,13 +172,13 @@ class Vault:
             raise NotInVaultError(ref)
         return row_data
 
-    def kept(self) -> list[DisclosedRow]:
+    def stored_rows(self) -> list[DisclosedRow]:
         """Return all stored rows, ordered by unit and subject."""
         query = select(_rows).order_by(_rows.c.unit, _rows.c.subject, _rows.c.ref)
         with self._transaction() as connection:
             return [_parse_row(row) for row in connection.execute(query).mappings()]
 
-    def erased(self) -> list[Erasure]:
+    def erasure_records(self) -> list[Erasure]:
         """Return the records of all erased rows, ordered by unit and subject."""
         query = select(_erasures).order_by(_erasures.c.unit, _erasures.c.subject, _erasures.c.ref)
         with self._transaction() as connection:

@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
 from services.archive.store import Archive
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import THREE
 from tests.loopback import listening
@@ -64,7 +64,7 @@ class House(PureDoor):
             self._append(stage.raw[len(self.raw) :])
         self.folder = folder
         self.origin = founding.origin
-        key = kept_key(folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+        key = load_or_create_key(folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
         self.signer = NoteSigner(founding.origin, key)
         self.policy = Policy(self.signer.public, root_spki=founding.root.verifying_key.spki)
         self.archive = Archive(
@@ -105,7 +105,7 @@ def begun(folder: Path) -> tuple[House, Player]:
     scenario = read_scenario(THREE)
     ends = next(at for at, line in enumerate(scenario.lines) if line.type == UNTIL)
     begun = replace(scenario, lines=scenario.lines[:ends], numbers=scenario.numbers[:ends])
-    house = House(founded(begun, folder), folder)
+    house = House(plan_sandbox_log(begun, folder), folder)
     door: Any = house
     player = Player(begun, door, house.founding.root, house.founding.root_kid)
     player.play()

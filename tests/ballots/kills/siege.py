@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import SealedLog
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 from tests.ballots.clients.house import UNTIL
@@ -249,7 +249,7 @@ def besieged(
         player = box.player(door)
         player.play()
         door.close()
-        key = kept_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+        key = load_or_create_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
         policy = Policy(
             NoteSigner(box.founding.origin, key).public,
             root_spki=box.founding.root.verifying_key.spki,

@@ -78,7 +78,7 @@ def decrypt(town: Siege, name: str, *office: str) -> int:
 def counted_once(town: Siege, folder: Path, owners: set[int]) -> Verified:
     """The ballot at hand has one tally and one result, in the log and by its own proof."""
     entries = town.house.box.entries()
-    town.house.box.rejudge(entries)
+    town.house.box.replay_decisions(entries)
     assert [entry.position for entry in entries] == list(range(1, len(entries) + 1))
     for kind in (b.BallotClosed, s.TallyEncrypted, s.ResultPublished, b.TallyPublished):
         assert [one.ballot for one in said(town, kind)].count(town.ballot) == 1, kind

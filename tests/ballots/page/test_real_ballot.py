@@ -14,7 +14,7 @@ from playwright.sync_api import Page, expect
 
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox
-from services.tools.scenarios.voters import Custody, Voters
+from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret.phieu_kin import draft
 from tests.conftest import SEED
 from tests.shared.browser.actions import screenshot
@@ -97,7 +97,7 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     say = conference.say
     drafted = draft(conference="tong-ket-2020")
     say("LCH", drafted)
-    trustees = Custody(drafted, randbelow)
+    trustees = SimulatedTrustees(drafted, randbelow)
     for message in trustees.key_generation():
         say(trustees.source(message.owner).rsplit("/", 1)[-1], message)
     [fixed] = conference.events(s.ElectionFixed)
@@ -143,7 +143,7 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     [result] = conference.events(s.ResultPublished)
     assert (result.data.counted, result.data.result) == (6, ((0, 6, 6, 1),))
     shown_as_checked(conference, "1/6")
-    conference.box.rejudge(conference.box.entries())
+    conference.box.replay_decisions(conference.box.entries())
     nothing_kept(
         conference, [code, code.replace("-", ""), "-----BEGIN", *key.read_text().split("\n")[1:3]]
     )

@@ -12,13 +12,13 @@ import pytest
 from pydantic import ValidationError
 
 from services.ballots.app import BallotsSettings
-from services.ballots.page.site import files, page_routes
+from services.ballots.page.site import page_routes, static_files
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 DOOR = "https://so.example.vn"
-FILES = files()
+FILES = static_files()
 
 
 def ask(path: str, query: str = "", *more: Any, method: str = "GET", found: Any = None) -> Any:

@@ -13,7 +13,7 @@ from functools import cache
 from random import Random
 
 from services.ballots.domain import Cycle
-from services.tools.scenarios.voters import Custody, Voters
+from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question, ready
 from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
@@ -71,9 +71,9 @@ def draft(about: str = "co-bo", *nominees: str, **changed: object) -> s.Election
 
 
 @cache
-def custody(drafted: s.ElectionDrafted) -> tuple[Custody, tuple[s.TrusteeEvent, ...]]:
+def custody(drafted: s.ElectionDrafted) -> tuple[SimulatedTrustees, tuple[s.TrusteeEvent, ...]]:
     """Return a draft's simulated trustees and their key generation messages, which are the same in every test."""
-    hands = Custody(drafted, Random(7).randrange)
+    hands = SimulatedTrustees(drafted, Random(7).randrange)
     return hands, tuple(hands.key_generation())
 
 
@@ -83,7 +83,7 @@ class Held:
 
     story: Story[Cycle]
     draft: s.ElectionDrafted
-    hands: Custody
+    hands: SimulatedTrustees
     voters: Voters
 
     def branch(self) -> Held:

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
-from services.tools.scenarios.voters import GROUP, Custody, Voters
+from services.tools.scenarios.voters import GROUP, SimulatedTrustees, Voters
 from tests.ballots.secret.phieu_kin import draft
 from thidua.client.outbox import MOST_DATA
 from thidua.contracts import secret_ballots as s
@@ -40,7 +40,7 @@ def test_the_longest_vote_passes_door_log_and_archive(
     assert number >= least
     nominees = CODES[:number]
     draw = Random(3).randrange
-    hands = Custody(draft(), draw)
+    hands = SimulatedTrustees(draft(), draw)
     list(hands.key_generation())
     assert hands.trustees is not None
     election = draft_election(

@@ -8,7 +8,7 @@ import pytest
 import pytest_asyncio
 from pydantic import SecretStr
 
-from services.tools.operations.init import kept_key
+from services.tools.operations.init import load_or_create_key
 from tests.door.evidence.sender import Sender
 from tests.door.stack import DoorStack, play_until_cross_check, running_stack
 from thidua.signing import Algorithm
@@ -29,7 +29,7 @@ def store_settings(folder: Path) -> dict[str, Any]:
     """Return gateway settings for an evidence store in *folder*, with a stub scanner that can be made to stall."""
     stub = folder / "stub.py"
     stub.write_text(STUB, encoding="utf-8")
-    key = kept_key(folder / "keys" / "door.pem", Algorithm.EDDSA)
+    key = load_or_create_key(folder / "keys" / "door.pem", Algorithm.EDDSA)
     return {
         "evidence_folder": folder / "evidence",
         "evidence_scan": f"{sys.executable} {stub}",

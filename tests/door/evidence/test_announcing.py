@@ -65,7 +65,9 @@ def kept(folder: Path, content: bytes, subject: str = CYCLE, unit: str = "SOA") 
     source.write_bytes(content)
     store = FolderStore(folder / "evidence")
     store.put(sha256, source)
-    store.note(FileUsage(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf"))
+    store.record_usage(
+        FileUsage(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf")
+    )
     return sha256
 
 

@@ -8,7 +8,11 @@ from pathlib import Path
 import pytest
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.scanning import NoVerdictError, ScannerUnavailableError, UnscannedError
+from services.door.evidence.scanning import (
+    NoVerdictError,
+    ScannerUnavailableError,
+    TooLargeToScanError,
+)
 from services.door.evidence.spool import Spool, Upload
 from services.door.evidence.storage_worker import RELOAD_MS, StorageWorker
 from services.door.evidence.store import FolderStore, StoreFullError
@@ -52,8 +56,8 @@ def begun(spool: Spool, content: bytes, come: int | None = None, until_ms: int =
         name="Báo cáo.pdf",
         exp=0,
     )
-    upload = spool.open(statement, until_ms)
-    with spool.part(upload) as part:
+    upload = spool.open_upload(statement, until_ms)
+    with spool.open_partial_file(upload) as part:
         spool.write(part, content[:come])
     return upload
 
@@ -63,8 +67,8 @@ def test_what_was_killed_between_its_last_byte_and_its_hash_is_finished(
 ) -> None:
     upload = begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
-    keeping.tick(NOW)
-    assert [use.key for use in store.uses()] == [upload.key]
+    keeping.process_uploads(NOW)
+    assert [use.key for use in store.usage_records()] == [upload.key]
     assert list(spool.folder.iterdir()) == []
     assert b"".join(store.read(upload.sha256)) == pdf(5000)
 
@@ -73,11 +77,11 @@ def test_what_was_killed_between_the_store_and_its_end_is_kept_once_with_its_fir
     spool: Spool, store: FolderStore
 ) -> None:
     begun(spool, pdf(5000))
-    StorageWorker(spool, store, None).tick(NOW)
+    StorageWorker(spool, store, None).process_uploads(NOW)
     begun(spool, pdf(5000))
     again = StorageWorker(spool, store, None)
-    again.tick(NOW + 5000)
-    assert [use.at_ms for use in store.uses()] == [NOW]
+    again.process_uploads(NOW + 5000)
+    assert [use.at_ms for use in store.usage_records()] == [NOW]
     assert [use.at_ms for use in again.uses.values()] == [NOW]
 
 
@@ -87,13 +91,13 @@ def test_wrong_bytes_left_by_a_kill_are_refused_and_remembered_for_a_while(
     upload = begun(spool, pdf(5000))
     (spool.folder / f"{upload.id}.part").write_bytes(pdf(5000, "other"))
     keeping = StorageWorker(spool, store, None)
-    keeping.tick(NOW)
-    fault = spool.fault(upload.id)
+    keeping.process_uploads(NOW)
+    fault = spool.rejection_reason(upload.id)
     assert fault is not None
     assert fault.code == "EVIDENCE_HASH_MISMATCH"
-    assert store.uses() == []
-    keeping.tick(2**42)
-    assert spool.fault(upload.id) is None
+    assert store.usage_records() == []
+    keeping.process_uploads(2**42)
+    assert spool.rejection_reason(upload.id) is None
 
 
 def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
@@ -101,9 +105,9 @@ def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
 ) -> None:
     upload = begun(spool, pdf(5000), come=10, until_ms=NOW)
     keeping = StorageWorker(spool, store, None)
-    keeping.tick(NOW)
-    assert spool.offset(upload) == 10
-    keeping.tick(NOW + 1)
+    keeping.process_uploads(NOW)
+    assert spool.bytes_received(upload) == 10
+    keeping.process_uploads(NOW + 1)
     assert spool.find(upload.id) is None
     assert list(spool.folder.iterdir()) == []
 
@@ -112,10 +116,10 @@ def test_a_full_store_makes_a_file_wait_and_says_so(spool: Spool, tmp_path: Path
     store = FullStore(tmp_path)
     begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
-    keeping.tick(NOW)
+    keeping.process_uploads(NOW)
     assert (keeping.fault, keeping.uses) == ("room", {})
     store.full = False
-    keeping.tick(NOW)
+    keeping.process_uploads(NOW)
     assert keeping.fault is None
     assert len(keeping.uses) == 1
 
@@ -126,9 +130,9 @@ def test_without_a_verdict_a_file_waits(spool: Spool, store: FolderStore) -> Non
 
     upload = begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, away)
-    keeping.tick(NOW)
-    assert (keeping.fault, store.uses()) == ("scanner", [])
-    assert spool.whole(upload) is not None
+    keeping.process_uploads(NOW)
+    assert (keeping.fault, store.usage_records()) == ("scanner", [])
+    assert spool.completed_file_path(upload) is not None
 
 
 def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
@@ -143,26 +147,28 @@ def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
         return True
 
     keeping = StorageWorker(spool, store, scan)
-    keeping.tick(NOW)
+    keeping.process_uploads(NOW)
 
     assert keeping.fault == "scanner"
-    assert {use.key for use in store.uses()} == {one.key for one in uploads if one != first}
-    assert spool.whole(first) is not None
+    assert {use.key for use in store.usage_records()} == {
+        one.key for one in uploads if one != first
+    }
+    assert spool.completed_file_path(first) is not None
 
 
 def test_what_the_scanner_does_not_look_into_is_refused_and_its_sender_told(
     spool: Spool, store: FolderStore
 ) -> None:
     def scan(path: Path) -> bool:
-        raise UnscannedError(path)
+        raise TooLargeToScanError(path)
 
     upload = begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, scan)
-    keeping.tick(NOW)
+    keeping.process_uploads(NOW)
 
-    fault = spool.fault(upload.id)
+    fault = spool.rejection_reason(upload.id)
     assert fault is not None
-    assert (fault.code, keeping.fault, store.uses()) == ("EVIDENCE_UNSCANNED", None, [])
+    assert (fault.code, keeping.fault, store.usage_records()) == ("EVIDENCE_UNSCANNED", None, [])
 
 
 def test_one_damaged_file_keeps_no_other_from_being_stored(
@@ -170,24 +176,24 @@ def test_one_damaged_file_keeps_no_other_from_being_stored(
 ) -> None:
     first, second = (begun(spool, pdf(5000, mark)) for mark in ("one", "two"))
     damaged, sound = sorted((first, second), key=lambda upload: upload.id)
-    place = store._place(damaged.sha256)
+    place = store._file_path(damaged.sha256)
     place.parent.mkdir(parents=True)
     place.write_bytes(b"rotten")
-    StorageWorker(spool, store, None).tick(NOW)
-    assert [use.key for use in store.uses()] == [sound.key]
+    StorageWorker(spool, store, None).process_uploads(NOW)
+    assert [use.key for use in store.usage_records()] == [sound.key]
     assert place.read_bytes() == b"rotten"
-    assert spool.whole(damaged) is not None
+    assert spool.completed_file_path(damaged) is not None
 
 
 def test_what_another_replica_stored_is_known_after_a_while(
     spool: Spool, store: FolderStore
 ) -> None:
     here = StorageWorker(spool, store, None)
-    here.tick(NOW)
+    here.process_uploads(NOW)
     begun(spool, pdf(5000))
-    StorageWorker(spool, store, None).tick(NOW)
+    StorageWorker(spool, store, None).process_uploads(NOW)
     assert here.uses == {}
-    here.tick(NOW + RELOAD_MS)
+    here.process_uploads(NOW + RELOAD_MS)
     assert len(here.uses) == 1
 
 
@@ -196,7 +202,7 @@ def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
 ) -> None:
     begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
-    keeping.tick(NOW)
+    keeping.process_uploads(NOW)
     coming = begun(spool, pdf(700), come=1)
     assert keeping.bytes_used("LCA", "") == 5700
     assert keeping.bytes_used("LCA", coming.id) == 5000
@@ -206,12 +212,12 @@ def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
 def test_a_second_writer_of_an_upload_is_refused_until_the_first_is_done(spool: Spool) -> None:
     upload = begun(spool, pdf(5000), come=1)
     with (
-        spool.locked(upload.id),
+        spool.lock_upload(upload.id),
         pytest.raises(NotAdmittedError, match="UPLOAD_BUSY"),
-        spool.locked(upload.id),
+        spool.lock_upload(upload.id),
     ):
         pass
-    with spool.locked(upload.id):
-        spool.forget(upload)
-    with spool.locked(upload.id):
+    with spool.lock_upload(upload.id):
+        spool.delete_upload(upload)
+    with spool.lock_upload(upload.id):
         pass

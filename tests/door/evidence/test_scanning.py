@@ -11,7 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from services.door.evidence.scanning import ScannerUnavailableError, UnscannedError, scanner
+from services.door.evidence.scanning import (
+    ScannerUnavailableError,
+    TooLargeToScanError,
+    create_scanner,
+)
 from tests.door.evidence.files import EICAR, PDF
 from thidua.errors import SettingsError
 from thidua.service.embedded_redis import free_port
@@ -81,7 +85,7 @@ def clamd() -> Iterator[Callable[[bytes | None], str]]:
 
 def test_a_command_finds_what_is_infected(command: str, clean: Path, infected: Path) -> None:
     for setting in (command, f"{command} {{file}}"):
-        scan = scanner(setting)
+        scan = create_scanner(setting)
         assert scan is not None
         assert scan(clean)
         assert not scan(infected)
@@ -91,7 +95,7 @@ def test_a_clamd_finds_what_is_infected(
     clamd: Callable[[bytes | None], str], clean: Path, infected: Path
 ) -> None:
     for path, verdict in ((clean, True), (infected, False)):
-        scan = scanner(clamd(None))
+        scan = create_scanner(clamd(None))
         assert scan is not None
         assert scan(path) is verdict
 
@@ -100,9 +104,9 @@ def test_a_file_that_clamd_does_not_look_into_is_never_called_clean(
     clamd: Callable[[bytes | None], str], clean: Path
 ) -> None:
     clean.write_bytes(PDF + bytes(MAX_FILE_SIZE))
-    scan = scanner(clamd(None))
+    scan = create_scanner(clamd(None))
     assert scan is not None
-    with pytest.raises(UnscannedError):
+    with pytest.raises(TooLargeToScanError):
         scan(clean)
 
 
@@ -116,9 +120,9 @@ def test_a_file_that_clamd_does_not_look_into_is_never_called_clean(
 def test_a_file_beyond_the_limits_of_clamd_is_neither_clean_nor_infected(
     clamd: Callable[[bytes | None], str], clean: Path, answer: bytes
 ) -> None:
-    scan = scanner(clamd(answer))
+    scan = create_scanner(clamd(answer))
     assert scan is not None
-    with pytest.raises(UnscannedError):
+    with pytest.raises(TooLargeToScanError):
         scan(clean)
 
 
@@ -126,9 +130,9 @@ def test_a_clamscan_that_does_not_look_is_never_believed(tmp_path: Path, clean: 
     stub = tmp_path / "clamscan"
     stub.write_text("#!/bin/sh\nexit 0\n", encoding="utf-8")
     stub.chmod(0o700)
-    scan = scanner(str(stub))
+    scan = create_scanner(str(stub))
     assert scan is not None
-    with pytest.raises(UnscannedError):
+    with pytest.raises(TooLargeToScanError):
         scan(clean)
 
 
@@ -136,7 +140,7 @@ def test_a_clamscan_that_does_not_look_is_never_believed(tmp_path: Path, clean: 
 def test_a_clamd_without_a_verdict_makes_the_file_wait(
     clamd: Callable[[bytes | None], str], clean: Path, answer: bytes
 ) -> None:
-    scan = scanner(clamd(answer))
+    scan = create_scanner(clamd(answer))
     assert scan is not None
     with pytest.raises(ScannerUnavailableError):
         scan(clean)
@@ -144,14 +148,14 @@ def test_a_clamd_without_a_verdict_makes_the_file_wait(
 
 @pytest.mark.parametrize("setting", ["/no/such/scanner", f"{sys.executable} -c 'exit(2)'"])
 def test_a_command_without_a_verdict_makes_the_file_wait(setting: str, clean: Path) -> None:
-    scan = scanner(setting)
+    scan = create_scanner(setting)
     assert scan is not None
     with pytest.raises(ScannerUnavailableError):
         scan(clean)
 
 
 def test_a_clamd_that_is_not_there_makes_the_file_wait(clean: Path) -> None:
-    scan = scanner(f"tcp://127.0.0.1:{free_port()}")
+    scan = create_scanner(f"tcp://127.0.0.1:{free_port()}")
     assert scan is not None
     with pytest.raises(ScannerUnavailableError):
         scan(clean)
@@ -160,8 +164,8 @@ def test_a_clamd_that_is_not_there_makes_the_file_wait(clean: Path) -> None:
 @pytest.mark.parametrize("setting", ["tcp://", "tcp://host:port", "scan 'unclosed"])
 def test_a_setting_that_names_no_scanner_is_refused_at_the_start(setting: str) -> None:
     with pytest.raises(SettingsError, match="THIDUA_EVIDENCE_SCAN"):
-        scanner(setting)
+        create_scanner(setting)
 
 
 def test_no_setting_is_no_scanner() -> None:
-    assert scanner("") is None
+    assert create_scanner("") is None

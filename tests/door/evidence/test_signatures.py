@@ -59,7 +59,9 @@ def patient(monkeypatch: pytest.MonkeyPatch) -> None:
 def roots_of(file: Path) -> Path | None:
     """What a door makes of its setting."""
     url = SecretStr("redis://127.0.0.1:1")
-    return DoorSettings(origin="sandbox/x/1", redis_url=url, signature_roots=file).roots
+    return DoorSettings(
+        origin="sandbox/x/1", redis_url=url, signature_roots=file
+    ).trusted_roots_file
 
 
 def found_in(
@@ -72,7 +74,7 @@ def found_in(
     store = FolderStore(folder / "store")
     store.put(sha256, source)
     use = FileUsage(WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf")
-    return SignatureReader(store, folder, roots).inspect(use)
+    return SignatureReader(store, folder, roots).read_signatures(use)
 
 
 @pytest.mark.parametrize("name", STATES)

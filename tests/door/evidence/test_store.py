@@ -63,9 +63,9 @@ def damage(store: EvidenceStore) -> None:
     """Change a byte of the kept file behind the store's back."""
     wrong = FILE[:-1] + b"X"
     if isinstance(store, BucketStore):
-        store._files.pipe_file(store._place(SHA), wrong)
+        store._files.pipe_file(store._object_path(SHA), wrong)
     elif isinstance(store, FolderStore):
-        store._place(SHA).write_bytes(wrong)
+        store._file_path(SHA).write_bytes(wrong)
 
 
 def read_into(content: bytearray, store: EvidenceStore) -> None:
@@ -114,15 +114,15 @@ def test_uses_are_told_in_order_of_time_and_the_first_note_of_one_stays(
     store: EvidenceStore,
 ) -> None:
     other = replace(USE, unit="HGI", at_ms=USE.at_ms - 1)
-    store.note(USE)
-    store.note(other)
-    store.note(replace(USE, at_ms=USE.at_ms + 1))
-    assert store.uses() == [other, USE]
-    assert [use.name for use in store.uses()] == ["Báo cáo.pdf"] * 2
+    store.record_usage(USE)
+    store.record_usage(other)
+    store.record_usage(replace(USE, at_ms=USE.at_ms + 1))
+    assert store.usage_records() == [other, USE]
+    assert [use.name for use in store.usage_records()] == ["Báo cáo.pdf"] * 2
 
 
 def test_an_empty_store_has_no_uses(store: EvidenceStore) -> None:
-    assert store.uses() == []
+    assert store.usage_records() == []
 
 
 def test_a_folder_keeps_nothing_half_written(tmp_path: Path, source: Path) -> None:
@@ -170,15 +170,15 @@ def test_a_second_writer_whom_the_bucket_refuses_without_a_reason_finds_the_firs
     store = bucket_at(s3, "minio")
     for _ in range(2):
         store.put(SHA, source)
-        store.note(USE)
-    assert store.uses() == [USE]
+        store.record_usage(USE)
+    assert store.usage_records() == [USE]
     with pytest.raises(OSError, match="Errno 22"):
-        store._files.pipe_file(f"{store._root}/uses/{USE.place}", b"", mode="create")
+        store._files.pipe_file(f"{store._root}/uses/{USE.relative_path}", b"", mode="create")
 
 
 def test_a_misspelt_bucket_is_named(s3: str) -> None:
     with pytest.raises(StoreUnavailableError, match="no-such-bucket"):
-        bucket_at(s3, "no-such-bucket").uses()
+        bucket_at(s3, "no-such-bucket").usage_records()
 
 
 def test_a_bucket_that_does_not_answer_is_one_named_error(source: Path) -> None:

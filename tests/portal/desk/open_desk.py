@@ -15,10 +15,10 @@ from services.door.responses import logged_event_response
 from services.portal.site import add_site
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
-from services.tools.operations.init import CHECKPOINT_KEY, kept_key, plan
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.portal.desk.sitting import open_key
@@ -77,7 +77,7 @@ class OpenDesk(Served):
 
     def _begin(self, folder: Path, until: Callable[[Line], bool], scenario: Scenario) -> None:
         """Initialise a sandbox and play its scenario up to the first line that matches *until*."""
-        self.founding = founded(scenario, folder)
+        self.founding = plan_sandbox_log(scenario, folder)
         self.door = PureDoor(self.founding)
         door: Any = self.door
         self._player = Player(scenario, door, self.founding.root, self.founding.root_kid)
@@ -110,7 +110,9 @@ class OpenDesk(Served):
         """Whether the door rejects events as busy."""
         self._receipts: dict[str, Answer] = {}
         origin = self.founding.origin
-        signer = NoteSigner(origin, kept_key(folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA))
+        signer = NoteSigner(
+            origin, load_or_create_key(folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+        )
         self._archive = Archive(folder / "archive", signer, lambda: Authenticity(origin))
         self._archive.start()
         engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
@@ -210,7 +212,7 @@ class OpenDesk(Served):
 
 
 def _founded(folder: Path) -> tuple[Founding, PureDoor]:
-    founding = plan(
+    founding = plan_new_log(
         folder,
         origin=ORIGIN,
         authority=AUTHORITY,

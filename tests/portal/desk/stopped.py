@@ -16,7 +16,7 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.portal.pages.conftest import site_on
@@ -83,7 +83,7 @@ def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
     """Return the seed year's lines, its log, and the number of entries before each line; the year is played only once."""
     scenario = read_scenario(SEED)
     with TemporaryDirectory() as keys:
-        founding = founded(scenario, Path(keys))
+        founding = plan_sandbox_log(scenario, Path(keys))
     door: Any = PureDoor(founding)
     before = [len(door.raw)]
     player = Player(scenario, door, founding.root, founding.root_kid)

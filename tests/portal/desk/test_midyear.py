@@ -13,7 +13,7 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.portal.pages.conftest import site_on
@@ -57,7 +57,7 @@ class Beginning:
             for at, line in enumerate(told)
         )
         part = replace(year, lines=lines, numbers=tuple(range(len(lines))))
-        founding = founded(part, self.folder)
+        founding = plan_sandbox_log(part, self.folder)
         door: Any = PureDoor(founding)
         Player(part, door, founding.root, founding.root_kid).play()
         raw = list(enumerate(door.raw, 1))

@@ -15,7 +15,7 @@ from services.portal.desk.ledger import Ledger, empty_ledger, installed_judges
 from services.portal.desk.next_year_setup import NextYearChecklist, next_year_checklist
 from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
 from thidua.contracts import CONTRACTS, Event, EventData, upcast
 from thidua.contracts import ballots as b
@@ -58,7 +58,7 @@ def regulation(year: int) -> u.RegulationIssued:
 
 @pytest.fixture(name="ledger")
 def founded_log(tmp_path: Path) -> Ledger:
-    founding = founded(read_scenario(SEED), tmp_path)
+    founding = plan_sandbox_log(read_scenario(SEED), tmp_path)
     return said(empty_ledger(installed_judges()), *founding_events(founding))
 
 

@@ -13,7 +13,7 @@ from services.portal.desk.form_validation import input_shapes, validate_form
 from services.portal.desk.ledger import empty_ledger, installed_judges
 from services.portal.desk.tasks import tasks
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
 from thidua.clock import from_ms
 from thidua.contracts import CONTRACTS, Event
@@ -37,7 +37,7 @@ def test_whatever_is_said_in_the_seed_year_can_be_filled_in_on_the_desk(
 ) -> None:
     scenario = read_scenario(SEED)
     ministry = scenario.setup.authority.code
-    founding = founded(scenario, tmp_path)
+    founding = plan_sandbox_log(scenario, tmp_path)
     ledger = empty_ledger(installed_judges()).after(
         Event(str(place), "", f"/authorities/{ministry}", ministry, AT, AT, "", data)
         for place, data in enumerate(founding_events(founding))

@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import expect
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.voters import Custody
+from services.tools.scenarios.voters import SimulatedTrustees
 from tests.conftest import THREE
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from thidua.clock import LOCAL
@@ -83,7 +83,7 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     chair = people["SOA"]
     prepares(chair)
     [draft] = desk.said(s.ElectionDrafted)
-    trustees = Custody(draft, randbelow)
+    trustees = SimulatedTrustees(draft, randbelow)
     for message in trustees.key_generation():
         program(message)
     election = read_election(desk.said(s.ElectionFixed)[0].election)

@@ -22,11 +22,11 @@ from typer.testing import CliRunner
 
 from services.tools.backup import create
 from services.tools.backup.atomic_folder import DiskSpaceError, Draft, TargetExistsError
-from services.tools.backup.checking import check
+from services.tools.backup.checking import verify_backup
 from services.tools.backup.create import (
     EVIDENCE,
+    BackupSources,
     NotSealedError,
-    Sources,
     check_folders_separate,
     create_backup,
 )
@@ -76,7 +76,7 @@ def test_every_backup_made_while_the_services_write_holds_and_is_a_beginning_of_
     whole = [entry.raw for entry in played.house.box.entries()]
     positions = []
     for folder in played.during:
-        checked = check(folder, played.house.policy)
+        checked = verify_backup(folder, played.house.policy)
         held = [raw for _, raw in checked.restoration.entries(0)]
         assert held == whole[: len(held)]
         assert checked.unlike == ()
@@ -96,10 +96,10 @@ async def test_a_log_that_is_not_sealed_yet_is_backed_up_once_it_has_a_checkpoin
         waited.append(archive)
         sealed.rename(archive)
 
-    sources = Sources(RedisLog(client, Names()), tmp_path / "archive", played.house.policy)
+    sources = BackupSources(RedisLog(client, Names()), tmp_path / "archive", played.house.policy)
     await create_backup(sources, tmp_path / "new", datetime.now(UTC), seal)
     assert waited == [sources.archive]
-    check(tmp_path / "new", played.house.policy)
+    verify_backup(tmp_path / "new", played.house.policy)
     monkeypatch.setattr(create, "SEAL_SECONDS", 0)
     never = replace(sources, archive=tmp_path / "never")
     with pytest.raises(NotSealedError, match="never"):
@@ -111,7 +111,7 @@ async def test_a_log_that_is_not_sealed_yet_is_backed_up_once_it_has_a_checkpoin
 def test_a_backup_holds_the_whole_log_the_evidence_and_the_figures_and_says_so(
     played: Played,
 ) -> None:
-    checked = check(played.last, played.house.policy)
+    checked = verify_backup(played.last, played.house.policy)
     whole = [entry.raw for entry in played.house.box.entries()]
     assert [raw for _, raw in checked.restoration.entries(0)] == whole
     manifest = checked.manifest
@@ -331,7 +331,7 @@ def test_a_backup_killed_in_the_midst_leaves_none_and_the_next_one_is_whole(
     assert [path.name for path in tmp_path.iterdir()] == [".night.part"]
     assert played.house.backup(target).exit_code == 0
     assert sorted(path.name for path in tmp_path.iterdir()) == [MARKER, "night"]
-    check(target, played.house.policy)
+    verify_backup(target, played.house.policy)
 
 
 def test_a_target_that_appears_while_the_backup_is_written_is_not_replaced(tmp_path: Path) -> None:

@@ -74,7 +74,7 @@ def test_what_was_not_sealed_not_judged_or_not_drained_is_taken_and_nothing_else
     ]
     assert [line.fields for line in beyond.incoming["LCA"]] == [{"e": BYTES, "x": b"y"}]
     assert beyond.said == {4: BYTES}
-    assert beyond.unjudged == 2
+    assert beyond.pending_event_count == 2
 
 
 def test_it_comes_back_with_its_ids_arrivals_and_bytes(redis_url: str) -> None:

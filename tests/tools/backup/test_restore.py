@@ -85,7 +85,7 @@ def test_services_come_up_on_what_was_restored_byte_for_byte_with_the_same_figur
     kept = files(played.house.box.system.folder / "evidence" / "files")
     assert kept
     assert files(second.system.folder / "evidence" / "files") == kept
-    second.rejudge(entries)
+    second.replay_decisions(entries)
     assert second.outcome()["fingerprints_equal"]
 
 

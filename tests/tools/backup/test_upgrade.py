@@ -20,7 +20,7 @@ from services.reporting.database import (
 )
 from services.reporting.fingerprint import fingerprints
 from services.reporting.projector import Projector
-from services.tools.backup.checking import check
+from services.tools.backup.checking import verify_backup
 from services.tools.backup.upgrading import REPORTING, upgrade
 from tests.tools.backup.houses import RUN, House, another, restored
 
@@ -98,7 +98,7 @@ def test_changed_read_models_are_built_beside_switched_with_equal_figures_and_sw
     assert (done["changed"], done["live"], done["judged"]) == (True, True, len(entries))
     assert old.states() == [(1, "kept"), (2, "live")]
     assert fingerprints(old.engine) == before
-    held = check(tmp_path / "backup", old.house.policy).restoration
+    held = verify_backup(tmp_path / "backup", old.house.policy).restoration
     assert [raw for _, raw in held.entries(0)] == [entry.raw for entry in entries]
     assert told(old.upgrade("--back", "--json"))["back"] == 1
     assert old.states() == [(1, "live"), (2, "kept")]
@@ -128,7 +128,7 @@ def test_a_release_with_the_same_read_models_changes_nothing_and_still_backs_up(
     done = told(old.upgrade(str(tmp_path / "backup"), "--json"))
     assert done["changed"] is False
     assert old.states() == [(1, "live")]
-    check(tmp_path / "backup", old.house.policy)
+    verify_backup(tmp_path / "backup", old.house.policy)
     again = old.upgrade(str(tmp_path / "backup"))
     assert (again.exit_code, "exists already" in again.output) == (1, True)
     back = old.upgrade("--back")

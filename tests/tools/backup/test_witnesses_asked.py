@@ -10,12 +10,12 @@ import httpx
 import pytest
 import redis
 
-from services.tools.backup.checking import check
+from services.tools.backup.checking import verify_backup
 from services.tools.backup.witnesses import (
     EntriesLostError,
     WitnessesSilentError,
-    ask_witnesses,
     check_no_entries_lost,
+    query_witnesses,
 )
 from tests.tools.backup.houses import REASON, another, restored
 from thidua.cli.witness import witness_server
@@ -101,7 +101,7 @@ async def test_witnesses_that_have_seen_no_more_vouch_for_it_with_their_signatur
     played: Played, provinces: Provinces
 ) -> None:
     ours = provinces.show(played.last, "LCA")
-    heard = await ask_witnesses(played.last, provinces.policy(), ours)
+    heard = await query_witnesses(played.last, provinces.policy(), ours)
     assert heard.vouching == ("DBN", "HGI", "LCA")
     assert (heard.beyond, heard.silent) == ({}, ())
     check_no_entries_lost(heard, provinces.policy(), ours)
@@ -113,11 +113,11 @@ async def test_who_does_not_answer_counts_as_having_seen_more_once_they_could_be
     ours = provinces.show(played.last)
     policy = provinces.policy()
     del provinces.urls["LCA"]
-    heard = await ask_witnesses(played.last, policy, ours)
+    heard = await query_witnesses(played.last, policy, ours)
     assert heard.silent == ("LCA",)
     check_no_entries_lost(heard, policy, ours)
     del provinces.urls["HGI"]
-    heard = await ask_witnesses(played.last, policy, ours)
+    heard = await query_witnesses(played.last, policy, ours)
     with pytest.raises(WitnessesSilentError, match="HGI, LCA"):
         check_no_entries_lost(heard, policy, ours)
     check_no_entries_lost(heard, provinces.policy(NONE), ours)
@@ -128,7 +128,7 @@ async def test_an_answer_without_the_witnesss_own_signature_vouches_for_nothing(
 ) -> None:
     ours = provinces.show(played.last)
     other = witness_of("LCA", played.house, tmp_path / "other")
-    heard = await ask_witnesses(played.last, provinces.policy(LCA=other), ours)
+    heard = await query_witnesses(played.last, provinces.policy(LCA=other), ours)
     assert (heard.vouching, heard.silent) == (("DBN", "HGI"), ("LCA",))
 
 
@@ -147,7 +147,7 @@ async def test_a_witness_that_nobody_understands_is_as_good_as_silent_and_its_se
         second = f"— {policy.witnesses['HGI'].name} {'A' * 400}\n" if told.is_success else ""
         return httpx.Response(told.status_code, headers=told.headers, text=second + told.text)
 
-    heard = await ask_witnesses(played.last, policy, ours, httpx.MockTransport(answer))
+    heard = await query_witnesses(played.last, policy, ours, httpx.MockTransport(answer))
     assert (heard.vouching, heard.silent) == (("HGI",), ("DBN", "LCA"))
     with pytest.raises(WitnessesSilentError, match="DBN, LCA"):
         check_no_entries_lost(heard, policy, ours)
@@ -166,7 +166,7 @@ async def test_a_witness_of_another_history_stops_the_restore_as_a_fork(
         name = "LCA" if size == ours else "HGI"
         assert provinces.witnesses[name].add_checkpoint(request, now=NOW).status == 200
     with pytest.raises(ArchiveFaultError, match="witness HGI, LCA"):
-        await ask_witnesses(played.last, provinces.policy(), ours)
+        await query_witnesses(played.last, provinces.policy(), ours)
 
 
 async def test_entries_that_were_not_sealed_when_the_backup_was_made_are_not_lost(
@@ -174,10 +174,10 @@ async def test_entries_that_were_not_sealed_when_the_backup_was_made_are_not_los
 ) -> None:
     seen = provinces.show(played.last)
     old = played.during[0]
-    heard = await ask_witnesses(old, provinces.policy(), seen)
+    heard = await query_witnesses(old, provinces.policy(), seen)
     assert (heard.vouching, heard.beyond, heard.silent) == ((), {}, ())
     check_no_entries_lost(heard, provinces.policy(), seen)
-    heard = await ask_witnesses(old, provinces.policy(), seen - 1)
+    heard = await query_witnesses(old, provinces.policy(), seen - 1)
     with pytest.raises(EntriesLostError, match=f"{seen}; .*LCA {seen}"):
         check_no_entries_lost(heard, provinces.policy(), seen - 1)
 
@@ -187,7 +187,7 @@ def test_what_witnesses_have_seen_beyond_an_old_backup_is_named_and_given_up_onl
 ) -> None:
     seen = provinces.show(played.last)
     old = played.during[0]
-    held = check(old, played.house.policy).restoration.kept.position
+    held = verify_backup(old, played.house.policy).restoration.kept.position
     policy, place = tmp_path / "policy", tmp_path / "place"
     policy.write_text(write_policy(provinces.policy(NONE)), encoding="utf-8")
     place.mkdir()

@@ -11,7 +11,11 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.tools.scenarios import processes
-from services.tools.scenarios.format import UntilError, before, read_scenario
+from services.tools.scenarios.format import (
+    InvalidUntilOptionError,
+    read_scenario,
+    split_scenario_before,
+)
 from services.tools.scenarios.processes import System
 from services.tools.scenarios.progress import Progress
 from tests.conftest import SEED
@@ -35,7 +39,7 @@ def test_a_file_is_told_now_and_then_how_far_the_year_is_and_a_terminal_always()
         progress = Progress(to, lambda seconds=seconds: float(next(seconds)))
         for done in range(1, 9):
             progress.play(done, 8)
-        progress.say("xong / done")
+        progress.print_message("xong / done")
         told = to.getvalue()
         assert [n for n in range(1, 9) if f"{n}/8" in told] == list(lines)
         assert told.endswith("s] xong / done\n")
@@ -63,7 +67,7 @@ def test_who_is_slow_is_named_and_the_machine_is_blamed(
 
 
 def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None:
-    year, left = before(YEAR, "2020-03-10")
+    year, left = split_scenario_before(YEAR, "2020-03-10")
     *told, last = year.lines
     assert (*told, *left) == YEAR.lines
     assert told[-1].arrival < last.arrival <= left[0].arrival
@@ -72,12 +76,12 @@ def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None
 
 def test_a_year_is_stopped_before_a_line_of_its_file() -> None:
     number = YEAR.numbers[len(YEAR.numbers) // 4]
-    year, left = before(YEAR, str(number))
+    year, left = split_scenario_before(YEAR, str(number))
     assert (*year.lines, *left) == YEAR.lines
     assert year.numbers[-1] < number == YEAR.numbers[len(year.lines)]
 
 
 @pytest.mark.parametrize("until", ["2019-12-31", "2031-01-01", "1", "9999", "10/3", "²", ""])
 def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str) -> None:
-    with pytest.raises(UntilError, match="2020-01-02"):
-        before(YEAR, until)
+    with pytest.raises(InvalidUntilOptionError, match="2020-01-02"):
+        split_scenario_before(YEAR, until)

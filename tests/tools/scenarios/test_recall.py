@@ -14,7 +14,7 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import JUDGES, founded
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 from thidua.contracts import service_of
@@ -250,7 +250,7 @@ async def test_a_service_that_reads_closed_years_again_says_what_one_says_that_k
     monkeypatch.setattr(recall, "SPARE", 0)
     monkeypatch.setattr(recall, "LATEST", 7)
     chance = Random(seed)
-    founding, kept = founded(read_scenario(SEED), tmp_path), MemoryLog()
+    founding, kept = plan_sandbox_log(read_scenario(SEED), tmp_path), MemoryLog()
     tiles = Tiles(kept.entries)
     read = WholeLog(client, Names(), tiles)
     entries, head = first_entries(founding)

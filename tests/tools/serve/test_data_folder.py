@@ -20,7 +20,7 @@ from services.tools.serve.genesis import (
     ensure_log,
 )
 from services.tools.serve.settings import read_settings, service_environment
-from services.tools.serve.supervisor import restart_delay, rotate
+from services.tools.serve.supervisor import restart_delay, rotate_log_file
 from tests.tools.serve.running import thidua
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.service.settings import Settings
@@ -32,7 +32,7 @@ WAITING = [sys.executable, "-c", "import signal; signal.pause()"]
 @pytest.fixture
 def folder(tmp_path):
     data = DataFolder(tmp_path / "data")
-    with data.exclusive():
+    with data.lock_exclusively():
         yield data
 
 
@@ -99,14 +99,14 @@ def test_settings_apply_but_cannot_lead_to_another_deployments_stores(folder, mo
 
 def test_a_folder_with_other_files_is_left_untouched(tmp_path):
     (tmp_path / "báo cáo.docx").touch()
-    with pytest.raises(FolderError, match="other files"), DataFolder(tmp_path).exclusive():
+    with pytest.raises(FolderError, match="other files"), DataFolder(tmp_path).lock_exclusively():
         pass
     assert [path.name for path in tmp_path.iterdir()] == ["báo cáo.docx"]
 
 
 def test_another_users_folder_is_refused(tmp_path, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: tmp_path.stat().st_uid + 1)
-    with pytest.raises(FolderError, match="another user"), DataFolder(tmp_path).exclusive():
+    with pytest.raises(FolderError, match="another user"), DataFolder(tmp_path).lock_exclusively():
         pass
 
 
@@ -155,5 +155,5 @@ def test_a_long_log_is_rotated_under_its_writer(tmp_path):
     with log.open("ab", buffering=0) as writer:
         for line in (b"one\n", b"two\n", b"3\n"):
             writer.write(line)
-            rotate(log, limit=4)
+            rotate_log_file(log, limit=4)
     assert (log.read_bytes(), (tmp_path / "door.log.1").read_bytes()) == (b"3\n", b"one\ntwo\n")

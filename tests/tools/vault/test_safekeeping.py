@@ -10,7 +10,7 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.tools.vault.backup import FILE, read_copy
+from services.tools.vault.backup import FILE, read_vault_backup
 from services.tools.vault.commands import app
 from services.tools.vault.store import Vault, VaultInUseError
 from tests.audit.persons import NAMES, REFS, commitment, erased, row
@@ -66,7 +66,10 @@ def test_rows_and_erasures_come_back_into_an_empty_vault_as_they_were(kept: Kept
     done = kept.restore("second")
     assert done.exit_code == 0, done.output
     second = kept.vault("second")
-    assert (second.kept(), second.erased()) == (first.kept(), first.erased())
+    assert (second.stored_rows(), second.erasure_records()) == (
+        first.stored_rows(),
+        first.erasure_records(),
+    )
     first.close()
     second.close()
 
@@ -83,8 +86,8 @@ def test_what_the_log_says_was_erased_after_the_copy_does_not_come_back(
     assert done.exit_code == 0, done.output
     assert "1 giữ / kept, 0 đã xóa / erased, 1 xóa sau" in done.output
     second = kept.vault("second")
-    assert [one.unit for one in second.kept()] == ["HGI"]
-    [gone] = second.erased()
+    assert [one.unit for one in second.stored_rows()] == ["HGI"]
+    [gone] = second.erasure_records()
     assert (gone.commitment, gone.ref) == (commitment("LCA"), REFS["LCA"])
     second.close()
     assert NAMES["LCA"].encode() not in (kept.folder / "second.sqlite3").read_bytes()
@@ -99,8 +102,8 @@ def test_only_its_owner_reads_the_copy_and_a_changed_byte_is_named_without_a_val
 ) -> None:
     path = kept.copy / FILE
     assert stat.S_IMODE(path.stat().st_mode) == stat.S_IRUSR | stat.S_IWUSR
-    assert {one.value for one in read_copy(kept.copy).rows} == set(NAMES.values())
+    assert {one.value for one in read_vault_backup(kept.copy).rows} == set(NAMES.values())
     path.write_bytes(path.read_bytes().replace(b"2027", b"2072", 1))
     with pytest.raises(ArchiveFaultError, match=FILE) as told:
-        read_copy(kept.copy)
+        read_vault_backup(kept.copy)
     assert not any(name in str(told.value) for name in NAMES.values())

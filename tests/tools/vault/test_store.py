@@ -53,7 +53,7 @@ def test_what_is_put_is_kept_over_a_restart_and_put_again_changes_nothing(
     assert not vault.put(row("LCA"))
     again = Vault(url)
     assert again.get(REFS["LCA"]) == row("LCA")
-    assert again.kept() == [row("HGI"), row("LCA")]
+    assert again.stored_rows() == [row("HGI"), row("LCA")]
     again.close()
 
 
@@ -65,7 +65,7 @@ def test_no_value_is_swapped_for_another(vault: Vault) -> None:
 
 def test_an_erased_row_is_gone_once_and_for_all_and_its_erasure_names_nobody(vault: Vault) -> None:
     made = erase(vault)
-    assert vault.kept() == [row("HGI")]
+    assert vault.stored_rows() == [row("HGI")]
     with pytest.raises(NotInVaultError):
         vault.get(REFS["LCA"])
     with pytest.raises(RefTakenError):
@@ -77,14 +77,14 @@ def test_an_erased_row_is_gone_once_and_for_all_and_its_erasure_names_nobody(vau
         "basis": "Điều 14 Luật 91/2025/QH15",
     }
     assert erase(vault, "HGI").data()["cycle"] == CYCLE
-    assert vault.kept() == []
+    assert vault.stored_rows() == []
 
 
 def test_erasing_again_is_the_same_erasure_as_it_was_first_said(vault: Vault) -> None:
     first = erase(vault)
     assert erase(vault, ground="agreement", basis="khác") == first
     vault.set_erasure_position(first.ref, 40)
-    assert [one.position for one in vault.erased()] == [40]
+    assert [one.position for one in vault.erasure_records()] == [40]
     assert erase(vault).position == 40
 
 
