@@ -192,7 +192,7 @@ class LogReader:
         """Return a page of a publisher's receipts after position *after*, and the cursor for the next page."""
         positions = await self.places.positions_by_publisher(publisher, after, most + 1)
         entries = await self.log.read_at(positions[:most])
-        terms = self.receipts.terms_of
+        terms = self.receipts.terms_for_entry
         return [build_receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
             positions[most - 1] if len(positions) > most else None
         )

@@ -21,8 +21,8 @@ def explained(held: Held) -> tuple[Chain, bool]:
 def test_a_counted_secret_ballot_is_explained_without_a_finding() -> None:
     chain, decided = explained(counted())
     assert decided
-    assert chain.document()["findings"] == []
-    told = str(chain.document())
+    assert chain.to_json_dict()["findings"] == []
+    told = str(chain.to_json_dict())
     for vote in counted().story.state.elections[NAME].votes["CBG"]:
         assert vote.tracker in told
 
@@ -32,4 +32,4 @@ def test_a_secret_ballot_that_was_never_opened_for_want_of_votes_is_explained_as
     assert held.story.told(b.BallotVoided)
     chain, decided = explained(held)
     assert not decided
-    assert chain.document()["findings"] == []
+    assert chain.to_json_dict()["findings"] == []

@@ -55,7 +55,7 @@ def test_a_year_in_another_spelling_verifies(year: Any, tmp_path: Path) -> None:
 def test_the_door_knows_keys_that_were_registered_in_another_spelling(year: Any) -> None:
     door = RecentEvents()
     for position, raw in year[1]:
-        door.take(read_entry(position, raw))
+        door.apply_entry(read_entry(position, raw))
     assert door.publishers() >= {"SOA", "SOB", "SOC"}
 
 

@@ -68,7 +68,7 @@ def figures(**changed: float) -> dict[str, Any]:
 def test_a_system_in_which_all_are_ready_and_have_followed_needs_nobody() -> None:
     told = assess_health(WELL, WELL, HOST)
     assert told.needs == ()
-    assert told.document()["good"] is True
+    assert told.to_json_dict()["good"] is True
     assert (told.sealed, told.recorded, told.refused) == (90, 80, 10)
 
 

@@ -208,7 +208,7 @@ async def test_the_screen_says_who_does_not_answer_and_what_it_cannot_see(shop: 
     assert (states["web"], states["units"]) == ("down", "unseen")
     assert any(need.startswith("web: không trả lời") for need in told.needs)
     assert told.sealed is None
-    assert told.document()["good"] is False
+    assert told.to_json_dict()["good"] is False
 
 
 async def test_while_redis_hangs_the_figures_still_come_and_say_so(tmp_path: Path) -> None:

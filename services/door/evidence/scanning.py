@@ -27,7 +27,7 @@ Scan = Callable[[Path], bool]
 """
 A function that returns whether a file is clean.
 
-It raises :class:`ScannerUnavailableError` if the scanner gives no verdict, and :class:`UnscannedError` if it skips
+It raises :class:`ScannerUnavailableError` if the scanner gives no verdict, and :class:`TooLargeToScanError` if it skips
 the file.
 """
 

@@ -7,10 +7,10 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Chain, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
-from services.tools.auditing.ties import tie_decision
+from services.tools.auditing.ties import find_tie_decision
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """
-    Add to *chain* the entries that explain why a unit was awarded, refused or not proposed for a title.
+    Add to *chain* the log entries that explain why a unit received an award title, was refused it, or was not proposed.
 
     A proposal that has no decision yet is reported as a proposal.
     """
@@ -58,13 +58,13 @@ def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> No
 
 
 def explain_eligibility(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
-    """Add the latest eligibility determination for a unit and title, with the event behind each rule."""
+    """Add to the explanation the latest check of a unit's eligibility for an award, with the event behind each condition."""
     determination = facts.last(b.EligibilityDeterminedV2, lambda data: data.title in (None, title))
     if not chain.require(
         determination, "xác định điều kiện xét", "the determination of eligibility"
     ):
         return
-    add_cause(chain, determination, facts.by_hash(determination.event.cause))
+    add_triggering_event(chain, determination, facts.by_hash(determination.event.cause))
     row = next(
         (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)), None
     )
@@ -97,7 +97,7 @@ def _explain_proposal(
 ) -> None:
     data, earlier = proposal.data, facts.before(proposal.position)
     chain.add(proposal, "hội nghị đề nghị", "the cluster proposes")
-    add_cause(chain, proposal, facts.by_hash(proposal.event.cause))
+    add_triggering_event(chain, proposal, facts.by_hash(proposal.event.cause))
     explain_eligibility(earlier, chain, data.unit, data.title)
     explain_ranking(earlier, chain, unit=data.unit)
     agreed = earlier.last(b.TitleAgreed, lambda event: event.ballot == data.ballot)
@@ -108,7 +108,7 @@ def _explain_proposal(
     if outcome is not None:
         votes = outcome.data.votes.get(data.unit)
         chain.check_equal(proposal, BilingualText("số phiếu", "votes"), votes, data.votes)
-        tie = tie_decision(earlier, data.ballot)
+        tie = find_tie_decision(earlier, data.ballot)
         if data.unit not in {*outcome.data.passed, *(tie.data.chosen if tie else ())}:
             chain.add_finding(
                 proposal, "đề nghị đơn vị không được chọn", "proposed though not passed"

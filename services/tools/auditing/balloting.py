@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Chain, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from thidua.contracts import ballots as b
@@ -46,7 +46,7 @@ def explain_ballot(
     chain.add(
         closed, "đóng phiếu: sau đây không phiếu nào được tính", "closed: later votes do not count"
     )
-    add_cause(chain, closed, facts.by_hash(closed.event.cause))
+    add_triggering_event(chain, closed, facts.by_hash(closed.event.cause))
     tally = facts.last(b.TallyPublished, lambda data: data.ballot == ballot)
     if tally is None and opened.data.mode == "secret" and void is not None:
         chain.add(void, "phiếu kín bị hủy, không mở phiếu nào", "void: no vote was decrypted")
@@ -110,7 +110,7 @@ def _check_tally(
 def _written_opinions(
     earlier: CycleEvents, chain: Chain, opened: b.BallotOpened
 ) -> dict[str, b.Marks]:
-    """Return, by unit, the written opinions that were received before the ballot box was opened."""
+    """Return the votes that units submitted in writing before the ballot box was opened, keyed by unit."""
     box = earlier.last(b.BoxOpened, lambda data: data.ballot == opened.ballot)
     in_time = earlier if box is None else earlier.before(box.position)
     rules = earlier.last(u.RulebookAdoptedV3)
@@ -127,8 +127,8 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
     """
     Return the votes that count, keyed by unit.
 
-    The question's ``repeat`` setting selects among a unit's repeated votes. A vote that a unit signed itself
-    overrides its recorded show of hands.
+    If a unit voted more than once, the question's ``repeat`` setting decides which vote counts. A vote that a
+    unit signed itself overrides one that was recorded for it in a show of hands.
     """
     rules = earlier.last(u.RulebookAdoptedV3)
     opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
@@ -152,7 +152,7 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
 
 
 def _signed_count(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
-    """Return the figures of the paper count that the counting board signed, or ``None`` if there is none."""
+    """Return the paper ballot count that the counting board signed, or ``None`` if there is none."""
     for kind, vi, en in (
         (b.SlipsIssued, "phát phiếu", "slips handed out"),
         (b.BoxSealed, "niêm hòm phiếu", "the box was sealed"),
@@ -197,7 +197,11 @@ def _last_box_event(
 def _count_participants(
     facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain
 ) -> int:
-    """Count the units that took part in a ballot: those present, and those that voted, received a slip or wrote in."""
+    """
+    Count the units that took part in a ballot.
+
+    A unit took part if it attended, voted, received a paper ballot, or submitted its vote in writing.
+    """
     members = set(roll.roll)
     if opened.conference is None:
         return len(members)
@@ -223,7 +227,7 @@ def _check_outcome(
 ) -> None:
     data = outcome.data
     chain.add(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
-    add_cause(chain, outcome, facts.by_hash(outcome.event.cause))
+    add_triggering_event(chain, outcome, facts.by_hash(outcome.event.cause))
     rules = facts.last(u.RulebookAdoptedV3, lambda item: item.version == data.rulebook)
     if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]

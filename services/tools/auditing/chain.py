@@ -49,7 +49,7 @@ class Link:
 
 @dataclass(slots=True)
 class Finding:
-    """An inconsistency or a missing entry in an evidence chain, with its log position if it has one."""
+    """A problem found while explaining a result: an inconsistency or a missing log entry, with its position if it has one."""
 
     position: int | None
     words: BilingualText
@@ -71,7 +71,7 @@ class Chain:
     findings: list[Finding] = field(default_factory=list)
 
     def add(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> Link:
-        """Add an event to the chain, with the reason it matters in Vietnamese and English."""
+        """Add an event to the explanation, with the reason why it matters in Vietnamese and English."""
         link = self.links.setdefault(
             recorded_event.position, Link(recorded_event.position, recorded_event.event.hash)
         )
@@ -80,7 +80,7 @@ class Chain:
         return link
 
     def add_figure(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> None:
-        """Attach a computed figure to an event that is already in the chain."""
+        """Attach a computed figure to an event that is already part of the explanation."""
         self.links[recorded_event.position].figures.append(BilingualText(vi, en))
 
     def add_finding(self, recorded_event: RecordedEvent[Any] | None, vi: str, en: str) -> None:
@@ -92,7 +92,7 @@ class Chain:
     def require(
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
     ) -> TypeGuard[RecordedEvent[D]]:
-        """Add a required event and return true; if it is missing, record a finding and return false."""
+        """Add a required event to the explanation and return true. If it is missing, record the problem and return false."""
         if recorded_event is None:
             self.add_finding(None, f"thiếu: {vi}", f"missing: {en}")
             return False
@@ -117,7 +117,7 @@ class Chain:
                 f"{what.en}: computed {shown}, recorded {written}",
             )
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the explanation as a JSON-serialisable dictionary."""
         return {
             "schema_version": 1,
@@ -139,10 +139,10 @@ class Chain:
         }
 
 
-def add_cause(
+def add_triggering_event(
     chain: Chain, recorded_event: RecordedEvent[Any], cause: RecordedEvent[EventData] | None
 ) -> None:
-    """Add the event that a derived event names as its cause, or note that a deadline triggered it."""
+    """Add to the explanation whatever triggered a service-generated event: an earlier event or a deadline."""
     if recorded_event.event.cause:
         chain.require(
             cause,
@@ -157,7 +157,7 @@ def add_cause(
         )
 
 
-def points(value: Decimal, *, english: bool = False) -> str:
+def points_text(value: Decimal, *, english: bool = False) -> str:
     """Format points with a decimal comma, or with a decimal point if *english* is true."""
     plain = format_points(value)
     return plain if english else plain.replace(".", ",")

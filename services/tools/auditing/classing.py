@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import points
+from services.tools.auditing.chain import points_text
 from thidua.contracts import classes as c
 
 if TYPE_CHECKING:
@@ -36,8 +36,8 @@ def explain_classes(facts: CycleEvents, chain: Chain, rows: Iterable[u.Standing]
         elif reached is not None:
             chain.add_figure(
                 adopted,
-                f"{row.unit}: {points(row.total)} điểm → {reached}",
-                f"{row.unit}: {points(row.total, english=True)} points → {reached}",
+                f"{row.unit}: {points_text(row.total)} điểm → {reached}",
+                f"{row.unit}: {points_text(row.total, english=True)} points → {reached}",
             )
             classes[row.unit] = reached
     return classes

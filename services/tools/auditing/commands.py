@@ -21,7 +21,7 @@ from services.reporting.fingerprint import fingerprints_of_snapshot, versions
 from services.reporting.projections.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
-from services.tools.auditing.duties import duties_of, format_duties
+from services.tools.auditing.duties import compute_duties, format_duties
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export
 from services.tools.auditing.minutes import (
@@ -32,11 +32,11 @@ from services.tools.auditing.minutes import (
 )
 from services.tools.auditing.papers import write_papers
 from services.tools.auditing.replaying import (
-    changes,
+    changed_rows_between,
     find_read_model,
     published_fingerprints,
     replay_read_models,
-    rows_of,
+    rows_by_primary_key,
 )
 from services.tools.operations.redis_connection import open_full_log_reader
 from thidua.audit.comparing import compare
@@ -113,7 +113,7 @@ def _open_archive(folder: Path, policy: Path) -> HeldFolder:
     return hold(folder, policy_in(policy, folder))
 
 
-def _print(document: dict[str, Any], text: str, *, as_json: bool) -> None:
+def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None:
     typer.echo(json.dumps(document, ensure_ascii=False, indent=1) if as_json else text)
 
 
@@ -156,7 +156,9 @@ def replay(
             }
             if model is not None:
                 tables = find_read_model(model).tables
-                rows = {table.name: list(rows_of(read, table).values()) for table in tables}
+                rows = {
+                    table.name: list(rows_by_primary_key(read, table).values()) for table in tables
+                }
                 document = {**document, "model": model, "tables": rows}
                 text = output.format_rows(position, checkpoint_id, rows)
             else:
@@ -164,7 +166,7 @@ def replay(
                 text = output.format_fingerprints(
                     position, checkpoint_id, fingerprints, compared, release
                 )
-    _print(document, text, as_json=as_json)
+    _print_result(document, text, as_json=as_json)
     if compared is not None and published is not None:
         if compared.differing:
             raise typer.Exit(EXIT_FAILS)
@@ -196,7 +198,7 @@ def diff(
             document, text, diverged = _compare_copies(archive, _open_archive(other, policy))
         else:
             first, second = sorted(archive.position(item) for item in between or ())
-            row_changes = changes(archive.pages, first, second)
+            row_changes = changed_rows_between(archive.pages, first, second)
             diverged = False
             document = {
                 "schema_version": 1,
@@ -212,7 +214,7 @@ def diff(
                 ],
             }
             text = output.format_changes(first, second, row_changes)
-    _print(document, text, as_json=as_json)
+    _print_result(document, text, as_json=as_json)
     if diverged:
         raise typer.Exit(EXIT_FAILS)
 
@@ -233,8 +235,8 @@ def explain_result(
     with _exit_on_error():
         archive = _open_archive(folder, policy)
         chain = explain(archive, result, archive.position(at))
-    document = {**chain.document(), "checkpoint": archive.checkpoint.note}
-    _print(document, output.format_chain(chain, archive.checkpoint), as_json=as_json)
+    document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
+    _print_result(document, output.format_chain(chain, archive.checkpoint), as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
 
@@ -258,14 +260,16 @@ def duties(
         moment = None if at == NEWEST or Path(at).is_file() else read_moment(at)
         requested_time = moment if isinstance(moment, datetime) else None
         now = WallClock().now() if at == NEWEST else None
-        task_list = duties_of(
+        task_list = compute_duties(
             archive.entries(0, position) if archive else entries[:position],
             source,
             requested_time,
             now,
         )
-    _print(
-        {**task_list.document(), "position": position}, format_duties(task_list), as_json=as_json
+    _print_result(
+        {**task_list.to_json_dict(), "position": position},
+        format_duties(task_list),
+        as_json=as_json,
     )
 
 
@@ -291,7 +295,7 @@ def export_folder(
         "files": exported.files,
         "empty": exported.empty,
     }
-    _print(document, output.format_export(exported, to), as_json=as_json)
+    _print_result(document, output.format_export(exported, to), as_json=as_json)
 
 
 def minutes(
@@ -318,7 +322,7 @@ def minutes(
         digest = sha256(generated.paper).hexdigest()
         document["docx"] = {"file": str(docx), "sha256": digest}
         text += f"\nĐã ghi / written\t{docx}\tSHA-256 {digest}"
-    _print(document, text, as_json=as_json)
+    _print_result(document, text, as_json=as_json)
 
 
 def paper(
@@ -354,7 +358,7 @@ def paper(
             written = [str(dossier.path) for dossier in dossiers]
             document["missing"] = {dossier.unit: dossier.missing for dossier in dossiers}
             text = output.format_dossiers(dossiers)
-    _print({**document, "files": written}, text, as_json=as_json)
+    _print_result({**document, "files": written}, text, as_json=as_json)
 
 
 def _compare_copies(first: HeldFolder, second: HeldFolder) -> tuple[dict[str, Any], str, bool]:

@@ -48,7 +48,7 @@ class EvidenceFolder:
     def _paths_by_digest(self) -> dict[str, Path]:
         return {sha256_of(path): path for path in sorted(self._folder.iterdir()) if path.is_file()}
 
-    def contents(self, unit: str, attached: tuple[Attachment, ...]) -> list[bytes]:
+    def read_files(self, unit: str, attached: tuple[Attachment, ...]) -> list[bytes]:
         """Return the contents of a unit's evidence files; raise :class:`DossierIncompleteError` listing any that are missing."""
         places = [self._find_file(item.sha256) for item in attached]
         lost = [f"{item.called} ({item.sha256})" for item, path in zip(attached, places, strict=True) if path is None]  # fmt: skip
@@ -85,6 +85,6 @@ def write_dossiers(
             dossier = build_dossier(read, boxes, cycle, unit, footer, common)
             if dossier is not None:
                 path = into / dossier.name
-                write_paper(path, dossier.archive(folder.contents(unit, dossier.attached)))
+                write_paper(path, dossier.archive(folder.read_files(unit, dossier.attached)))
                 written.append(GeneratedDossier(path, unit, dossier.missing))
     return written

@@ -1,4 +1,4 @@
-"""The tasks and available actions of a unit or an authority, as the judges (deciders) compute them from a log."""
+"""The tasks and available actions of a unit or an authority, computed from a log with the services' decision rules."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Duties:
     offers: tuple[Offer, ...]
     terms: Mapping[str, Terms]
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the list as JSON data, with each event's known field values and the fields that a user must still supply."""
         return {
             "schema_version": 1,
@@ -56,7 +56,7 @@ class Duties:
         }
 
 
-def duties_of(
+def compute_duties(
     entries: Iterable[tuple[int, bytes]],
     code: str,
     requested_time: datetime | None,
@@ -65,9 +65,9 @@ def duties_of(
     """
     Return the tasks and available actions of the unit or authority *code* after replaying *entries*.
 
-    They are computed for *requested_time* if given, otherwise for *now*. A sandbox uses its own clock, the
-    latest arrival time; so does a partial replay, for which *now* is ``None``. Raises
-    :class:`UnknownSourceError`.
+    They are computed for *requested_time* if given, otherwise for *now*. The log's latest arrival time is
+    used instead of *now* in a sandbox, or if *now* is ``None`` because only part of the log is replayed.
+    Raises :class:`UnknownSourceError`.
     """
     judges = [Knowledge(point.load()) for point in entry_points(group="thidua.judges")]
     for position, raw in entries:

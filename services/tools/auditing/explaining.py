@@ -1,4 +1,4 @@
-"""Explanation of a published result from a verified archive: its evidence chain with sentences, signers and proofs."""
+"""Explanation of a published result: the archived log entries that it depends on, with their signers and proofs."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def _conclude_ballot(facts: CycleEvents, chain: Chain, ballot: str) -> None:
 
 
 def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until: int) -> None:
-    """Fill in each link's timeline sentence, signer and inclusion proof, and verify its signature."""
+    """Add to each entry of an explanation its description, signer and Merkle inclusion proof, and verify its signature."""
     by_position = {recorded.position: recorded for recorded in facts.events}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:

@@ -66,7 +66,7 @@ class EmptyLogError(RejectError):
 
 
 class EmptyModelError(StopError):
-    """The error raised if a read model is empty although the log has events that fill it; such an export would mislead."""
+    """An error raised instead of exporting a read model that is empty although the log has events that should fill it."""
 
     def __init__(self, model: str, kinds: list[str]) -> None:
         super().__init__(

@@ -53,7 +53,7 @@ def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
 
 
 def _ballot_reason(facts: CycleEvents, chain: Chain, unit: str, title: str) -> BilingualText | None:
-    """Return the reason given by the last ballot in which the unit was a nominee, or ``None`` if there was none."""
+    """Return why the last ballot in which the unit was a nominee did not select it, or ``None`` if it was never a nominee."""
     opened = facts.last(b.BallotOpened, lambda data: data.about == title and unit in data.nominees)
     if opened is None:
         return None
@@ -91,7 +91,7 @@ def _vote_shortfall_reason(
 def _ineligibility_reason(
     facts: CycleEvents, chain: Chain, unit: str, title: str
 ) -> BilingualText | None:
-    """Return the conditions that the latest eligibility determination found unmet, or ``None`` if there are none."""
+    """Return the award conditions that the unit failed in its latest eligibility check, or ``None`` if it failed none."""
     for determination in reversed(facts.all(b.EligibilityDeterminedV2)):
         row = next(
             (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)),

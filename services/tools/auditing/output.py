@@ -33,7 +33,7 @@ def format_fingerprints(
     compared: Prints | None,
     release: str | None = None,
 ) -> str:
-    """Format each read model's fingerprint and its comparison with the one that *release* published, if any."""
+    """Format each read model's fingerprint, and whether it matches the one published by the software version *release*."""
     lines = [*_header_lines(position, checkpoint_id), ""]
     marks = _comparison_marks(compared) if compared else {}
     for name, value in fingerprints.items():
@@ -129,18 +129,18 @@ def format_chain(chain: Chain, checkpoint: Checkpoint) -> str:
         lines.append(
             f"mục / entry {link.position} · {_format_arrival_time(link.rx)} · {link.signer}"
         )
-        lines.append(f"  {_bilingual(link.sentence)}")
-        lines += [f"  vì / why: {_bilingual(text)}" for text in link.why]
-        lines += [f"  = {_bilingual(text)}" for text in link.figures]
+        lines.append(f"  {_format_bilingual(link.sentence)}")
+        lines += [f"  vì / why: {_format_bilingual(text)}" for text in link.why]
+        lines += [f"  = {_format_bilingual(text)}" for text in link.figures]
         lines.append(
             f"  bằng chứng: {len(link.proof)} mã băm đến gốc / proof: {len(link.proof)} hashes to the root"
         )
     lines += ["", f"Mã xác nhận của sổ / checkpoint {checkpoint.short}"]
     if chain.conclusion.vi:
-        lines.append(f"KẾT LUẬN / conclusion: {_bilingual(chain.conclusion)}")
+        lines.append(f"KẾT LUẬN / conclusion: {_format_bilingual(chain.conclusion)}")
     for finding in chain.findings:
         at = f"mục / entry {finding.position}: " if finding.position is not None else ""
-        lines.append(f"✗ {at}{_bilingual(finding.words)}")
+        lines.append(f"✗ {at}{_format_bilingual(finding.words)}")
     if chain.findings:
         lines.append(
             "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP. / The chain is incomplete or inconsistent."
@@ -167,7 +167,7 @@ def _header_lines(position: int, checkpoint_id: str | None) -> list[str]:
     return [f"Tính đến vị trí / as of position {position}", provenance]
 
 
-def _bilingual(words: BilingualText) -> str:
+def _format_bilingual(words: BilingualText) -> str:
     return words.vi if words.vi == words.en else f"{words.vi} / {words.en}"
 
 

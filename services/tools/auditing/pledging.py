@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from services.tools.auditing.chain import BilingualText, Chain, add_cause
+from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
 from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -21,17 +21,17 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     continued = facts.last(p.PledgeContinued)
     opened = facts.last(p.PledgeOpened)
     if continued is not None and opened is None:
-        _explain_continued(facts, chain, continued)
+        _explain_continued_pledge(facts, chain, continued)
         return
     if not chain.require(opened, "mở ký giao ước", "the pledge was opened"):
         return
-    add_cause(chain, opened, facts.by_hash(opened.event.cause))
+    add_triggering_event(chain, opened, facts.by_hash(opened.event.cause))
     draft = facts.before(opened.position).by_hash(opened.data.draft)
     chain.require(
         draft, "dự thảo được mở ký, theo mã băm", "the draft that was opened, by its hash"
     )
-    signed = _answers(facts, p.PledgeSigned, opened.data.version)
-    declined = _answers(facts, p.PledgeDeclined, opened.data.version)
+    signed = _pledge_responses(facts, p.PledgeSigned, opened.data.version)
+    declined = _pledge_responses(facts, p.PledgeDeclined, opened.data.version)
     for signature in signed:
         chain.add(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
@@ -47,17 +47,17 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
         )
         return
     chain.add(concluded, "giao ước được ký kết", "the pledge was concluded")
-    add_cause(chain, concluded, facts.by_hash(concluded.event.cause))
+    add_triggering_event(chain, concluded, facts.by_hash(concluded.event.cause))
     earlier, version = facts.before(concluded.position), opened.data.version
     for words, computed, recorded in (
         (
             BilingualText("đã ký", "signed"),
-            {answer.data.unit for answer in _answers(earlier, p.PledgeSigned, version)},
+            {answer.data.unit for answer in _pledge_responses(earlier, p.PledgeSigned, version)},
             set(concluded.data.signed),
         ),
         (
             BilingualText("không ký", "declined"),
-            {answer.data.unit for answer in _answers(earlier, p.PledgeDeclined, version)},
+            {answer.data.unit for answer in _pledge_responses(earlier, p.PledgeDeclined, version)},
             set(concluded.data.declined),
         ),
     ):
@@ -84,15 +84,21 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     chain.conclusion = BilingualText(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
 
 
-def _answers(facts: CycleEvents, kind: type[_Answer], version: int) -> list[RecordedEvent[_Answer]]:
-    """Return the signatures or declines of one version of the pledge that have not been withdrawn."""
+def _pledge_responses(
+    facts: CycleEvents, kind: type[_Answer], version: int
+) -> list[RecordedEvent[_Answer]]:
+    """Return the units' current responses (signed or declined) to one version of the pledge, without withdrawn ones."""
     return [answer for answer in facts.in_force(kind) if answer.data.version == version]
 
 
-def _explain_continued(
+def _explain_continued_pledge(
     facts: CycleEvents, chain: Chain, continued: RecordedEvent[p.PledgeContinued]
 ) -> None:
-    """Explain a multi-year pledge in a later year; its text and first signatures are explained in the year it was signed."""
+    """
+    Explain a multi-year pledge in one of its later years.
+
+    Its text and first signatures are part of the explanation for the year in which it was signed.
+    """
     pledge = continued.data
     chain.add(
         continued,

@@ -74,7 +74,7 @@ def find_read_model(name: str) -> Projection:
     return model
 
 
-def rows_of(read: ReadSnapshot, table: Table) -> Rows:
+def rows_by_primary_key(read: ReadSnapshot, table: Table) -> Rows:
     """Return the rows of a table, keyed by primary key."""
     key = [column.name for column in table.primary_key]
     return {tuple(row[name] for name in key): row for row in read.rows(table)}
@@ -89,17 +89,19 @@ def published_fingerprints(archive: HeldFolder, position: int) -> PublishedPrint
     return read_prints(note, archive.policy.log)
 
 
-def changes(pages: PageReader, first: int, second: int) -> list[Change]:
+def changed_rows_between(pages: PageReader, first: int, second: int) -> list[Change]:
     """Return every read-model row that differs between the log positions *first* and *second*."""
     with replay_read_models(pages, first) as read:
         before = {
-            table.name: rows_of(read, table) for projection in ALL for table in projection.tables
+            table.name: rows_by_primary_key(read, table)
+            for projection in ALL
+            for table in projection.tables
         }
     row_changes: list[Change] = []
     with replay_read_models(pages, second) as read:
         for model in ALL:
             for table in model.tables:
-                old, new = before[table.name], rows_of(read, table)
+                old, new = before[table.name], rows_by_primary_key(read, table)
                 row_changes += [
                     Change(model.name, table.name, key, old.get(key), new.get(key))
                     for key in sorted({*old, *new}, key=canonical_json)

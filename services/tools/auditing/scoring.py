@@ -6,7 +6,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Chain, add_cause, points
+from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event, points_text
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import proportional_points
@@ -38,7 +38,7 @@ def explain_ranking(
         f"ranking, version {ranking.data.version}",
     )
     earlier = facts.before(ranking.position)
-    add_cause(chain, ranking, facts.by_hash(ranking.event.cause))
+    add_triggering_event(chain, ranking, facts.by_hash(ranking.event.cause))
     rules = earlier.last(u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook)
     if not chain.require(
         rules,
@@ -50,7 +50,7 @@ def explain_ranking(
     for row in ranking.data.rows:
         if unit in (None, row.unit):
             _check_ranking_row(earlier, chain, ranking, rules.data, row)
-    _check_order(chain, ranking)
+    _check_ranking_order(chain, ranking)
     for reopening in facts.all(
         u.CycleEventWithdrawn, lambda data: data.event == u.ScoringClosed.word()
     ):
@@ -87,7 +87,7 @@ def _check_ranking_row(
     base, self_score = table.scaled(unit, earned), table.scaled(unit, self_score)
     if (maximum := table.maximum_of(unit)) != table.total:
         exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
-        vi, en = _formula(earned, table.total, maximum, base)
+        vi, en = _format_formula(earned, table.total, maximum, base)
         chain.add_figure(
             ranking,
             f"{unit}: không áp dụng {exempt}, quy đổi {vi}",
@@ -112,25 +112,29 @@ def _check_ranking_row(
     )
     chain.add_figure(
         ranking,
-        f"{unit}: {points(base)} + {points(counted)} − {points(minus)} = {points(total)}, hạng {row.rank}",
-        f"{unit}: {points(base, english=True)} + {points(counted, english=True)} − "
-        f"{points(minus, english=True)} = {points(total, english=True)}, rank {row.rank}",
+        f"{unit}: {points_text(base)} + {points_text(counted)} − {points_text(minus)} = {points_text(total)}, hạng {row.rank}",
+        f"{unit}: {points_text(base, english=True)} + {points_text(counted, english=True)} − "
+        f"{points_text(minus, english=True)} = {points_text(total, english=True)}, rank {row.rank}",
     )
 
 
-def _formula(first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal) -> BilingualText:
-    """Return the text ``first × factor ÷ divisor → result`` in both number formats."""
+def _format_formula(
+    first: Decimal, factor: Decimal, divisor: Decimal, result: Decimal
+) -> BilingualText:
+    """Format the calculation ``first × factor ÷ divisor → result`` in Vietnamese and in English number format."""
     vi, en = (
         "{} × {} ÷ {} → {}".format(
-            *(points(number, english=english) for number in (first, factor, divisor, result))
+            *(points_text(number, english=english) for number in (first, factor, divisor, result))
         )
         for english in (False, True)
     )
     return BilingualText(vi, en)
 
 
-def _of_unit(earlier: CycleEvents, unit: str, *kinds: type[Any]) -> list[RecordedEvent[Any]]:
-    """Return the events of the given types about *unit* that are in force, in log order."""
+def _events_about_unit(
+    earlier: CycleEvents, unit: str, *kinds: type[Any]
+) -> list[RecordedEvent[Any]]:
+    """Return the events of the given types about *unit* that were not replaced or withdrawn, in log order."""
     events = (
         event for kind in kinds for event in earlier.in_force(kind) if event.data.unit == unit
     )
@@ -141,11 +145,11 @@ def _verified_points(
     earlier: CycleEvents, chain: Chain, table: ScoringTableV3, unit: str
 ) -> tuple[Decimal, dict[str, Decimal]] | None:
     """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
-    check = next(iter(_of_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
+    check = next(iter(_events_about_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
     if not chain.require(check, f"chấm điểm chéo của {unit}", f"cross-check of {unit}"):
         return None
     scores: list[u.Mark | u.Finding] = []
-    for sheet in _of_unit(earlier, unit, u.ScoreSheetSubmittedV3):
+    for sheet in _events_about_unit(earlier, unit, u.ScoreSheetSubmittedV3):
         chain.add(sheet, f"tự chấm điểm của {unit}", f"self-score of {unit}")
         scores += sheet.data.marks
     marks = {mark.criterion: mark.points for mark in scores}
@@ -153,11 +157,11 @@ def _verified_points(
     for finding in check.data.findings:
         before = marks.get(finding.criterion)
         if before != finding.points:
-            shown = "–" if before is None else points(before)
+            shown = "–" if before is None else points_text(before)
             chain.add_figure(
                 check,
-                f"{finding.criterion}: {shown} → {points(finding.points)} ({finding.reason or '–'})",
-                f"{finding.criterion}: {shown} → {points(finding.points, english=True)}",
+                f"{finding.criterion}: {shown} → {points_text(finding.points)} ({finding.reason or '–'})",
+                f"{finding.criterion}: {shown} → {points_text(finding.points, english=True)}",
             )
         marks[finding.criterion] = finding.points
     scores += check.data.findings
@@ -167,16 +171,16 @@ def _verified_points(
             share = proportional_points(
                 line.maximum, line.target, values[code], table.step, table.rounding
             )
-            vi, en = _formula(line.maximum, values[code], line.target, share)
+            vi, en = _format_formula(line.maximum, values[code], line.target, share)
             chain.check_equal(
                 check,
                 BilingualText(f"{code}: {vi}; điểm", f"{code}: {en}; points"),
                 share,
                 marks[code],
             )
-    for change in _of_unit(earlier, unit, u.ProtestResolved, u.ScoreCorrectedV3):
+    for change in _events_about_unit(earlier, unit, u.ProtestResolved, u.ScoreCorrectedV3):
         _apply_score_change(earlier, chain, change, unit, marks)
-    for review in _of_unit(earlier, unit, s.ScoreReviewed):
+    for review in _events_about_unit(earlier, unit, s.ScoreReviewed):
         chain.add(
             review,
             f"cơ quan chủ trì thẩm định điểm của {unit}",
@@ -208,14 +212,14 @@ def _apply_score_change(
 def _protest_answered_by(
     earlier: CycleEvents, answer: u.ProtestResolved
 ) -> RecordedEvent[Any] | None:
-    protests = _of_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
+    protests = _events_about_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
     return next((protest for protest in protests if protest.data.protest == answer.protest), None)
 
 
 def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Decimal, Decimal]:
-    """Return a unit's bonus and minus points, after upheld protests and with the authority's deductions."""
+    """Return a unit's total bonus and penalty points, including successful appeals and the authority's deductions."""
     upheld: dict[str, Decimal] = {}
-    for answer in _of_unit(earlier, unit, u.ProtestResolved):
+    for answer in _events_about_unit(earlier, unit, u.ProtestResolved):
         protest = _protest_answered_by(earlier, answer.data)
         if (
             protest
@@ -224,17 +228,17 @@ def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Dec
         ):
             upheld[protest.data.adjustment] = answer.data.points
     sums, given_at = {"bonus": ZERO, "minus": ZERO}, {}
-    for adjustment in _of_unit(earlier, unit, u.PointsAdjusted):
+    for adjustment in _events_about_unit(earlier, unit, u.PointsAdjusted):
         chain.add(
             adjustment, f"điểm thưởng, điểm trừ của {unit}", f"bonus or minus points of {unit}"
         )
         name = adjustment.data.adjustment
         sums[adjustment.data.kind] += upheld.get(name, adjustment.data.points)
         given_at[name] = adjustment.position
-    for approval in _of_unit(earlier, unit, s.BonusApproved):
+    for approval in _events_about_unit(earlier, unit, s.BonusApproved):
         if approval.position > given_at.get(approval.data.adjustment, approval.position):
             chain.add(approval, f"duyệt điểm thưởng của {unit}", f"approval of a bonus of {unit}")
-    for deduction in _of_unit(earlier, unit, s.PointsDeducted):
+    for deduction in _events_about_unit(earlier, unit, s.PointsDeducted):
         chain.add(
             deduction,
             f"cơ quan chủ trì trừ điểm của {unit}",
@@ -244,7 +248,7 @@ def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Dec
     return sums["bonus"], sums["minus"]
 
 
-def _check_order(chain: Chain, ranking: RecordedEvent[u.RankingConsolidatedV2]) -> None:
+def _check_ranking_order(chain: Chain, ranking: RecordedEvent[u.RankingConsolidatedV2]) -> None:
     """Check that the ranking is ordered by total points and that equal ranks have equal totals."""
     for place, (first, second) in enumerate(pairwise(ranking.data.rows), 2):
         fits = first.total >= second.total and first.rank <= second.rank

@@ -17,7 +17,11 @@ if TYPE_CHECKING:
 def explain_secret_ballot(
     facts: CycleEvents, chain: Chain, ballot: str, tally: RecordedEvent[b.TallyPublished]
 ) -> None:
-    """Add the entries that a secret ballot's tally depends on; ``thidua verify`` (check V16) verifies their proofs."""
+    """
+    Add to the explanation the log entries that a secret ballot's tally depends on.
+
+    Their cryptographic proofs are verified by ``thidua verify`` (check V16).
+    """
     draft = facts.last(s.ElectionDrafted, lambda data: data.ballot == ballot)
     fixed = facts.last(s.ElectionFixed, lambda data: data.ballot == ballot)
     opened = facts.last(s.ElectionOpened, lambda data: data.ballot == ballot)

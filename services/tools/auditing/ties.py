@@ -32,14 +32,14 @@ def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.Outco
         (len(votes), len(tied_ranks)),
         (1, 1),
     )
-    if (decided := tie_decision(facts, data.ballot)) is not None:
+    if (decided := find_tie_decision(facts, data.ballot)) is not None:
         by = BilingualText("các đơn vị điều hành quyết định", "chair and deputy decided")
         if decided.data.conference is not None:
             by = BilingualText("hội nghị quyết định", "the conference decided")
         chain.add(decided, by.vi, by.en)
 
 
-def tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDecided] | None:
+def find_tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDecided] | None:
     """Return the event that decided a ballot's tie, or ``None`` if there is none."""
     return facts.last(b.TieDecided, lambda event: event.ballot == ballot)
 
@@ -47,7 +47,7 @@ def tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDecided]
 def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
     """Return a sentence that names a ballot's winners and any units that are still tied."""
     open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
-    decided = tie_decision(facts, outcome.ballot)
+    decided = find_tie_decision(facts, outcome.ballot)
     passed = ", ".join((*outcome.passed, *(decided.data.chosen if decided else ()))) or "–"
     words = BilingualText(
         f"{outcome.ballot}: được chọn {passed}", f"{outcome.ballot}: passed {passed}"

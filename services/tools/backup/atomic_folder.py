@@ -78,7 +78,7 @@ class Draft:
         self._lock: int | None = None
 
     def __enter__(self) -> Self:
-        """Create and lock the temporary folder, or raise :class:`TargetExistsError` or :class:`BeingWrittenError`."""
+        """Create and lock the temporary folder, or raise :class:`TargetExistsError` or :class:`FolderBeingWrittenError`."""
         if os.path.lexists(self.target):
             raise TargetExistsError(self.target)
         self.target.parent.mkdir(parents=True, exist_ok=True)

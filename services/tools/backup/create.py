@@ -152,7 +152,7 @@ async def create_backup(
     Write a backup to *target* atomically; return the manifest and its SHA-256.
 
     A newly initialised log has no checkpoint yet, so *on_wait* is called before waiting for the first one.
-    Raises ``TargetExistsError``, ``BeingWrittenError``, ``DiskSpaceError``, ``ArchiveFaultError`` or
+    Raises ``TargetExistsError``, ``FolderBeingWrittenError``, ``DiskSpaceError``, ``ArchiveFaultError`` or
     :class:`NotSealedError`, in which case nothing is written.
     """
     for path in sources.configuration:

@@ -39,7 +39,7 @@ async def clear_archive_alarm(
     """
     Clear the archive's alarm and return a record of the alarm, reason, time and sealed position.
 
-    Raises :class:`NotLiftedError` if there is no alarm, no reason is given, or the fault persists, and
+    Raises :class:`AlarmNotClearedError` if there is no alarm, no reason is given, or the fault persists, and
     ``ArchiveLockedError`` while another process is writing to the archive.
     """
     if len(reason.strip()) < MIN_REASON_LENGTH:

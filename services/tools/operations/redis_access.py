@@ -72,7 +72,7 @@ class Access:
         Create the Redis user for *publisher* with the given password digest.
 
         If the publisher's stream has reached the highest possible entry id, the stream is reset. Raises
-        :class:`NotGrantedError` if the log does not grant access, and :class:`AclNotSavedError` if the change
+        :class:`AccessNotGrantedError` if the log does not grant access, and :class:`AclNotSavedError` if the change
         could not be saved.
         """
         if publisher not in await self.granted_publishers():

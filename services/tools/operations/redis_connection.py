@@ -64,7 +64,7 @@ def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> 
     """
     Run *work* with a temporary Redis client and return its result.
 
-    Raises :class:`NoUrlError` if the file cannot be read, and :class:`RedisUnavailableError` if Redis does not
+    Raises :class:`UrlFileUnreadableError` if the file cannot be read, and :class:`RedisUnavailableError` if Redis does not
     respond or the URL is invalid.
     """
 

@@ -117,7 +117,7 @@ def split_scenario_before(scenario: Scenario, until: str) -> tuple[Scenario, tup
     Split *scenario* before a day (``2020-03-10``) or a line number (``46``); return the first part and the remaining lines.
 
     When split at a day, the first part ends with the authority advancing the log's clock to that midnight.
-    Raises ``UntilError``.
+    Raises ``InvalidUntilOptionError``.
     """
     if until.isdecimal():
         count = bisect_left(scenario.numbers, int(until))

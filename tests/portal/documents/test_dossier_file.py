@@ -154,10 +154,10 @@ def test_files_are_found_by_their_hash_in_a_copy_of_the_store_and_under_any_name
     place.parent.mkdir(parents=True)
     place.write_bytes(SENT["to-trinh"])
     (tmp_path / "quét lại.pdf").write_bytes(SENT["bao-cao-thanh-tich"])
-    assert EvidenceFolder(tmp_path).contents("HGI", (kept, loose)) == [*SENT.values()]
+    assert EvidenceFolder(tmp_path).read_files("HGI", (kept, loose)) == [*SENT.values()]
     place.write_bytes(b"another")
     with pytest.raises(DossierIncompleteError, match=kept.sha256):
-        EvidenceFolder(tmp_path).contents("HGI", (kept, loose))
+        EvidenceFolder(tmp_path).read_files("HGI", (kept, loose))
 
 
 def test_a_dossier_that_is_too_large_for_one_file_is_not_written(
@@ -167,4 +167,4 @@ def test_a_dossier_that_is_too_large_for_one_file_is_not_written(
         (tmp_path / name).write_bytes(content)
     monkeypatch.setattr(dossiers, "MOST_BYTES", 20)
     with pytest.raises(DossierIncompleteError, match="32 byte, nhiều nhất 20"):
-        EvidenceFolder(tmp_path).contents("HGI", dossier.attached)
+        EvidenceFolder(tmp_path).read_files("HGI", dossier.attached)

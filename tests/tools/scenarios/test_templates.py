@@ -25,7 +25,7 @@ from services.reporting.projections.unit_queries import all_units
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.auditing.chain import Chain
-from services.tools.auditing.duties import duties_of, format_duties
+from services.tools.auditing.duties import compute_duties, format_duties
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
@@ -174,13 +174,13 @@ def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
 ) -> None:
     receipts = RecentEvents()
     for position, raw in log:
-        receipts.take(read_entry(position, raw))
+        receipts.apply_entry(read_entry(position, raw))
     facts = {"required": ["chair", "deputy"], "held": ["member"]}
     trial = {"outcome": "refused", "rx": "", "by": "units/2"}
     told = UnloggedAnswer("ROLE_REQUIRED", facts, trial)
     _, refused = dry_run_response("x", told, receipts.terms(events[-1].subject))
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
-    duties = format_duties(duties_of(log, leading, None, None))
+    duties = format_duties(compute_duties(log, leading, None, None))
     for text in (refused["detail_vi"], refused["fix_vi"], duties):
         assert re.search(FOREIGN[kind], text) is None, text
 
