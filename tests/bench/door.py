@@ -117,7 +117,7 @@ def beside_bare(on: Bench, alg: Algorithm, load: Sequence[Signed]) -> tuple[floa
         samples = []
         for turn, calls in zip(turns, bare, strict=True):
             began = time.process_time()
-            await door.check(turn)
+            await door.authenticate_tokens(turn)
             between = time.process_time()
             for call in calls:
                 call()

@@ -106,7 +106,7 @@ class EvidenceAnnouncer:
         name = f"{use.sha256[:16]}.{use.kind}"
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
         try:
-            signatures = await asyncio.to_thread(self._signatures.inspect, use)
+            signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
         except (StoreUnavailableError, StoreFullError):
             # The storage task reports this error. The file is announced once it can be read again.
             return False

@@ -258,7 +258,7 @@ def _file_routes(
         """Return the validity and signer of each signature in a PDF. Requires permission to download the file."""
         uses = await uses_for(sha256, authorization)
         async with signature_lock:
-            results = await asyncio.to_thread(signatures.inspect, uses[0])
+            results = await asyncio.to_thread(signatures.read_signatures, uses[0])
         if results is None:
             raise busy_error()
         headers = {"cache-control": "private, no-store"}

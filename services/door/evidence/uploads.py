@@ -101,7 +101,7 @@ class UploadHandler:
             with self._spool.open_partial_file(upload) as part:
                 received += await self._write_chunk(part, upload, received, checksum, body)
             if received == upload.size:
-                await asyncio.to_thread(self._spool.complete, upload)
+                await asyncio.to_thread(self._spool.verify_completed_upload, upload)
             return received
 
     def cancel(self, name: str) -> None:
