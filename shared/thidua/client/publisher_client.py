@@ -82,7 +82,7 @@ def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Itera
     """
     Yield retry delays in seconds, doubling from 0.5 up to *longest*.
 
-    The random number function *chance* varies each delay by up to 50%.
+    The random number function *chance* shortens each delay by up to 50%.
     """
     pause = _FIRST_PAUSE
     while True:

@@ -74,13 +74,13 @@ Day = date
 """Alias of ``date``, for annotations in classes that have a field named ``date``."""
 
 
-def _within_the_years(moment: datetime) -> datetime:
+def _require_supported_year(moment: datetime) -> datetime:
     if 1990 <= moment.year <= 2200:  # noqa: PLR2004 - the bounds of Year
         return moment
     raise PydanticCustomError("moment_years", "a moment lies between the years 1990 and 2200")
 
 
-Moment = Annotated[AwareDatetime, AfterValidator(_within_the_years)]
+Moment = Annotated[AwareDatetime, AfterValidator(_require_supported_year)]
 """A timezone-aware datetime within the years that a cycle may have (1990 to 2200)."""
 Count = Annotated[int, Field(ge=0, le=100_000)]
 CriterionCode = Annotated[str, StringConstraints(pattern=r"^[A-Z]{1,5}(\.[0-9]{1,2}){0,3}$")]
@@ -296,7 +296,11 @@ class EventData(Value):
 
     @classmethod
     def _with_newer(cls, data: EventData, member: str, kind: type[Value]) -> EventData:
-        """Convert *data* to this version, also converting each item of its list field *member* to the class *kind*."""
+        """
+        Convert event *data* from an earlier version to this one, including the items of a nested list.
+
+        *member* is the name of the list field, and *kind* the new class of its items.
+        """
         values = dict(data)
         values[member] = tuple(
             kind.model_construct(set(item.model_fields_set), **dict(item))
@@ -318,7 +322,7 @@ _set = object.__setattr__
 
 @cache
 def _added_defaults(kind: type[EventData], former: type[EventData]) -> dict[str, object]:
-    """Return the fields that *kind* adds to its *former* version, with their defaults."""
+    """Return the fields that the event class *kind* has added since its *former* version, with their defaults."""
     return {
         name: field.get_default(call_default_factory=True)
         for name, field in kind.model_fields.items()

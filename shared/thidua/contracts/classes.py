@@ -33,7 +33,7 @@ class ClassesAdopted(EventData):
     classes: Annotated[tuple[UnitClass, ...], Field(min_length=1, max_length=20)]
 
     def reached(self, total: Decimal) -> str | None:
-        """Return the name of the highest class whose minimum *total* reaches, or ``None``."""
+        """Return the name of the highest performance class that a score of *total* qualifies for, or ``None``."""
         reached = (
             unit_class.name_vi
             for unit_class in self.classes

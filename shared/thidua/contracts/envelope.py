@@ -164,7 +164,7 @@ def believe_envelope(payload: bytes) -> Envelope:
 
 
 class Outline(NamedTuple):
-    """The source, id and subject of a recorded event whose data is not needed."""
+    """The source, id and subject of a recorded event, for readers that do not need the event's data."""
 
     source: str
     id: str
@@ -244,7 +244,7 @@ def _validate_in_steps(payload: bytes) -> Envelope:
 
 
 def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> Event:
-    """Build the domain event from a typed envelope and its arrival time, upcasting the data to its newest version."""
+    """Build an ``Event`` from a validated envelope and its arrival time, converting the data to its newest version."""
     return Event(
         event_hash,
         envelope.id,

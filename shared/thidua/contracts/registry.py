@@ -54,14 +54,14 @@ class Contract:
 # Called for every event. The cache is bounded because publishers may send any name.
 @lru_cache(maxsize=512)
 def service_of(wire_type: str) -> str | None:
-    """Return the service that a wire type's prefix names, even for an unknown type; ``None`` if it names none."""
+    """Return the service named in the prefix of an event type, even if the type is unknown; ``None`` if it names no service."""
     parts = wire_type.split(".")
     if len(parts) == 4 and parts[0] == "thidua" and parts[1] in SERVICES:  # noqa: PLR2004 - thidua.<service>.<name>.v<n>
         return parts[1]
     return None
 
 
-def _contract(data: type[EventData]) -> Contract:
+def _build_contract(data: type[EventData]) -> Contract:
     service = service_of(data.TYPE)
     if service is None:
         msg = f"{data.__name__} has a wire type outside the services: {data.TYPE}"
@@ -69,7 +69,7 @@ def _contract(data: type[EventData]) -> Contract:
     return Contract(data.TYPE, service, data)
 
 
-def _versions(data: type[EventData]) -> tuple[type[EventData], ...]:
+def _event_type_versions(data: type[EventData]) -> tuple[type[EventData], ...]:
     """Return the classes of all versions of an event type up to *data*, oldest first."""
     return tuple(cls for cls in reversed(data.__mro__) if "TYPE" in vars(cls))
 
@@ -84,20 +84,22 @@ _EVENTS: Final[tuple[type[EventData], ...]] = tuple(
     data for union in (UnitsEvent, BallotsEvent, PledgesEvent) for data in get_args(union)
 )
 CONTRACTS: Final[dict[str, Contract]] = {
-    version.TYPE: _contract(version) for data in _EVENTS for version in _versions(data)
+    version.TYPE: _build_contract(version)
+    for data in _EVENTS
+    for version in _event_type_versions(data)
 }
 """All event types by wire name, including earlier versions, each with its own schema."""
 if _unlisted := _wire_type_classes(EventData) - {contract.data for contract in CONTRACTS.values()}:
     _msg = f"event types missing from the union at the end of their module: {', '.join(map(str, _unlisted))}"
     raise TypeError(_msg)
 _NEWEST: Final[dict[type[EventData], type[EventData]]] = {
-    former: data for data in _EVENTS for former in _versions(data)[:-1]
+    former: data for data in _EVENTS for former in _event_type_versions(data)[:-1]
 }
 
 
 def wire_names(*events: type[EventData]) -> frozenset[str]:
     """Return the wire names of *events*, including those of their earlier versions."""
-    return frozenset(version.TYPE for data in events for version in _versions(data))
+    return frozenset(version.TYPE for data in events for version in _event_type_versions(data))
 
 
 def event_of(wire_type: str) -> type[EventData] | None:
@@ -119,11 +121,12 @@ def upcast(data: EventData) -> EventData:
 
 def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
     """
-    Parse a payload's data as the oldest version of *event* that fits it, so that the most judge versions accept it.
+    Parse a payload's data as the oldest version of the type *event* that can represent it.
 
-    Raise ``pydantic.ValidationError`` if not even the newest version fits.
+    The oldest version is accepted by the most versions of the decision rules. Raise
+    ``pydantic.ValidationError`` if no version fits.
     """
-    *former, newest = (CONTRACTS[version.TYPE] for version in _versions(event))
+    *former, newest = (CONTRACTS[version.TYPE] for version in _event_type_versions(event))
     for contract in former:
         with suppress(ValidationError):
             return contract.parse(payload)
@@ -133,15 +136,15 @@ def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
 def in_oldest(data: EventData) -> EventData:
     """Convert *data* to the oldest version of its event type that can represent it."""
     text = data.model_dump_json()
-    for kind in _versions(type(data))[:-1]:
+    for kind in _event_type_versions(type(data))[:-1]:
         with suppress(ValidationError):
             return kind.model_validate_json(text)
     return data
 
 
 def taken_by(data: EventData, version: int) -> EventData:
-    """Convert *data* from the newest version of its event type to the latest one that judge *version* accepts."""
-    kind = next(cls for cls in reversed(_versions(type(data))) if version >= cls.SINCE)
+    """Convert event *data* to the latest version of its type that *version* of the decision rules accepts."""
+    kind = next(cls for cls in reversed(_event_type_versions(type(data))) if version >= cls.SINCE)
     if kind is type(data):
         return data
     return data.to_former(kind)
@@ -172,7 +175,7 @@ class Event(NamedTuple):
 
     @property
     def since(self) -> int:
-        """The first judge version that accepts the event as it was published."""
+        """The first version of the decision rules that accepts the event in the form in which it was published."""
         since = (CONTRACTS[self.type].data if self.type else self.data).SINCE
         return since if self.correction is None else max(since, Withdrawal.SINCE)
 

@@ -242,12 +242,16 @@ class ScoringTableV3(ScoringTableV2):
         return sum((line.maximum for line in self.lines_of(unit).values()), Decimal(0))
 
     def scaled(self, unit: str, points: Decimal) -> Decimal:
-        """Return a sum of *points* × the table's total ÷ the maximum that applies to *unit*, so that units compare."""
+        """
+        Scale a unit's *points* to the table's total, so that units that are exempt from some criteria can be compared.
+
+        The result is *points* × the table's total ÷ the maximum that applies to *unit*.
+        """
         maximum = self.maximum_of(unit)
         if maximum == self.total or not maximum:
             return points
         exact = Fraction(points) * Fraction(self.total) / Fraction(maximum)
-        return _round(exact, Decimal("0.01"), self.rounding)
+        return _round_to_step(exact, Decimal("0.01"), self.rounding)
 
 
 def proportional_points(
@@ -255,10 +259,10 @@ def proportional_points(
 ) -> Decimal:
     """Return *maximum* × *value* ÷ *target*, between 0 and *maximum* and rounded to a multiple of *step*."""
     share = min(max(Fraction(value) / Fraction(target), Fraction(0)), Fraction(1))
-    return _round(Fraction(maximum) * share, step, rounding)
+    return _round_to_step(Fraction(maximum) * share, step, rounding)
 
 
-def _round(exact: Fraction, step: Decimal, rounding: Rounding) -> Decimal:
+def _round_to_step(exact: Fraction, step: Decimal, rounding: Rounding) -> Decimal:
     steps = exact / Fraction(step)
     if rounding == "up":
         return math.ceil(steps) * step

@@ -625,31 +625,31 @@ class RulebookAdoptedV3(RulebookAdoptedV2):
     @classmethod
     def from_former(cls, data: EventData) -> EventData:
         """Convert an earlier rulebook, including its scoring table, to this version."""
-        scoring = _convert_table(dict(data)["scoring"], ScoringTableV3, CriterionV3)
+        scoring = _convert_scoring_table(dict(data)["scoring"], ScoringTableV3, CriterionV3)
         return super().from_former(data).model_copy(update={"scoring": scoring})
 
     def to_former(self, kind: type[EventData]) -> EventData:
         """Convert this rulebook, including its scoring table, to the earlier version *kind*."""
         values = {name: getattr(self, name) for name in kind.model_fields}
-        scoring = _convert_table(self.scoring, ScoringTableV2, CriterionV2)
-        ties = tuple(_convert(rule, TieRuleV2) for rule in self.ties)
+        scoring = _convert_scoring_table(self.scoring, ScoringTableV2, CriterionV2)
+        ties = tuple(_convert_model_version(rule, TieRuleV2) for rule in self.ties)
         return kind.model_validate({**values, "scoring": scoring, "ties": ties})
 
 
 _V = TypeVar("_V", bound=Value)
 
 
-def _convert(value: Value, kind: type[_V]) -> _V:
-    """Return *value* as another version of its class, without validation; fields that it lacks get their defaults."""
+def _convert_model_version(value: Value, kind: type[_V]) -> _V:
+    """Convert the model *value* to another version of its class, without validation; missing fields get their defaults."""
     shared = {
         name: getattr(value, name) for name in kind.model_fields if name in type(value).model_fields
     }
     return cast("_V", kind.model_construct(value.model_fields_set & shared.keys(), **shared))
 
 
-def _convert_table(table: ScoringTable, kind: type[_V], line_kind: type[Value]) -> _V:
-    criteria = tuple(_convert(criterion, line_kind) for criterion in table.criteria)
-    return _convert(table, kind).model_copy(update={"criteria": criteria})
+def _convert_scoring_table(table: ScoringTable, kind: type[_V], line_kind: type[Value]) -> _V:
+    criteria = tuple(_convert_model_version(criterion, line_kind) for criterion in table.criteria)
+    return _convert_model_version(table, kind).model_copy(update={"criteria": criteria})
 
 
 class ExceptionGranted(EventData):

@@ -1,4 +1,8 @@
-"""The decision framework: the interface of a judge (decider), the state it reads, and batch processing; no I/O."""
+"""
+The framework for accepting or refusing events: the interface of decision rules, their state and batch processing.
+
+This package performs no I/O.
+"""
 
 from thidua.deciding.judge import (
     Facts,

@@ -2,10 +2,11 @@
 Tracking of log entries' arrival times, which never decrease except after a clock correction.
 
 A server's clock can jump ahead, and its timestamps with it. The authority that initialised the log then
-publishes the correct time (``clock-corrected``), and each service may go back once. To keep a correction from
-undoing anything else, it applies only to arrivals that are at least a week ahead and follow a gap of at least
-a week, and never goes back beyond the last arrival before that gap. An expired deadline therefore cannot be
-reopened for one late sender while others were active.
+publishes the correct time (``clock-corrected``), and each service may reset its arrival time once.
+
+Two limits keep a correction from reopening an expired deadline for a late sender. It applies only to arrivals
+that are at least a week ahead and that follow a gap of at least a week. It also never resets the time to
+before the last arrival that preceded that gap.
 """
 
 from __future__ import annotations
@@ -54,7 +55,12 @@ class Arrivals:
         return arrivals
 
     def take(self, within: str, rx_ms: int) -> bool:
-        """Record the next arrival time for the key *within*; return ``False`` if it is earlier than allowed."""
+        """
+        Record the next arrival time; return ``False`` if it is earlier than allowed.
+
+        *within* identifies the service (in a sandbox, the service and subject) whose arrivals must be in
+        order.
+        """
         self._first_ms = self._first_ms or rx_ms
         last = self.last.get(within, self._first_ms)
         if rx_ms < last:
@@ -68,11 +74,15 @@ class Arrivals:
         return True
 
     def correct(self, right_ms: int, wrong_ms: int) -> None:
-        """Record that the clock showed *wrong_ms* at the real time *right_ms*, allowing each service to go back once."""
+        """
+        Record that the clock showed *wrong_ms* at the real time *right_ms*.
+
+        Each service may then reset its arrival time to an earlier value once.
+        """
         self._right_ms, self._wrong_ms, self._went_back = right_ms, wrong_ms, set()
 
     def least(self, within: str) -> int:
-        """Return the earliest allowed time of the next arrival for the key *within*."""
+        """Return the earliest time at which the next event may arrive for the service (or service and subject) *within*."""
         last = self.last.get(within, self._first_ms)
         if within not in self._went_back and abs(last - self._wrong_ms) <= AHEAD_MS:
             for before, after in self._gaps.get(within, ()):
@@ -81,7 +91,11 @@ class Arrivals:
         return last
 
     def going_on(self, right_ms: int, wrong_ms: int, services: Iterable[str]) -> dict[str, int]:
-        """Return the time from which each service would resume after a clock correction, omitting those it would not help."""
+        """
+        Return the arrival time to which a clock correction would reset each service.
+
+        A service is omitted if its arrival time would still be far ahead of the correct time.
+        """
         corrected = copy(self)
         corrected.correct(right_ms, wrong_ms)
         earliest = {service: corrected.least(service) for service in services}

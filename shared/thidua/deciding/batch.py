@@ -1,8 +1,8 @@
 """
-Side-effect-free processing of a batch of inbox entries into a draft of the next log append.
+Processing of a batch of inbox entries into the log entries to append, without side effects.
 
 Processing is deterministic, including the service's Ed25519 signatures: the same state and inbox produce the
-same draft in every replica and every replay.
+same entries in every replica and every replay.
 """
 
 from __future__ import annotations
@@ -76,7 +76,12 @@ class DraftAnswer:
 
 @dataclass(slots=True)
 class Draft(Generic[S]):
-    """The uncommitted result of a batch: log entries, responses, subjects read, new chain links and the new state."""
+    """
+    The result of deciding on a batch of events, before it is appended to the log.
+
+    It holds the new log entries, the responses, the subjects that were read, each signing key's last event
+    and the new state.
+    """
 
     fold: Folded[S]
     noted: set[str] = field(default_factory=set)
@@ -89,7 +94,7 @@ class Draft(Generic[S]):
 
 @dataclass(frozen=True, slots=True)
 class Signer:
-    """The key with which a service signs its derived events, together with the service name and log origin."""
+    """The key with which a service signs the events that it generates, with the service's name and the log's identifier."""
 
     service: str
     origin: str
@@ -105,8 +110,8 @@ class ReadItem(NamedTuple):
     """
     An inbox entry with its parsed event, before any check against the log.
 
-    A wake-up has neither ``parsed`` nor ``read``. If the envelope or the data is invalid, ``event`` is
-    ``None`` and ``read`` holds the error.
+    For a timer wake-up, ``parsed`` and ``read`` are both empty. If the envelope or the data is invalid,
+    ``event`` is ``None`` and ``read`` holds the error.
     """
 
     item: InboxItem
@@ -144,25 +149,25 @@ class Drafting(Generic[S]):
             if item.dry:
                 self._dry_run(draft, read)
             elif item.jws is not None:
-                self._judge(draft, read)
+                self._decide_on_event(draft, read)
             elif item.wake is not None:
                 view = draft.fold.view(draft.noted)
-                self._record_due_events(draft, view, item.wake, moment(item.rx_ms))
+                self._record_due_derived_events(draft, view, item.wake, moment(item.rx_ms))
         return draft
 
     def owed(self, subject: str, rx_ms: int) -> bool:
-        """Return whether derived events are due for *subject* at the time *rx_ms*."""
+        """Return whether the service must generate any events for *subject* at the time *rx_ms*, such as at a deadline."""
         return bool(self.judge.due(self.knowledge.fold.view(), subject, moment(rx_ms)))
 
     def _dry_run(self, draft: Draft[S], read: ReadItem) -> None:
-        """Perform a dry run: decide the event on a throwaway branch and add the result to the draft's responses."""
+        """Decide on an event using a throwaway copy of the state (a dry run), and add the result to the batch's responses."""
         item, parsed = read.item, read.parsed
         if parsed is None:
             return
         links = {kid: list(hashes) for kid, hashes in draft.links.items()}
         trial: Draft[S] = Draft(draft.fold.branch(), links=links, ids=set(draft.ids))
-        self._judge(trial, read)
-        by = self._judge_label(draft)
+        self._decide_on_event(trial, read)
+        by = self._service_and_version_label(draft)
         result: dict[str, object] = {"hash": parsed.hash, "by": by, "rx": format_ms(item.rx_ms)}
         code, facts, outcome = None, {}, "known"
         for answer in trial.answers:
@@ -177,13 +182,13 @@ class Drafting(Generic[S]):
         run = dry_run(self.judge.service, item.id)
         draft.answers.append(DraftAnswer("", run, code, facts, {"outcome": outcome, **result}))
 
-    def _judge(self, draft: Draft[S], read: ReadItem) -> None:
+    def _decide_on_event(self, draft: Draft[S], read: ReadItem) -> None:
         item, parsed, envelope, event = read
         jws = item.jws
         if parsed is None or jws is None:
             return
         if event is None or not isinstance(envelope, Envelope):
-            self._handle_invalid(draft, read, parsed, jws)
+            self._handle_invalid_event(draft, read, parsed, jws)
             return
         if not self._check_key_and_chain(draft, envelope, event.kid, event.hash):
             return
@@ -191,7 +196,7 @@ class Drafting(Generic[S]):
         view = draft.fold.view(draft.noted)
         if event.since > view.version:
             unknown = FormError(envelope, Code.TYPE_UNKNOWN, {"path": "/type"})
-            self._refuse_without_data(draft, item, unknown, event.kid, event.hash, jws)
+            self._add_refused_entry_without_data(draft, item, unknown, event.kid, event.hash, jws)
             return
         if type(event.data) in OF_THE_LOG and (refusal := kept_out(event, self.knowledge.arrivals)):
             response = DraftAnswer(event.source, event.hash, refusal.code, dict(refusal.facts))
@@ -200,7 +205,7 @@ class Drafting(Generic[S]):
         used_id = id_key(event.source, event.id)
         is_used = used_id in self.knowledge.ids or used_id in draft.ids
         if not is_used:
-            self._record_due_events(draft, view, event.subject, event.rx)
+            self._record_due_derived_events(draft, view, event.subject, event.rx)
         judgement = self.judge.judge(event, view, event.rx)
         # Values such as a plaintext vote in a secret ballot must never be stored. Version 1 stores them if
         # the event id was already used.
@@ -210,21 +215,23 @@ class Drafting(Generic[S]):
             and not (is_used and view.version == 1)
         ):
             error = FormError(envelope, judgement.code, dict(judgement.facts))
-            self._refuse_without_data(draft, item, error, event.kid, event.hash, None)
+            self._add_refused_entry_without_data(draft, item, error, event.kid, event.hash, None)
         elif is_used:
-            self._refuse(draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id}))
+            self._add_refused_entry(
+                draft, item, event, jws, Refused(Code.DUPLICATE_ID, {"id": event.id})
+            )
         elif isinstance(judgement, Refused):
             # Only recent ids are in memory. If this one was used earlier, the refusal would be different.
             draft.unused_ids.append(used_id)
-            self._refuse(draft, item, event, jws, judgement)
+            self._add_refused_entry(draft, item, event, jws, judgement)
         else:
             receipt = Receipt(_publisher_code(event.source), event.hash, "recorded")
-            raw = write_recorded(item.rx_ms, self._judge_label(draft), jws)
-            self._record(draft, raw, event, used_id, receipt)
+            raw = write_recorded(item.rx_ms, self._service_and_version_label(draft), jws)
+            self._add_recorded_entry(draft, raw, event, used_id, receipt)
             if judgement.follows:
-                self._record_derived(draft, judgement.follows, event.rx, event.hash)
+                self._record_derived_events(draft, judgement.follows, event.rx, event.hash)
 
-    def _handle_invalid(
+    def _handle_invalid_event(
         self, draft: Draft[S], read: ReadItem, parsed: ParsedJws, jws: bytes
     ) -> None:
         """
@@ -243,10 +250,16 @@ class Drafting(Generic[S]):
         elif isinstance(error, FormError) and self._check_key_and_chain(
             draft, error.envelope, parsed.kid, parsed.hash
         ):
-            self._refuse_without_data(draft, read.item, error, parsed.kid, parsed.hash, jws)
+            self._add_refused_entry_without_data(
+                draft, read.item, error, parsed.kid, parsed.hash, jws
+            )
 
-    def _judge_label(self, draft: Draft[S]) -> str:
-        """Return ``service/version`` for the next entry, and make the append depend on the registry that sets the version."""
+    def _service_and_version_label(self, draft: Draft[S]) -> str:
+        """
+        Return ``service/version``, which names the decision rules used for the next log entry.
+
+        The append then fails if the registry that sets this version has changed in the meantime.
+        """
         fold = draft.fold
         if fold.founder:
             draft.noted.add(fold.founder)
@@ -265,7 +278,7 @@ class Drafting(Generic[S]):
         draft.noted.add(subject)
         seq, (last_seq, last_hash) = envelope.seq, self._chain_head(draft, kid)
         if seq <= last_seq:
-            if fork := self._find_fork(draft, kid, seq, event_hash):
+            if fork := self._find_conflicting_event(draft, kid, seq, event_hash):
                 draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_FORK, fork))
             return False
         if seq != last_seq + 1 or envelope.prev != last_hash:
@@ -290,10 +303,14 @@ class Drafting(Generic[S]):
             return False
         return True
 
-    def _find_fork(
+    def _find_conflicting_event(
         self, draft: Draft[S], kid: str, seq: int, event_hash: str
     ) -> dict[str, object] | None:
-        """Return the conflict's details if a different event has number *seq* in the key's chain, else ``None``."""
+        """
+        Return details of the conflict if the key has already signed a different event with sequence number *seq*.
+
+        Return ``None`` if there is no conflict.
+        """
         fork: dict[str, object] = {"kid": kid, "seq": seq}
         drafted = seq - self.knowledge.chain(kid).head.seq
         if drafted > 0:
@@ -307,15 +324,17 @@ class Drafting(Generic[S]):
         links, chain = draft.links.get(kid), self.knowledge.chain(kid)
         return (chain.seq + len(links), links[-1]) if links else chain.head
 
-    def _refuse(
+    def _add_refused_entry(
         self, draft: Draft[S], item: InboxItem, event: Event, jws: bytes, refused: Refused
     ) -> None:
-        raw = write_refused(item.rx_ms, self._judge_label(draft), refused.code, refused.facts, jws)
+        raw = write_refused(
+            item.rx_ms, self._service_and_version_label(draft), refused.code, refused.facts, jws
+        )
         receipt = Receipt(_publisher_code(event.source), event.hash, "refused", refused.code)
         new = NewEntry(raw, receipt=receipt, chain=self._chain_name(event.kid))
         self._add_entry(draft, DraftEntry(new, event.kid, event.hash))
 
-    def _refuse_without_data(
+    def _add_refused_entry_without_data(
         self,
         draft: Draft[S],
         item: InboxItem,
@@ -334,25 +353,25 @@ class Drafting(Generic[S]):
             "type": envelope.type,
             "subject": envelope.subject,
         }
-        raw = write_said(item.rx_ms, self._judge_label(draft), error.code, error.facts, metadata)
+        raw = write_said(
+            item.rx_ms, self._service_and_version_label(draft), error.code, error.facts, metadata
+        )
         receipt = Receipt(_publisher_code(envelope.source), event_hash, "refused", error.code)
         new = NewEntry(raw, receipt=receipt, erasable=jws, chain=self._chain_name(kid))
         self._add_entry(draft, DraftEntry(new, kid, event_hash))
 
-    def _record_due_events(
+    def _record_due_derived_events(
         self, draft: Draft[S], view: View[S], subject: str, rx: datetime
     ) -> None:
         for _ in range(DUE_ROUNDS):
             due_events = self.judge.due(view, subject, rx)
             if not due_events:
                 return
-            self._record_derived(draft, due_events, rx, "")
-        msg = (
-            f"{self._judge_label(draft)} still owes events for {subject} after {DUE_ROUNDS} rounds"
-        )
+            self._record_derived_events(draft, due_events, rx, "")
+        msg = f"{self._service_and_version_label(draft)} still owes events for {subject} after {DUE_ROUNDS} rounds"
         raise RuntimeError(msg)
 
-    def _record_derived(
+    def _record_derived_events(
         self, draft: Draft[S], derived_events: Sequence[Own], rx: datetime, judged_hash: str
     ) -> None:
         rx_ms = to_ms(rx)
@@ -367,10 +386,10 @@ class Drafting(Generic[S]):
             used_id = id_key(event.source, event.id)
             if used_id in self.knowledge.ids or used_id in draft.ids:
                 raise OwnIdUsedError(derived.data.TYPE, derived.subject, cause)
-            raw = write_recorded(rx_ms, self._judge_label(draft), jws)
-            self._record(draft, raw, event, used_id, None)
+            raw = write_recorded(rx_ms, self._service_and_version_label(draft), jws)
+            self._add_recorded_entry(draft, raw, event, used_id, None)
 
-    def _record(
+    def _add_recorded_entry(
         self, draft: Draft[S], raw: bytes, event: Event, used_id: str, receipt: Receipt | None
     ) -> None:
         subjects = draft.fold.apply(event)

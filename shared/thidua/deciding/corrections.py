@@ -1,4 +1,4 @@
-"""The checks that every judge applies to corrections and withdrawals before its own rules."""
+"""The checks that every service applies to corrections and withdrawals of events, before its own rules."""
 
 from __future__ import annotations
 
@@ -17,7 +17,11 @@ _OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
 
 
 def check_remedy(event: Event) -> Refused | None:
-    """Refuse a correction or withdrawal that the remedy of its event type does not provide for."""
+    """
+    Return a refusal if *event* corrects or withdraws a type of event that does not allow it.
+
+    A withdrawal is also refused if it does not identify its target properly.
+    """
     data = event.data
     if event.correction is not None:
         remedy = REMEDIES.get(type(data))
@@ -33,7 +37,7 @@ def check_remedy(event: Event) -> Refused | None:
 
 
 def check_withdrawer(event: Event, item: EventData, roles: frozenset[Role]) -> Refused | None:
-    """Refuse the withdrawal of *item* unless one of the publisher's *roles* allows it."""
+    """Return a refusal if none of the publisher's *roles* is allowed to withdraw *item*."""
     remedy = REMEDIES[type(item)]
     required = remedy.withdrawn_by if isinstance(remedy, Remedy) else ()
     is_own = item_of(item).get("unit", event.unit) == event.unit
@@ -42,5 +46,5 @@ def check_withdrawer(event: Event, item: EventData, roles: frozenset[Role]) -> R
 
 
 def unknown_item(item: EventData) -> Refused:
-    """Return the refusal for a correction or withdrawal of an item that is not in force."""
+    """Return the refusal for correcting or withdrawing something that was never recorded or is no longer in force."""
     return Refused(Code.ITEM_UNKNOWN, {"given": " ".join((item.word(), *item_of(item).values()))})

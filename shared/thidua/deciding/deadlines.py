@@ -1,4 +1,4 @@
-"""The rule that every judge applies to an event that misses a deadline of the regulation."""
+"""The rule that every service applies to an event that misses a deadline set by the authority's regulation."""
 
 from __future__ import annotations
 

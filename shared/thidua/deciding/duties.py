@@ -22,7 +22,11 @@ _DAY: Final = timedelta(days=1)
 
 
 def everything(folds: Collection[Folded[Any]], source: str, at: datetime) -> tuple[Offer, ...]:
-    """Return every action available to *source* at time *at* in the service states *folds*, tasks first."""
+    """
+    Return every action that the publisher *source* can take at time *at*, required tasks first.
+
+    *folds* holds the current state of each service.
+    """
     actions = [
         offer
         for subject in subjects_of(next(iter(folds)), source, local_day(at))
@@ -42,7 +46,7 @@ def source_of(fold: Folded[Any], code: str) -> str | None:
 
 
 def subjects_of(fold: Folded[Any], source: str, day: date) -> Iterator[str]:
-    """Yield the registry that *source* belongs to and the cycles in which it may have actions on *day*."""
+    """Yield the subjects under which the publisher *source* may have actions on *day*: its authority's registry and cycles."""
     for authority in _authorities(fold):
         clusters = _clusters_of_source(fold.registry(authority), source)
         if clusters is None:

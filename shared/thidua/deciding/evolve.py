@@ -1,5 +1,5 @@
 """
-Functions that apply recorded events to the state shared by all services: registries and cycle frames.
+Functions that apply recorded events to the state shared by all services: registries and each cycle's basic state.
 
 ``BELIEVED`` lists the event types handled here; any other type leaves both unchanged.
 """
@@ -94,7 +94,11 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
 
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
-    """Return *frame* with *officer* updated; an earlier deputy of another unit is kept in ``further``."""
+    """
+    Return a cycle's shared state *frame* with its chair or deputy set to *officer*.
+
+    If another unit was already deputy, it is kept in the list ``further``.
+    """
     frame = replace(frame, appointments=(*frame.appointments, (office, officer)))
     if office == "chair":
         return replace(frame, chair=officer)
@@ -111,7 +115,12 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
 
 
 def _without_officer_step(frame: Frame, office: str, unit: str, status: str) -> Frame:
-    """Return *frame* without the latest step that gave *unit* this *status*, and without the unit's later steps in the office."""
+    """
+    Return a cycle's shared state *frame* with one step of an officer's appointment undone.
+
+    The step is the latest one that gave *unit* this *status* in *office*. The unit's later steps in the same
+    office are undone too.
+    """
     own = [
         index
         for index, (held, officer) in enumerate(frame.appointments)
@@ -138,9 +147,9 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
     match data:
         case u.UnitRegisteredV2():
             # The unit keeps its later names, its end and its lineage.
-            old, name = registry.units[data.unit], _name(data)
+            old, name = registry.units[data.unit], _unit_name_from_event(data)
             unit = replace(old, kind=data.kind, province=data.province, valid_from=data.valid_from)
-            return _with_units(registry, replace(unit, names=(name, *old.names[1:])))
+            return _with_updated_units(registry, replace(unit, names=(name, *old.names[1:])))
         case u.MembershipStarted():
             latest = latest_membership(registry, data.cluster, data.unit)
             memberships = tuple(
@@ -164,7 +173,7 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
                 keys={**registry.keys, root.kid: root},
             )
         case u.JudgeActivatedV2():
-            return _with_judge(registry, data)
+            return _with_judge_version_activated(registry, data)
         case u.ClockAdvanced():
             return replace(registry, clock=data.to)
         case u.AuthorityEstablished() if event.subject != registry.authority:
@@ -190,12 +199,16 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.DossierRequirementsSet():
             return replace(registry, papers={**registry.papers, data.year: data})
         case u.UnitRegisteredV2():
-            unit = Unit(data.unit, data.kind, data.province, data.valid_from, (_name(data),))
-            return _with_units(registry, unit)
+            unit = Unit(
+                data.unit, data.kind, data.province, data.valid_from, (_unit_name_from_event(data),)
+            )
+            return _with_updated_units(registry, unit)
         case u.UnitRenamedV2():
             unit = registry.units[data.unit]
-            names = tuple(sorted((*unit.names, _name(data)), key=lambda n: n.valid_from))
-            return _with_units(registry, replace(unit, names=names))
+            names = tuple(
+                sorted((*unit.names, _unit_name_from_event(data)), key=lambda n: n.valid_from)
+            )
+            return _with_updated_units(registry, replace(unit, names=names))
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
@@ -246,15 +259,15 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return registry
 
 
-def _name(data: u.UnitRegisteredV2 | u.UnitRenamedV2) -> Name:
+def _unit_name_from_event(data: u.UnitRegisteredV2 | u.UnitRenamedV2) -> Name:
     return Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
 
 
-def _with_judge(registry: Registry, data: u.JudgeActivatedV2) -> Registry:
+def _with_judge_version_activated(registry: Registry, data: u.JudgeActivatedV2) -> Registry:
     binding = registry.binding | {data.service} if data.at_once else registry.binding
     judges = {**registry.judges, data.service: data.version}
     return replace(registry, judges=judges, binding=binding)
 
 
-def _with_units(registry: Registry, *units: Unit) -> Registry:
+def _with_updated_units(registry: Registry, *units: Unit) -> Registry:
     return replace(registry, units={**registry.units, **{unit.code: unit for unit in units}})

@@ -1,9 +1,9 @@
 """
-The genesis entries of a log: its origin, root key, first authority, judge versions and service keys.
+The initial (genesis) entries of a log: its identifier, root key, first authority, rule versions and service keys.
 
 They are signed with the root key and written in one call that requires an empty log. A fixed rule validates
 them: exactly these types in this order, each key with a valid proof of possession. A verifier obtains the
-root key out of band.
+root key from an independent source.
 """
 
 from __future__ import annotations
@@ -41,7 +41,11 @@ BY: Final = "genesis/1"
 
 @dataclass(frozen=True, slots=True)
 class Founding:
-    """The parameters for initialising a log; ``rx_ms`` is the first entry's time, ``judges`` the initial judge version."""
+    """
+    The parameters for initialising a log.
+
+    ``rx_ms`` is the time of the first entry, and ``judges`` the initial version of the decision rules.
+    """
 
     origin: str
     authority: str
@@ -101,11 +105,11 @@ def founding_events(founding: Founding) -> list[EventData]:
 
 class FoundingRule:
     """
-    The fixed validation rule for a log's genesis entries.
+    The fixed validation rule for a log's initial (genesis) entries.
 
-    The required order is: the log's opening, its authority, a judge for each deciding service, then the
-    service keys sorted by name. All have the same time and are signed with the root key. A log reader passes
-    this rule every entry marked ``genesis/1``.
+    The required order is: the log's opening, its authority, the version of each service's decision rules,
+    then the service keys sorted by name. All have the same time and are signed with the root key. A log
+    reader must apply this rule to every entry marked ``genesis/1``.
     """
 
     def __init__(self) -> None:
@@ -141,7 +145,7 @@ class FoundingRule:
                     None if is_valid else "the sandbox flag must match the origin's sandbox/ prefix"
                 )
             case AuthorityEstablished() if ordinal == 1:
-                is_valid = data.authority == self._authority
+                is_valid = data.authority == self._root_authority_code
                 return (
                     None
                     if is_valid
@@ -156,7 +160,7 @@ class FoundingRule:
                 return f"{data.TYPE} is not allowed at this position"
 
     @property
-    def _authority(self) -> str:
+    def _root_authority_code(self) -> str:
         return self._opened.subject if self._opened else ""
 
     def _find_key_error(self, data: KeyRegisteredV2, origin: str) -> str | None:

@@ -1,4 +1,4 @@
-"""The interface of a judge (a service's pure decider) and the results that it returns."""
+"""The interface of a judge, the side-effect-free rules by which a service accepts or refuses events, and its results."""
 
 from __future__ import annotations
 
@@ -25,10 +25,11 @@ Facts = Mapping[str, object]
 @dataclass(frozen=True)
 class Own:
     """
-    A derived event, which the service itself adds to the log.
+    An event that the service itself generates and adds to the log (a derived event).
 
-    ``cause`` is the hash of the event that triggered it; empty means the event being decided. A cause has at
-    most one derived event per type and ordinal, because the event id is computed from these three values.
+    ``cause`` is the hash of the event that triggered it; if it is empty, the trigger is the event being
+    decided. The new event's id is computed from its cause, type and ordinal number, so this combination must
+    be unique.
     """
 
     data: EventData
@@ -38,7 +39,7 @@ class Own:
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """The decision to accept an event; ``follows`` lists derived events to record after it in the same append."""
+    """The decision to accept an event; ``follows`` lists the events that the service generates as a consequence."""
 
     follows: tuple[Own, ...] = ()
 
@@ -61,10 +62,10 @@ def state_fault(state: str, needed: str) -> Refused:
 
 def role_fault(event: Event, held: frozenset[Role], year: int | None) -> Refused | None:
     """
-    Return a refusal if *held* includes none of the roles that *event* requires, else ``None``.
+    Return a refusal if the publisher has none of the roles that *event* requires, else ``None``.
 
-    If the publisher is a unit that was not a member of the cluster in *year*, the refusal reports that
-    instead.
+    *held* lists the publisher's roles. If the publisher is a unit that was not a member of the cluster in
+    *year*, the refusal reports that instead.
     """
     required = event.data.ROLES
     if held.intersection(required):
@@ -90,10 +91,10 @@ def naming_officers(
     presiding: str | None = None,
 ) -> Judgement:
     """
-    Add to a missing-role refusal the unit that currently has the required office (from judge *version* 2).
+    Extend a refusal for a missing role with the name of the unit that holds the required office.
 
-    *presiding* is the unit that presides over the event's conference; if it is given, only that unit is
-    named.
+    This applies from *version* 2 of the decision rules. *presiding* is the unit that presides over the
+    event's conference; if it is given, only that unit is named.
     """
     if version == 1 or not isinstance(judgement, Refused) or judgement.code != Code.ROLE_REQUIRED:
         return judgement
@@ -121,7 +122,11 @@ def naming_officers(
 
 
 def merged_fault(event: Event, registry: Registry, day: date) -> Refused | None:
-    """Return a refusal naming the successor and the date if the publisher's unit has merged by *day*, else ``None``."""
+    """
+    Return a refusal if the publishing unit has been merged into another by *day*, else ``None``.
+
+    The refusal names the successor and the date of the merger.
+    """
     unit = registry.units.get(event.unit or "")
     if unit is None or unit.exists(day) or not unit.into:
         return None
@@ -133,8 +138,8 @@ def stale_fault(day: date, year: int, version: int) -> Refused | None:
     """
     Return a refusal if *day* is too early for the cycle of *year*, else ``None``.
 
-    The earliest valid day is in the previous year, when a cycle is prepared. Judge version 1 accepted any
-    past day.
+    The earliest valid day is 1 January of the previous year, when a cycle may be prepared. Version 1 of the
+    decision rules accepted any past day.
     """
     first = date(year - 1, 1, 1)
     if version == 1 or day >= first:
@@ -146,14 +151,14 @@ class View(Protocol[S_co]):
     """
     A read-only view of the log's state at one moment, queried by subject.
 
-    The view records every subject that is read. The append names the last entry of each and is rejected if
-    any has changed, so a decision is recorded only on the state that it was based on (optimistic concurrency
-    control).
+    The view records every subject that is read. If any of them has a new log entry by the time the decision
+    is appended, the append is rejected. A decision is thus recorded only on the state that it was based on
+    (optimistic concurrency control).
     """
 
     @property
     def version(self) -> int:
-        """The judge version in force, for rules that differ between versions."""
+        """The version of the decision rules in force, for rules that differ between versions."""
 
     def registry(self, subject: str) -> Registry:
         """Return the registry of the authority that owns *subject*, which is a cycle or the authority itself."""

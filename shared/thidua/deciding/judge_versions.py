@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class Change(NamedTuple):
-    """A bilingual description of one rule change between two consecutive judge versions."""
+    """A description, in Vietnamese and English, of one change between two consecutive versions of the decision rules."""
 
     vi: str
     en: str
@@ -299,7 +299,7 @@ NEWEST: Final = max(CHANGES)
 
 
 class JudgeTooOldError(StopError):
-    """Raised when the log requires a judge version that this release does not support."""
+    """Raised when the log requires a version of the decision rules that this software release does not support."""
 
     def __init__(self, service: str, known: int, active: int) -> None:
         super().__init__(
@@ -311,11 +311,12 @@ class JudgeTooOldError(StopError):
 
 def version_in_force(root: Registry, service: str, known: int) -> int:
     """
-    Return the judge version that *service* must use for the next entry, according to the root registry.
+    Return the version of the decision rules that *service* must use for the next log entry.
 
-    *known* is the newest version that this release supports. A binding activation requires exactly its
-    version. A non-binding one, published under the first release (which continued with version 1), takes
-    effect once a release supports it. Raise :class:`JudgeTooOldError` if a binding version is not supported.
+    *known* is the newest version that this software release supports. If the root registry activated a
+    version as binding, exactly that version is required, and :class:`JudgeTooOldError` is raised if it is not
+    supported. A non-binding activation was published under the first release, which carried on with version
+    1. It takes effect once a release supports the version.
     """
     active = root.judges.get(service, 1)
     if active <= known:
@@ -327,10 +328,10 @@ def version_in_force(root: Registry, service: str, known: int) -> int:
 
 def may_decide(root: Registry, service: str, version: int, before: int) -> bool:
     """
-    Return whether an entry of *service* may use judge *version* when its previous entry used version *before*.
+    Return whether *service* may use *version* of the decision rules if its previous log entry used version *before*.
 
-    After a non-binding activation, the old version stays valid until the first entry with a newer one, and
-    never afterwards.
+    After a binding activation, only the activated version is allowed. After a non-binding one, the service
+    may switch at any later entry, but may never switch back.
     """
     active = root.judges.get(service, 1)
     if service in root.binding:

@@ -21,7 +21,11 @@ OF_THE_LOG: Final = frozenset({JudgeActivatedV2, ClockCorrected})
 
 
 def kept_out(event: Event, arrivals: Arrivals) -> Refused | None:
-    """Return a refusal if *event* must not enter the log, given the *arrivals* so far; otherwise ``None``."""
+    """
+    Return a refusal if *event* would be harmful or have no effect and so must not enter the log; otherwise ``None``.
+
+    *arrivals* holds the latest arrival times in the log.
+    """
     data = event.data
     if isinstance(data, JudgeActivatedV2) and data.version > NEWEST:
         # Recording it would stop every service until a release that supports the version is installed.

@@ -99,7 +99,7 @@ def judged_by(entry: Entry) -> str:
 
 @cache
 def own_source(service: str) -> str:
-    """Return the ``source`` of the derived events that *service* publishes."""
+    """Return the ``source`` field of the events that *service* generates itself."""
     return Fact.SERVICE_SOURCE(service)
 
 
@@ -159,7 +159,7 @@ class Knowledge(Generic[S]):
     def begin(
         self, position: int, clock_ms: int, heads: Mapping[str, int], chains: Mapping[str, str]
     ) -> None:
-        """Start at *position* from the indexes stored alongside the log, without computing any state."""
+        """Initialise the index at log *position* from the data stored alongside the log, without replaying any entries."""
         self.position, self.clock_ms, self.heads = position, clock_ms, dict(heads)
         for chain, text in chains.items():
             service, _, kid = chain.partition("/")
@@ -168,7 +168,7 @@ class Knowledge(Generic[S]):
                 self.chains[kid] = Chain(before=ChainHead(int(seq), event_hash))
 
     def forget(self) -> None:
-        """Free memory by discarding the used event ids and all but the head of each hash chain."""
+        """Free memory by discarding the used event ids and the hashes of all but the last event of each signing key."""
         self.ids.clear()
         self.recalled.clear()
         for chain in self.chains.values():
@@ -190,7 +190,7 @@ class Knowledge(Generic[S]):
             if mine:
                 self.link(entry.said["kid"], entry.said["hash"], entry.position)
         elif entry.refused is None:
-            subjects = self._record(entry, mine=mine)
+            subjects = self._apply_recorded_entry(entry, mine=mine)
         elif mine:
             self.link(*believe_jws(entry.jws or b"")[:2], entry.position)
         self.position = entry.position
@@ -204,7 +204,7 @@ class Knowledge(Generic[S]):
             self.fold.apply(event, subjects)
             self._index_keys(event)
 
-    def _record(self, entry: Entry, *, mine: bool) -> tuple[str, ...]:
+    def _apply_recorded_entry(self, entry: Entry, *, mine: bool) -> tuple[str, ...]:
         # Most events of other services change no state here, so their data is not parsed.
         skipped = None if mine else outline(payload_of(entry.jws or b""), self.fold.wanted)
         if skipped is None:
@@ -254,7 +254,11 @@ class Knowledge(Generic[S]):
         return chain
 
     def at(self, kid: str, seq: int) -> Link:
-        """Return event number *seq* of a key's hash chain; a discarded link must first be loaded into ``recalled``."""
+        """
+        Return the hash and log position of a key's event with sequence number *seq*.
+
+        If that event was discarded from memory, the caller must first load it into ``recalled``.
+        """
         chain = self.chain(kid)
         index = seq - chain.before.seq - 1
         if index < 0:

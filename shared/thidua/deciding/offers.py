@@ -60,18 +60,17 @@ def offers(
     judge: Judge[S], view: View[S], subject: str, source: str, rx: datetime
 ) -> tuple[Offer, ...]:
     """
-    Return the candidate actions that *judge* would accept from *source* at time *rx*.
+    Return the actions that the decision rules (*judge*) would accept from the publisher *source* at time *rx*.
 
     *subject* is an authority's registry or a cycle that exists in the log. An action may target another
-    subject: the next cycle has no events yet, so it is opened from the registry.
-
-    Of candidates that differ only in user input fields, the first accepted one is returned. Its ``data`` has
-    the event version that the judge in force accepts, so it can be published.
+    subject: the next cycle has no events yet, so it is opened from the registry. If several candidates differ
+    only in the fields that the user fills in, the first accepted one is returned. Its ``data`` has the event
+    version that the current rules accept, so it can be published.
     """
     accepted: dict[tuple[object, ...], Offer] = {}
     for candidate in judge.offers(view, subject, source, rx):
-        identity = _identity_key(candidate)
-        if identity in accepted or not _is_supported(candidate.data, view.version):
+        identity = _action_identity_key(candidate)
+        if identity in accepted or not _is_event_type_supported(candidate.data, view.version):
             continue
         data = taken_by(candidate.data, view.version)
         event = said(source, candidate.subject, rx, candidate.data)._replace(type=data.TYPE)
@@ -85,7 +84,11 @@ def offers(
 
 
 def said(source: str, subject: str, rx: datetime, data: EventData) -> Event:
-    """Build a hypothetical event in which *source* publishes *data* at *rx*; if *data* names a key, that key is the signer."""
+    """
+    Build a hypothetical event in which *source* publishes *data* at time *rx*, to test whether it would be accepted.
+
+    If *data* names a key, the event is treated as signed with that key.
+    """
     return Event("", "", source, subject, rx, rx, getattr(data, "kid", ""), data)
 
 
@@ -102,14 +105,14 @@ def free_name(stem: str, taken: Container[str]) -> str:
     return name
 
 
-def _identity_key(offer: Offer) -> tuple[object, ...]:
+def _action_identity_key(offer: Offer) -> tuple[object, ...]:
     """Return an action's identity: its event type, its subject and the fields that are not user input."""
     fixed_values = (str(value) for name, value in offer.data if name not in offer.asked)
     return type(offer.data), offer.subject, *fixed_values
 
 
-def _is_supported(data: EventData, version: int) -> bool:
-    """Return whether judge *version* supports any version of the event type of *data*."""
+def _is_event_type_supported(data: EventData, version: int) -> bool:
+    """Return whether *version* of the decision rules accepts the event type of *data*, in any of that type's versions."""
     return version >= data.SINCE or any(
         version >= CONTRACTS[name].data.SINCE for name in wire_names(type(data))
     )

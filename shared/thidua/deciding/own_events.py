@@ -1,4 +1,4 @@
-"""Deterministic payloads for derived events, so that every replica and every replay produces the same bytes."""
+"""Deterministic payloads for the events that a service generates, so that every replica and replay gives the same bytes."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ Encoding adds a third; the longest envelope, header and signature use the rest.
 
 
 def fits_an_entry(data: EventData) -> bool:
-    """Return whether a derived event with *data* fits in a log entry, even with the largest envelope."""
+    """Return whether a service-generated event with *data* fits in a log entry, even with the largest envelope."""
     return len(data.model_dump_json(exclude_none=True).encode()) <= MOST_DATA_BYTES
 
 
 class OwnIdUsedError(StopError):
     """
-    Raised when a judge returns a derived event that was already recorded for the same cause.
+    Raised when the decision rules generate an event that was already recorded for the same cause.
 
     The event id is computed from the cause and type, so the log would refuse the event on every retry.
     """
@@ -45,7 +45,7 @@ class OwnIdUsedError(StopError):
 
 
 class Voice(Protocol):
-    """The publisher of a derived event: a service name and a log origin."""
+    """The publisher of a service-generated event: the service's name and the log's identifier (origin)."""
 
     @property
     def service(self) -> str:
@@ -53,13 +53,17 @@ class Voice(Protocol):
 
     @property
     def origin(self) -> str:
-        """The log's origin."""
+        """The log's unique identifier (origin)."""
 
 
 def own_payload(
     voice: Voice, own: Own, *, cause: str, ordinal: int, rx_ms: int, after: ChainHead
 ) -> bytes:
-    """Return the deterministic JSON payload of a derived event; its ``time`` is the arrival time *rx_ms* of its trigger."""
+    """
+    Return the deterministic JSON payload of a service-generated event.
+
+    Its ``time`` is *rx_ms*, the arrival time of the event that triggered it.
+    """
     kind = own.data.TYPE
     seed = "\0".join((voice.origin, voice.service, cause, kind, str(ordinal)))
     payload = {

@@ -102,7 +102,11 @@ class Key:
     use: u.KeyUse = "sign"
 
     def may_say(self, wire_type: str) -> bool:
-        """Return whether the key may sign events of *wire_type*; a ``prepare`` key may sign only its own rotation."""
+        """
+        Return whether the key may sign events of *wire_type*.
+
+        A key that is only for preparing drafts (``prepare``) may sign only the event that replaces it.
+        """
         return self.use == "sign" or wire_type in _PREPARE_KEY_EVENT_TYPES
 
 
@@ -217,8 +221,9 @@ class Frame:
     """
     The state of a cycle that every service tracks: whether it is open, its rulebook and its officers.
 
-    ``deputy`` is the most recently named deputy and ``further`` lists the earlier ones; :func:`more_deputies`
-    returns those still in office. ``extensions`` holds the last day of each extended deadline.
+    ``deputy`` is the most recently named deputy and ``further`` lists the deputies named earlier;
+    :func:`more_deputies` returns those still in office. ``extensions`` holds the last day of each extended
+    deadline.
     """
 
     subject: str
@@ -256,11 +261,11 @@ class Frame:
     @property
     def before(self) -> str:
         """The subject of the same cluster's previous year."""
-        return _year_before(self.subject)
+        return _previous_cycle_subject(self.subject)
 
 
 @lru_cache(maxsize=256)
-def _year_before(subject: str) -> str:
+def _previous_cycle_subject(subject: str) -> str:
     cluster, _, year = subject.rpartition("/")
     return f"{cluster}/{int(year) - 1}"
 
@@ -274,10 +279,10 @@ def year_period(registry: Registry, frame: Frame) -> tuple[date, date]:
 
 def year_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
     """
-    Return the sorted codes of the members of *frame*'s cycle as seen on *day*: the units that are ranked.
+    Return the sorted codes of the units that are ranked in a cycle: the cluster's members on *day*.
 
-    From judge *version* 3, a day before or after the cycle's year counts as its first or last day. Earlier
-    versions use the cluster's members on *day* itself.
+    From *version* 3 of the decision rules, a day outside the cycle's year is replaced by that year's first or
+    last day. Earlier versions use *day* itself.
     """
     if version >= _YEAR_MEMBERS_SINCE:
         first, last = year_period(registry, frame)
@@ -286,13 +291,17 @@ def year_members(registry: Registry, frame: Frame, day: date, version: int) -> t
 
 
 def active_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
-    """Return the :func:`year_members` that exist on *day*: the units that can act, hold office and be on a roll."""
+    """Return the cycle's member units that exist on *day*; only they can act, hold office and vote."""
     members = year_members(registry, frame, day, version)
     return tuple(unit for unit in members if registry.units[unit].exists(day))
 
 
 def regulation_of(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
-    """Return the regulation in force for a cycle: its group's or else the general one, with extended deadlines."""
+    """
+    Return the regulation in force for a cycle, with any deadline extensions applied.
+
+    A regulation for the cluster's group takes precedence over the authority's general one.
+    """
     year, cluster = frame.year, frame.cluster
     regulation = registry.regulations.get(year)
     for candidate in registry.group_regulations.values():
@@ -325,12 +334,15 @@ def acting_chair(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int = 1
 ) -> str | None:
     """
-    Return the unit that acts as chair of *frame*'s cycle on *day*, or ``None`` if there is none.
+    Return the unit that acts as chair of a cycle on *day*, or ``None`` if there is none.
 
-    A recognised or carried-over chair acts. Before recognition, the year's regulation decides between the
-    elected unit and the chair of the previous year (*before*); if no chair was elected, the previous chair
-    acts. If the chair's unit has ended or left the cluster, the deputy acts immediately. From judge *version*
-    2, the deputy also acts when there is no chair, and if both are gone, the successor of one of them acts.
+    A chair acts if the authority has recognised it or carried it over. Before recognition, the year's
+    regulation decides between the elected unit and the chair of the previous year (*before*). If no chair was
+    elected, the previous chair acts.
+
+    If the chair's unit has ended or left the cluster, the deputy acts immediately. From *version* 2 of the
+    decision rules, the deputy also acts when there is no chair. If both are gone, the successor of one of
+    them acts.
     """
     if version > 1:
         return _acting_chair_v2(registry, frame, before, day, version)
@@ -350,7 +362,12 @@ def acting_chair(
 def _acting_chair_v2(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int
 ) -> str | None:
-    """Return the first of chair and deputies that is a member on *day*, else the first sole successor that is a member."""
+    """
+    Return the acting chair under version 2 and later of the decision rules.
+
+    This is the chair if it is a member on *day*, or else the first deputy that is. If none is, it is the
+    first member that is the only successor of one of them.
+    """
     current_chair, regulation = frame.chair, regulation_of(registry, frame)
     chairs: tuple[Officer | None, ...] = (current_chair,)
     if current_chair is None or current_chair.status == "refused":
@@ -367,7 +384,7 @@ def _acting_chair_v2(
         if officer is not None and officer.status != "refused"
     ]
     members = active_members(registry, frame, day, version)
-    officers += _further_deputies(registry, _frame_for_deputies(frame, before), members)
+    officers += _earlier_deputies_in_office(registry, _frame_for_deputies(frame, before), members)
     for unit in officers:
         if unit in members:
             return unit
@@ -395,10 +412,12 @@ def acting_deputy(
 
 def more_deputies(registry: Registry, frame: Frame, day: date, version: int = 1) -> tuple[str, ...]:
     """Return a cycle's deputies other than the most recently named one, for a cluster that has several."""
-    return _further_deputies(registry, frame, active_members(registry, frame, day, version))
+    return _earlier_deputies_in_office(
+        registry, frame, active_members(registry, frame, day, version)
+    )
 
 
-def _further_deputies(
+def _earlier_deputies_in_office(
     registry: Registry, frame: Frame, members: tuple[str, ...]
 ) -> tuple[str, ...]:
     if not frame.further:
@@ -412,7 +431,7 @@ def _further_deputies(
 
 
 def _frame_for_deputies(frame: Frame, before: Frame) -> Frame:
-    """Return the cycle whose deputies are in office: the previous one until the new year has officers."""
+    """Return the cycle from which to take the deputies: the current one or, until that has officers, the previous one."""
     return before if frame.chair is None and frame.deputy is None else frame
 
 
@@ -433,10 +452,10 @@ def roles_held(
     version: int = 1,
 ) -> frozenset[Role]:
     """
-    Return the roles that *source* has on *day* under judge *version*.
+    Return the roles that the publisher *source* has on *day* under *version* of the decision rules.
 
-    ``PRESIDING``, ``BOARD`` and ``TEAM`` are each known to only one service, which adds them. Every
-    registered key owner, unit or authority, has ``OWNER``.
+    ``PRESIDING``, ``BOARD`` and ``TEAM`` are not included; each is added by the one service that tracks it.
+    Every unit or authority with a registered key has the role ``OWNER``.
     """
     if source.startswith("/services/"):
         return frozenset({Role.SERVICE})
@@ -450,7 +469,9 @@ def roles_held(
             roles.add(Role.MEMBER)
         if unit == acting_chair(registry, frame, before, day, version):
             roles.add(Role.CHAIR)
-        deputies = _further_deputies(registry, _frame_for_deputies(frame, before), members)
+        deputies = _earlier_deputies_in_office(
+            registry, _frame_for_deputies(frame, before), members
+        )
         if unit in (acting_deputy(registry, frame, before, day, version), *deputies):
             roles.add(Role.DEPUTY)
     return frozenset(roles)

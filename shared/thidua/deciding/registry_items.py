@@ -1,4 +1,4 @@
-"""The inverse of registry events: a registry without one withdrawn or corrected item."""
+"""Functions that undo a registry event, by removing the withdrawn or corrected item from an authority's registry."""
 
 from __future__ import annotations
 
@@ -15,7 +15,11 @@ if TYPE_CHECKING:
 
 
 def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911 - a flat dispatch
-    """Return *registry* without *item*, of which only the key fields are read; ``None`` if it is not in force."""
+    """
+    Return *registry* without *item*, or ``None`` if the item is not in force.
+
+    Only the fields that identify *item* are read.
+    """
     match item:
         case u.AuthorityEstablished(authority=code) if code in registry.authorities:
             return replace(registry, authorities=omit(registry.authorities, code))
@@ -58,7 +62,7 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
 
 
 def latest_membership(registry: Registry, cluster: str, unit: str) -> Membership | None:
-    """Return the most recent membership of *unit* in *cluster*, the only one that remedies can change."""
+    """Return the most recent membership of *unit* in *cluster*, which is the only one that can be corrected or withdrawn."""
     memberships = [m for m in registry.memberships if (m.cluster, m.unit) == (cluster, unit)]
     return memberships[-1] if memberships else None
 
@@ -106,7 +110,7 @@ def _without_name(registry: Registry, item: u.UnitRenamedV2) -> Registry | None:
 
 
 def _without_restructuring(registry: Registry, item: Restructuring) -> Registry | None:
-    """Reset every unit's end and lineage, then apply the other restructurings again."""
+    """Undo one merger, split or dissolution, by resetting all units and applying the remaining ones again."""
     key = type(item), item_of(item)
     others = [old for old in registry.restructurings if (type(old), item_of(old)) != key]
     if len(others) == len(registry.restructurings):

@@ -1,4 +1,4 @@
-"""A service's state, computed from recorded events, and the views through which judges read it."""
+"""A service's state, computed from recorded events, and the read-only views of it that the decision rules use."""
 
 from __future__ import annotations
 
@@ -124,11 +124,11 @@ class Folded(Generic[S]):
             if (state := fold._cycles.get(subject)) is not None:
                 return state
             if subject in fold._resting:
-                return fold._read_cached(subject)
+                return fold._read_cached_cycle_state(subject)
             fold = fold._parent
         return self._earlier[subject] if subject in self._earlier else self._start(subject)
 
-    def _read_cached(self, subject: str) -> S:
+    def _read_cached_cycle_state(self, subject: str) -> S:
         state = self._resting.pop(subject)
         self._resting[subject] = state
         if state is None:
@@ -150,9 +150,10 @@ class Folded(Generic[S]):
 
     def apply(self, event: Event, only: Container[str] | None = None) -> tuple[str, ...]:
         """
-        Apply a recorded *event* to the subjects that it changes, limited to *only* if given; return all its subjects.
+        Apply a recorded *event* to the state of each subject that it changes, and return those subjects.
 
-        An evicted state is skipped; it will include this event when it is reloaded.
+        If *only* is given, only the states of those subjects are updated. A state that was evicted from
+        memory is skipped; it will include this event when it is reloaded.
         """
         subjects = touched(event)
         for subject in subjects:
@@ -170,7 +171,7 @@ class Folded(Generic[S]):
         return subjects
 
     def pass_by(self, subject: str) -> None:
-        """Register that *subject* exists, for a recorded event that changes no state in this service."""
+        """Record that *subject* exists, without changing its state. This is for events that this service otherwise ignores."""
         if subject not in self._cycles and subject not in self._resting and "/" in subject:
             self._cycles[subject] = self.cycle(subject)
 
@@ -180,7 +181,11 @@ class Folded(Generic[S]):
             self.apply(event)
 
     def version(self) -> int:
-        """Return the judge version for the next entry; the newest if the log is not initialised, as in simulations."""
+        """
+        Return the version of the decision rules for the next log entry.
+
+        If the log is not initialised, as in simulations, this is the newest version.
+        """
         if not self.founder:
             return self.judge.version
         if self._version is None:
@@ -190,9 +195,9 @@ class Folded(Generic[S]):
 
     def view(self, noted: set[str] | None = None, version: int | None = None) -> NotedView[S]:
         """
-        Return a view that adds every subject read through it to *noted*.
+        Return a read-only view of the state that adds every subject read through it to the set *noted*.
 
-        *version* overrides the judge version in force.
+        *version* overrides the version of the decision rules in force.
         """
         noted = set() if noted is None else noted
         if self.founder:

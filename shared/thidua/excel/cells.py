@@ -45,7 +45,7 @@ _MAX_SHORT_DECIMALS: Final = 9
 
 
 class CellFaultError(Exception):
-    """The error raised if a cell cannot be parsed as its column's type; the code that knows the row catches it."""
+    """The error raised if a cell cannot be parsed as its column's type. The caller adds the cell's location."""
 
     def __init__(self, code: SheetCode, expected: str = "", given: object = "") -> None:
         super().__init__(code)

@@ -1,4 +1,4 @@
-"""Validation of a filled-in workbook, which yields either all of its events or all of its errors, never a mix."""
+"""Validation of a filled-in workbook, which returns its events if it is valid and otherwise only its errors."""
 
 from __future__ import annotations
 
@@ -177,7 +177,7 @@ def _ignored_content(
 
 
 class _DraftBuilder:
-    """A builder of events from a sheet's records, which adds record-level errors to the sheet's errors."""
+    """A builder that turns each record (group of rows) of a sheet into an event, and collects the errors that it finds."""
 
     def __init__(self, reading: SheetReading, seen: dict[tuple[object, ...], str]) -> None:
         self.reading, self.seen = reading, seen
@@ -233,7 +233,7 @@ class _DraftBuilder:
         return conflicts
 
     def _build_draft(self, rows: list[Row]) -> Draft | None:
-        """Build the event for a record; report errors that only the event's schema detects at the record's first row."""
+        """Build the event for one record (group of rows), and report any schema validation errors at the record's first row."""
         first = rows[0].number
         document = json.dumps(
             {"data": self.form.compose(self.rules, rows)}, default=str, ensure_ascii=False

@@ -175,7 +175,7 @@ def chosen(column: Column, choice: Choice, rules: Rules, label: str, code: str) 
 
 
 def in_measure(column: Column, rules: Rules, values: Mapping[str, Any], raw: Raw) -> Raw:
-    """Strip the percent sign from a cell if the row is measured in percent; raise ``CellFaultError`` if it is not."""
+    """Strip the percent sign from a cell's value; raise ``CellFaultError`` if the row is not measured in percent."""
     as_text = isinstance(raw, str) and raw.rstrip().endswith("%")
     if column.measure is None or not (as_text or (isinstance(raw, Shown) and raw.percent)):
         return raw
@@ -199,7 +199,9 @@ def _is_well_formed(choice: Choice, code: str) -> bool:
     return True
 
 
-def _validate(adapter: TypeAdapter[Any], value: object, code: SheetCode, expected: str) -> Any:
+def _validate_cell_value(
+    adapter: TypeAdapter[Any], value: object, code: SheetCode, expected: str
+) -> Any:
     try:
         return adapter.validate_python(value)
     except ValidationError:
@@ -223,7 +225,7 @@ def _parse_decimal(raw: Raw, adapter: TypeAdapter[Decimal], expected: str) -> De
     if number != round(number, 2):
         raise CellFaultError(SheetCode.NUMBER_TOO_FINE, "tối đa hai chữ số thập phân", text_of(raw))
     plain = f"{number.normalize():f}"
-    exact: Decimal = _validate(adapter, plain, SheetCode.NUMBER_INVALID, expected)
+    exact: Decimal = _validate_cell_value(adapter, plain, SheetCode.NUMBER_INVALID, expected)
     return exact
 
 
@@ -243,31 +245,37 @@ def day(raw: Raw) -> date:
 def slug(raw: Raw) -> str:
     """Parse a cell as a slug, a lowercase identifier that the publisher chooses."""
     expected = "chữ thường không dấu, số, dấu gạch ngang; tối đa 48 ký tự"
-    value: str = _validate(_SLUG, label_of(raw), SheetCode.VALUE_INVALID, expected)
+    value: str = _validate_cell_value(_SLUG, label_of(raw), SheetCode.VALUE_INVALID, expected)
     return value
 
 
 def name(raw: Raw) -> str:
     """Parse a cell as a name of at most 300 characters."""
-    value: str = _validate(_NAME, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 300 ký tự")
+    value: str = _validate_cell_value(
+        _NAME, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 300 ký tự"
+    )
     return value
 
 
 def text(raw: Raw) -> str:
     """Parse a cell as a text of at most 8,000 characters."""
-    value: str = _validate(_TEXT, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 8000 ký tự")
+    value: str = _validate_cell_value(
+        _TEXT, text_of(raw), SheetCode.VALUE_INVALID, "1 đến 8000 ký tự"
+    )
     return value
 
 
 def shown(raw: Raw) -> None:
-    """Ignore the cell; this is the parser for display-only columns."""
+    """Ignore a cell's content. This is the parser for columns that are only displayed and never submitted."""
     _ = raw
 
 
 def one_hash(raw: Raw) -> str:
     """Parse a cell as the hexadecimal SHA-256 hash of a file."""
     expected = "64 ký tự 0-9, a-f (SHA-256)"
-    digest: str = _validate(_SHA256, label_of(raw).lower(), SheetCode.VALUE_INVALID, expected)
+    digest: str = _validate_cell_value(
+        _SHA256, label_of(raw).lower(), SheetCode.VALUE_INVALID, expected
+    )
     return digest
 
 
@@ -280,7 +288,8 @@ def unit_codes(raw: Raw) -> tuple[str, ...]:
     """Parse a cell as a list of unit codes separated by whitespace, commas or semicolons."""
     expected = "mã đơn vị, ví dụ LCA, LCH"
     return tuple(
-        _validate(_CODE, part, SheetCode.UNIT_UNKNOWN, expected) for part in _split_list(raw)
+        _validate_cell_value(_CODE, part, SheetCode.UNIT_UNKNOWN, expected)
+        for part in _split_list(raw)
     )
 
 

@@ -78,7 +78,7 @@ def clean_container(parts: dict[str, bytes]) -> Container:
         for name, part in parts.items()
         if _is_xml(name)
     }
-    return Container(_repack(parts), _facts_by_sheet_name(parts, facts))
+    return Container(_zip_workbook_parts(parts), _facts_by_sheet_name(parts, facts))
 
 
 def _is_xml(name: str) -> bool:
@@ -119,7 +119,7 @@ def unpacked(raw: bytes) -> dict[str, bytes]:
                 raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_PARTS} phần", given)
             # The declared sizes are enough to reject the file, but cannot be trusted to accept it.
             if sum(info.file_size for info in listed) > MAX_UNPACKED:
-                raise _unpacked_too_large()
+                raise _unpacked_size_error()
             for info in listed:
                 if info.is_dir():
                     continue
@@ -150,15 +150,15 @@ def _read_part(archive: zipfile.ZipFile, info: zipfile.ZipInfo, left: int) -> by
         while chunk := stream.read(_CHUNK):
             part += chunk
             if len(part) > left:
-                raise _unpacked_too_large()
+                raise _unpacked_size_error()
     return bytes(part)
 
 
-def _unpacked_too_large() -> WorkbookError:
+def _unpacked_size_error() -> WorkbookError:
     return WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_UNPACKED} byte sau khi giải nén")
 
 
-def _repack(parts: dict[str, bytes]) -> bytes:
+def _zip_workbook_parts(parts: dict[str, bytes]) -> bytes:
     target = io.BytesIO()
     with zipfile.ZipFile(target, "w", zipfile.ZIP_STORED) as archive:
         for name, part in parts.items():

@@ -32,7 +32,7 @@ _FORMULA: Final = re.compile(r"=[\w(+\-\"$'].*", re.DOTALL)
 
 def sheet_of(raw: bytes) -> Sheet:
     """Parse delimited text as a sheet; raise ``WorkbookError`` if it is not Unicode text or lacks a form's headings."""
-    text = _decode(raw)
+    text = _decode_unicode_text(raw)
     for separator in _SEPARATORS:
         sheet, fault = _parse_rows(text, separator)
         if any(headings_of(form, sheet) for form in FORMS.values()):
@@ -45,7 +45,7 @@ def sheet_of(raw: bytes) -> Sheet:
     raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED)
 
 
-def _decode(raw: bytes) -> str:
+def _decode_unicode_text(raw: bytes) -> str:
     if raw.lstrip().startswith((b"<", b"\xef\xbb\xbf<")):
         # Some programs save a web page with a workbook's file extension.
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED, "HTML, XML")

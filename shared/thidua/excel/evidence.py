@@ -16,7 +16,11 @@ _NAME_SEPARATORS: Final = re.compile(r"[;\n]+")
 
 
 class FoundFile(NamedTuple):
-    """The SHA-256 and size of an evidence file; an empty hash means it is selected later and left out of the event."""
+    """
+    The SHA-256 hash and size of an evidence file.
+
+    An empty hash means that the user will select the file later, so it is left out of the event.
+    """
 
     sha256: str
     bytes: int
@@ -30,13 +34,13 @@ Files: TypeAlias = Callable[[str], FoundFile | None]
 
 
 def nowhere(_name: str) -> None:
-    """Find no file; this is the lookup to use when there is no folder to search."""
+    """Report that the evidence file was not found. This is the file lookup to use when there is no folder to search."""
 
 
 def beside(workbook: Path) -> Files:
-    """Return a lookup for the files in a workbook's folder that ignores case and Unicode normalisation form."""
+    """Return a function that finds evidence files in a workbook's folder by name, ignoring case and Unicode normalisation."""
 
-    def find(name: str) -> FoundFile | None:
+    def find_file(name: str) -> FoundFile | None:
         wanted = _normalise_name(file_name(name))
         for path in workbook.absolute().parent.iterdir():
             if _normalise_name(path.name) == wanted and path.is_file():
@@ -45,7 +49,7 @@ def beside(workbook: Path) -> Files:
                 return FoundFile(sha256, path.stat().st_size)
         return None
 
-    return find
+    return find_file
 
 
 def file_name(text: str) -> str:

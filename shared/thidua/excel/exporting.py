@@ -27,7 +27,7 @@ class NotExpressibleError(RejectError):
 
 def exported(rules: Rules, events: Iterable[Told], unit: str | None = None) -> bytes:
     """
-    Return a workbook with a cycle's events of the form's kind, for one *unit* or for all.
+    Return a workbook filled with a cycle's recorded events for one spreadsheet form, for one *unit* or for all.
 
     As in the log, a later event replaces an earlier one about the same thing. Raises ``NotExpressibleError``
     if reading the workbook back would not give the same events (whitespace-only text, a legacy encoding, too

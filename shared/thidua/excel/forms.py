@@ -52,17 +52,17 @@ class Form:
 
 
 def _target_measure_lookup(key: str) -> Callable[[Rules, Mapping[str, Any]], str | None]:
-    """Return a function that looks up the unit of measure of the target named in a row's column *key*."""
+    """Return a function that takes a row and returns the unit of measure of the pledge target named in its column *key*."""
 
-    def of_row(rules: Rules, values: Mapping[str, Any]) -> str | None:
+    def measure_of_row(rules: Rules, values: Mapping[str, Any]) -> str | None:
         return next(
             (target.measure for target in rules.targets if target.code == values.get(key)), None
         )
 
-    return of_row
+    return measure_of_row
 
 
-def _in_percent(_rules: Rules, _values: Mapping[str, Any]) -> str:
+def _percent_measure(_rules: Rules, _values: Mapping[str, Any]) -> str:
     return "%"
 
 
@@ -72,13 +72,13 @@ def _criterion_measure(rules: Rules, values: Mapping[str, Any]) -> str:
     return "%" if line is None or line.target in {None, 100} else "đơn vị tính của chỉ tiêu"
 
 
-def _only_unit(rules: Rules) -> str | None:
+def _single_unit_code(rules: Rules) -> str | None:
     return rules.units[0].code if len(rules.units) == 1 else None
 
 
 _UNIT: Final = Column(
     "unit", "Đơn vị", c.name, "Chọn đơn vị.", choice="unit", needed=True, frame=True, width=28,
-    default=_only_unit,
+    default=_single_unit_code,
 )  # fmt: skip
 _NOTE: Final = Column("note", "Giải trình", c.text, "Giải trình, nếu có.", width=40)
 _EVIDENCE: Final = Column(
@@ -98,7 +98,7 @@ FORMS: Final[dict[Kind, Form]] = {
                 Column("who", "Đối tượng", c.name, "Để trống: tập thể đơn vị.", choice="who", width=24),
                 Column("number", "Số lượng", c.whole, "Để trống: 1.", width=10),
                 Column("goal", "Chỉ tiêu phấn đấu", c.text, "Mỗi chỉ tiêu một dòng.", width=50),
-                Column("women_percent", "Tỷ lệ nữ (%)", c.points, "Ghi ở dòng đầu của đơn vị, ví dụ 42,5.", shared=True, width=12, measure=_in_percent),
+                Column("women_percent", "Tỷ lệ nữ (%)", c.points, "Ghi ở dòng đầu của đơn vị, ví dụ 42,5.", shared=True, width=12, measure=_percent_measure),
             ),
             ("unit",), records.registration, records.registration_judged, records.registration_spread, lambda _: [],
             lambda data: (data.unit,),

@@ -93,11 +93,13 @@ def faults_of(form: Form, sheet: Sheet, headings: Headings) -> list[Fault]:
     heading.
     """
 
-    def place(number: int) -> Place:
+    def heading_location(number: int) -> Place:
         return Place(sheet.name, headings.row, number, str(sheet.raw(headings.row, number)))
 
     faults = [
-        place(number).fault(SheetCode.HEADING_TWICE, "một cột", sheet.raw(headings.row, number))
+        heading_location(number).fault(
+            SheetCode.HEADING_TWICE, "một cột", sheet.raw(headings.row, number)
+        )
         for number in headings.twice
     ]
     missing = [column for column in form.columns if column.heading not in headings.places]
@@ -108,7 +110,9 @@ def faults_of(form: Form, sheet: Sheet, headings: Headings) -> list[Fault]:
     names = ", ".join(f"“{column.heading}”" for column in missing if not column.hidden)
     if names:
         faults += [
-            place(number).fault(SheetCode.HEADING_UNKNOWN, names, sheet.raw(headings.row, number))
+            heading_location(number).fault(
+                SheetCode.HEADING_UNKNOWN, names, sheet.raw(headings.row, number)
+            )
             for number in renamed
         ]
     needed = [column for column in missing if column.needed]

@@ -1,9 +1,9 @@
 """
 A reader for OpenDocument spreadsheets (.ods), as saved by LibreOffice; it parses the ``content.xml`` part.
 
-A cell stores both its value and its displayed text. If no number format explains the text, the cell is
-reported as ambiguous. Elements and attributes are defined in OASIS OpenDocument 1.3 part 3, chapters 6, 9 and
-19.
+A cell stores both its value and its displayed text. If no known number format turns the value into that text,
+the cell is reported as ambiguous. Elements and attributes are defined in OASIS OpenDocument 1.3 part 3,
+chapters 6, 9 and 19.
 """
 
 from __future__ import annotations
@@ -56,14 +56,14 @@ def sheets_of(parts: dict[str, bytes]) -> tuple[Sheet, ...]:
     reading = _ContentParser()
     parser = expat.ParserCreate(namespace_separator=" ")
     parser.buffer_text = True
-    parser.StartElementHandler = reading.start
-    parser.EndElementHandler = reading.end
-    parser.CharacterDataHandler = reading.text
+    parser.StartElementHandler = reading.on_start_element
+    parser.EndElementHandler = reading.on_end_element
+    parser.CharacterDataHandler = reading.on_text
     parse_xml(parts["content.xml"], parser)
     return tuple(reading.sheets)
 
 
-class _Cell:
+class _OdsCell:
     """A cell that is being parsed: its XML attributes and the paragraphs of its displayed text."""
 
     def __init__(self, attrs: dict[str, str], column: int) -> None:
@@ -88,13 +88,13 @@ class _ContentParser:
         self._sheet: Sheet | None = None
         self._row, self._rows, self._column = 0, 1, 0
         self._is_hidden = False
-        self._cells: list[_Cell] = []
-        self._cell: _Cell | None = None
+        self._cells: list[_OdsCell] = []
+        self._cell: _OdsCell | None = None
         self._is_text = False
         self._attachment_depth = 0
         """The nesting depth inside an object attached to a cell, such as a comment or an image."""
 
-    def start(self, tag: str, attributes: dict[str, str]) -> None:
+    def on_start_element(self, tag: str, attributes: dict[str, str]) -> None:
         name = _prefixed_name(tag)
         if name in _LINKS:
             raise WorkbookError(SheetCode.FILE_LINKS)
@@ -119,12 +119,12 @@ class _ContentParser:
                 self._is_hidden = attrs.get("table:visibility") in _HIDDEN
             case "table:table-cell" | "table:covered-table-cell":
                 self._bounds.element()
-                self._cell = _Cell(attrs, self._column + 1)
+                self._cell = _OdsCell(attrs, self._column + 1)
                 self._column += self._cell.times
             case _:
                 pass
 
-    def _start_cell_child(self, name: str, attributes: dict[str, str], cell: _Cell) -> None:
+    def _start_cell_child(self, name: str, attributes: dict[str, str], cell: _OdsCell) -> None:
         if self._attachment_depth or name == "office:annotation" or name.startswith("drawing:"):
             self._attachment_depth += 1
         elif name == "text:p":
@@ -138,11 +138,11 @@ class _ContentParser:
         elif name == "table:table":
             raise WorkbookError(SheetCode.FILE_UNSAFE, "ô không chứa bảng", "")
 
-    def text(self, data: str) -> None:
+    def on_text(self, data: str) -> None:
         if self._cell is not None and self._is_text and not self._attachment_depth:
             self._cell.lines[-1] += _SOURCE_LINE_BREAK.sub(" ", data)
 
-    def end(self, tag: str) -> None:
+    def on_end_element(self, tag: str) -> None:
         if self._attachment_depth:
             self._attachment_depth -= 1
             return
@@ -162,7 +162,7 @@ class _ContentParser:
             case _:
                 pass
 
-    def _store_cell(self, sheet: Sheet, cell: _Cell) -> None:
+    def _store_cell(self, sheet: Sheet, cell: _OdsCell) -> None:
         """Store a cell in the sheet at every position that its row and column repeat counts cover."""
         stored = _CellValue(cell.attrs, cell.displayed)
         self._record_merged_area(sheet, cell)
@@ -184,7 +184,7 @@ class _ContentParser:
             elif stored.form:
                 facts.formats[place] = stored.form
 
-    def _record_merged_area(self, sheet: Sheet, cell: _Cell) -> None:
+    def _record_merged_area(self, sheet: Sheet, cell: _OdsCell) -> None:
         height = _count_attribute(cell.attrs, "table:number-rows-spanned")
         width = _count_attribute(cell.attrs, "table:number-columns-spanned")
         if height * width > 1:
@@ -195,7 +195,11 @@ class _ContentParser:
 
 
 class _CellValue:
-    """A cell's stored value and the number format that explains its displayed text; ``form`` is ``None`` if none does."""
+    """
+    A cell's stored value and the number format that turns it into the displayed text.
+
+    ``form`` is that format, or ``None`` if no known format matches.
+    """
 
     def __init__(self, attrs: dict[str, str], displayed: str) -> None:
         self.raw: Raw = displayed or attrs.get("office:string-value", "")

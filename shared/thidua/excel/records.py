@@ -29,7 +29,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Wrong:
-    """An error found by validating the rows of a record together, with the row and column in which to fix it."""
+    """An error that involves several rows of one record, with the row and column in which to fix it."""
 
     row: Row
     key: str
@@ -47,7 +47,7 @@ def _without_empty(values: Values) -> Values:
 
 
 def _build_rows(rows: list[Values], head: Values, every: Values) -> list[Values]:
-    """Build the rows of one record, adding the values in *every* to each row and those in *head* to the first."""
+    """Build the spreadsheet rows for one event, adding the values in *every* to each row and those in *head* to the first."""
     rows = rows or [{}]
     return [
         _without_empty({**every, **(head if at == 0 else {}), **row}) for at, row in enumerate(rows)
@@ -99,7 +99,7 @@ def registration_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
 
 
 def registration_spread(data: u.ParticipationRegistered) -> list[Values]:
-    """Convert a registration event to rows, with aims and goals in parallel columns."""
+    """Convert a unit's registration event to rows, listing its titles and its goals side by side."""
     rows: list[Values] = [{} for _ in range(max(len(data.aims), len(data.goals)))]
     for row, aim in zip(rows, data.aims, strict=False):
         row |= {"title": aim.title, "who": aim.who, "number": aim.number}
@@ -316,7 +316,11 @@ def result(_rules: Rules, rows: list[Row]) -> Values:
 
 
 def result_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """Yield an error if a result's date is outside the cycle's year and the next; Excel reads ``2020`` as a date in 1905."""
+    """
+    Yield an error if a result is dated neither in the cycle's year nor in the next.
+
+    This catches a year typed as ``2020``, which Excel reads as a date in 1905.
+    """
     year, day = int(rules.subject.rpartition("/")[2]), rows[0].values.get("as_of")
     if day is not None and not year <= day.year <= year + 1:
         yield Wrong(

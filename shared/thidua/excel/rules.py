@@ -232,15 +232,15 @@ def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rule
         kind,
         subject,
         rulebook=rulebooks[-1] if rulebooks else None,
-        regulation=_regulation(parsed_events, subject),
+        regulation=_find_regulation(parsed_events, subject),
         pledge=drafts[-1] if drafts else None,
         revised=revised,
         units=_member_units(parsed_events, subject),
     )
 
 
-def _lines(table: ScoringTableV3) -> Iterator[Line]:
-    """Yield the scored criteria; each takes over the section, guidance and exemptions of the headings above it."""
+def _scored_criteria(table: ScoringTableV3) -> Iterator[Line]:
+    """Yield the criteria that receive points, each inheriting the section, guidance and exemptions of its parent headings."""
     by_code, section = {criterion.code: criterion for criterion in table.criteria}, None
     for criterion in table.criteria:
         section = criterion.section or section
@@ -286,7 +286,7 @@ def rules_of(
         subject=subject,
         rulebook=rulebook.version if rulebook else None,
         step=rulebook.scoring.step if rulebook else None,
-        criteria=tuple(_lines(table)) if table else (),
+        criteria=tuple(_scored_criteria(table)) if table else (),
         rounding=table.rounding if table else "half-up",
         titles=tuple(Named(code=t.code, name=t.name_vi) for t in titles),
         targets=tuple(
@@ -316,8 +316,10 @@ def _only_cycle(events: tuple[Told, ...]) -> str:
     return subjects[0]
 
 
-def _regulation(events: list[tuple[str, EventData]], subject: str) -> u.RegulationIssuedV3 | None:
-    """Return the year's regulation for the cluster's group, or else the general one."""
+def _find_regulation(
+    events: list[tuple[str, EventData]], subject: str
+) -> u.RegulationIssuedV3 | None:
+    """Return the year's regulation for the cluster: the one for its group of clusters, or else the general one."""
     authority, cluster, year = subject.split("/")
     by_group: dict[str | None, u.RegulationIssuedV3] = {}
     for where, data in events:

@@ -45,7 +45,7 @@ class Area:
 
 @dataclass(slots=True)
 class Bounds:
-    """Running totals for a sheet or a file; each method raises ``WorkbookError`` when a size limit is exceeded."""
+    """Running totals of the size of a sheet or file; each method raises ``WorkbookError`` when a limit is exceeded."""
 
     elements: int = 0
     merged: int = 0
@@ -53,7 +53,7 @@ class Bounds:
     text: int = 0
 
     def element(self, times: int = 1) -> None:
-        """Count *times* rows or cells, including empty ones, towards the element limit."""
+        """Add *times* rows or cells, including empty ones, to the number of XML elements, and check the limit."""
         self.elements += times
         if self.elements > MAX_ELEMENTS:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_ELEMENTS} dòng và ô", "")
@@ -67,7 +67,11 @@ class Bounds:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_CELLS} ô gộp", given)
 
     def fill(self, row: int, column: int, length: int, times: int = 1) -> None:
-        """Count *times* cells of *length* characters each towards the limits; the last is at *row* and *column*."""
+        """
+        Add *times* cells of *length* characters each to the totals, and check the size limits.
+
+        The last of the cells is at *row* and *column*.
+        """
         self.cells += times
         if row > MAX_ROWS or column > MAX_COLUMNS or self.cells > MAX_CELLS:
             raise WorkbookError(
@@ -78,7 +82,7 @@ class Bounds:
         self.write(length * times)
 
     def write(self, length: int) -> None:
-        """Count *length* characters towards the text limit."""
+        """Add *length* characters to the total amount of text, and check the limit."""
         self.text += length
         if self.text > MAX_TEXT:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_TEXT} ký tự", "nhiều hơn")
@@ -104,10 +108,10 @@ def parse_xml(part: bytes, parser: expat.XMLParserType | None = None) -> None:
     """Run *parser* over an XML part; raise ``WorkbookError`` if it has a DOCTYPE or is not well-formed."""
     parser = parser or expat.ParserCreate()
 
-    def doctype(*_: object) -> None:
+    def reject_doctype(*_: object) -> None:
         raise WorkbookError(SheetCode.FILE_UNSAFE, "XML không có DOCTYPE", "DOCTYPE")
 
-    parser.StartDoctypeDeclHandler = doctype
+    parser.StartDoctypeDeclHandler = reject_doctype
     try:
         parser.Parse(part, True)
     except (expat.ExpatError, ValueError, LookupError) as error:
@@ -118,12 +122,12 @@ def elements(part: bytes, name: str) -> list[dict[str, str]]:
     """Return the attributes of every XML element called *name*, in document order."""
     found: list[dict[str, str]] = []
 
-    def start(tag: str, attributes: dict[str, str]) -> None:
+    def on_start_element(tag: str, attributes: dict[str, str]) -> None:
         if _local_name(tag) == name:
             found.append({_local_name(key): value for key, value in attributes.items()})
 
     parser = expat.ParserCreate()
-    parser.StartElementHandler = start
+    parser.StartElementHandler = on_start_element
     parse_xml(part, parser)
     return found
 
@@ -132,19 +136,19 @@ def string_lengths(part: bytes) -> list[int]:
     """Return the length of each shared string in an XML part; the list is empty if the part has none."""
     lengths: list[int] = []
 
-    def start(name: str, _: dict[str, str]) -> None:
+    def on_start_element(name: str, _: dict[str, str]) -> None:
         if _local_name(name) == "si":
             lengths.append(0)
             if len(lengths) > MAX_STRINGS:
                 raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_STRINGS} chuỗi", "")
 
-    def text(data: str) -> None:
+    def on_text(data: str) -> None:
         if lengths:
             lengths[-1] += len(data)
 
     parser = expat.ParserCreate()
-    parser.StartElementHandler = start
-    parser.CharacterDataHandler = text
+    parser.StartElementHandler = on_start_element
+    parser.CharacterDataHandler = on_text
     parse_xml(part, parser)
     return lengths
 
@@ -163,7 +167,7 @@ class _SheetScanner:
         self._value: list[str] = []
         self._formula = False
 
-    def start(self, name: str, attributes: dict[str, str]) -> None:
+    def on_start_element(self, name: str, attributes: dict[str, str]) -> None:
         match _local_name(name):
             case "row":
                 self._bounds.element()
@@ -205,11 +209,11 @@ class _SheetScanner:
         else:
             self._column += 1
 
-    def text(self, data: str) -> None:
+    def on_text(self, data: str) -> None:
         if self._value_element:
             self._value.append(data)
 
-    def end(self, name: str) -> None:
+    def on_end_element(self, name: str) -> None:
         match _local_name(name):
             case "v" | "t":
                 self._value_element = ""
@@ -242,9 +246,9 @@ def sheet_facts(part: bytes, lengths: list[int], formats: Sequence[str] = ()) ->
     scan = _SheetScanner(lengths, formats)
     parser = expat.ParserCreate()
     parser.buffer_text = True
-    parser.StartElementHandler = scan.start
-    parser.EndElementHandler = scan.end
-    parser.CharacterDataHandler = scan.text
+    parser.StartElementHandler = scan.on_start_element
+    parser.EndElementHandler = scan.on_end_element
+    parser.CharacterDataHandler = scan.on_text
     parse_xml(part, parser)
     return scan.facts
 

@@ -1,4 +1,4 @@
-"""Rendering of numbers and dates as a cell's format displays them: 0.82 under ``0%`` is 82 %, ``0000000000`` pads with zeros."""
+"""Rendering of numbers and dates as a cell's format displays them; for example, 0.82 in the format ``0%`` is 82%."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def number_formats(styles: bytes) -> list[str]:
     formats: list[str] = []
     in_cell_styles = False
 
-    def start(name: str, attributes: dict[str, str]) -> None:
+    def on_start_element(name: str, attributes: dict[str, str]) -> None:
         nonlocal in_cell_styles
         match name.rpartition(":")[2]:
             case "numFmt":
@@ -60,21 +60,22 @@ def number_formats(styles: bytes) -> list[str]:
             case _:
                 pass
 
-    def end(name: str) -> None:
+    def on_end_element(name: str) -> None:
         nonlocal in_cell_styles
         in_cell_styles = in_cell_styles and name.rpartition(":")[2] != "cellXfs"
 
     parser = expat.ParserCreate()
-    parser.StartElementHandler, parser.EndElementHandler = start, end
+    parser.StartElementHandler, parser.EndElementHandler = on_start_element, on_end_element
     parse_xml(styles, parser)
     return formats
 
 
 def as_shown(raw: Raw, form: str, *, typed: bool = True) -> Raw:
     """
-    Return a cell's value as its number format *form* displays it.
+    Return a cell's value as the number format *form* displays it.
 
-    Raises ``CellFaultError`` if the display differs from a value that the user *typed*, or is ambiguous.
+    Raises ``CellFaultError`` if the display is ambiguous. If the user *typed* the value, it is also an error
+    for the display to differ from it.
     """
     if isinstance(raw, datetime) and raw.time() != time(0):
         return raw

@@ -1,4 +1,8 @@
-"""Selection of the rules for reading a workbook: those in its hidden sheet, or those of the form and cycle in its title."""
+"""
+Selection of the rules with which to read a workbook.
+
+They come from the workbook's hidden sheet or, if it has none, from the form and cycle named in its title.
+"""
 
 from __future__ import annotations
 

@@ -179,7 +179,7 @@ class _RecordScanner:
     def formulas(self) -> list[Formulas]:
         """Scan the records and return the formula cells of each sheet; raise ``WorkbookError`` for an unsafe file."""
         open_parts: list[int] = []
-        for at, kind, data in self._records():
+        for at, kind, data in self._iter_records():
             match kind:
                 case _ if kind == _BOF:
                     if at == 0 and struct.unpack_from("<H", data)[0] != _BIFF8:
@@ -206,7 +206,7 @@ class _RecordScanner:
             raise WorkbookError(SheetCode.FILE_UNSAFE, "mỗi trang tính một phần", "")
         return [self.found[at] for at in self.listed]
 
-    def _records(self) -> Iterator[tuple[int, int, bytes]]:
+    def _iter_records(self) -> Iterator[tuple[int, int, bytes]]:
         at = 0
         while at + 4 <= len(self.clean):
             kind, length = struct.unpack_from("<HH", self.clean, at)

@@ -35,10 +35,10 @@ _WITHDRAWABLE: Final = {
 
 
 def item_of(data: EventData) -> dict[str, str]:
-    """Return the fields that identify *data* within its subject, as a withdrawal lists them in ``item``."""
+    """Return the fields of event *data* that identify what it recorded, as a withdrawal must list them in ``item``."""
     return {
         name: str(getattr(data, name))
-        for name in _key(type(data))
+        for name in _identifying_field_names(type(data))
         if getattr(data, name) is not None
     }
 
@@ -50,30 +50,33 @@ def withdrawn_type(withdrawal: Withdrawal) -> type[EventData] | None:
 
 def withdrawn(withdrawal: Withdrawal) -> EventData | None:
     """
-    Return the item that *withdrawal* names, as event data of which only the key fields may be read.
+    Return the data that identifies the event that *withdrawal* withdraws; only its identifying fields are valid.
 
-    Return ``None`` if the type cannot be withdrawn or ``item`` is not a valid key for it.
+    Return ``None`` if events of that type cannot be withdrawn, or if ``item`` does not identify one properly.
     """
     kind = withdrawn_type(withdrawal)
     if kind is None:
         return None
-    key, given = set(_key(kind)), withdrawal.item
+    key, given = set(_identifying_field_names(kind)), withdrawal.item
     if not {name for name in key if kind.model_fields[name].is_required()} <= given.keys() <= key:
         return None
     try:
-        values = {name: _parser(kind, name).validate_strings(text) for name, text in given.items()}
+        values = {
+            name: _field_value_parser(kind, name).validate_strings(text)
+            for name, text in given.items()
+        }
     except ValidationError:
         return None
     return kind.model_construct(**values)
 
 
-def _key(kind: type[EventData]) -> tuple[str, ...]:
+def _identifying_field_names(kind: type[EventData]) -> tuple[str, ...]:
     remedy = REMEDIES.get(kind)
     return remedy.key if isinstance(remedy, Remedy) else ()
 
 
 @cache
-def _parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
+def _field_value_parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
     field = kind.model_fields[name]
     annotation: Any = (
         Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation

@@ -1,4 +1,4 @@
-"""Remedies for the events of the ballots service."""
+"""The rules for correcting or withdrawing each event type of the ballots service."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Remedies for the cycle events of the units service."""
+"""The rules for correcting or withdrawing the units service's events within a cycle, such as reports and scores."""
 
 from __future__ import annotations
 

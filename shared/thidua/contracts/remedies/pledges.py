@@ -1,4 +1,4 @@
-"""Remedies for the events of the pledges service."""
+"""The rules for correcting or withdrawing each event type of the pledges service."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ _ANSWER_AGAIN: Final = Bilingual(
 )
 
 
-def _remedy(
+def _correctable_by_publisher(
     by: tuple[Role, ...], *key: str, until: Bilingual = _YEAR_OPEN, effect: Bilingual = _NO_EFFECT
 ) -> Remedy:
-    """Return the remedy of an item that its publisher can correct and the roles *by* can withdraw."""
+    """Return the rule for an event type that its publisher can correct and that the roles in *by* can withdraw."""
     return Remedy(key=key, correctable=True, withdrawn_by=by, until=until, effect=effect)
 
 
@@ -41,7 +41,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         until=Bilingual("Bất cứ lúc nào.", "At any time."),
         effect=_NO_EFFECT,
     ),
-    p.MovementLaunched: _remedy(_OFFICERS),
+    p.MovementLaunched: _correctable_by_publisher(_OFFICERS),
     p.PledgeDraftedV2: Remedy(
         superseded_by=(p.PledgeDraftedV2,),
         until=Bilingual(
@@ -53,16 +53,20 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Signatures and revisions of the old text lapse, and every member signs again. Results stay for targets that keep their code.",
         ),
     ),
-    p.PledgeSigned: _remedy(_MEMBER, "unit", until=_SCORING_OPEN, effect=_ANSWER_AGAIN),
-    p.PledgeDeclined: _remedy(_MEMBER, "unit", until=_SCORING_OPEN, effect=_ANSWER_AGAIN),
-    p.PledgeSent: _remedy(
+    p.PledgeSigned: _correctable_by_publisher(
+        _MEMBER, "unit", until=_SCORING_OPEN, effect=_ANSWER_AGAIN
+    ),
+    p.PledgeDeclined: _correctable_by_publisher(
+        _MEMBER, "unit", until=_SCORING_OPEN, effect=_ANSWER_AGAIN
+    ),
+    p.PledgeSent: _correctable_by_publisher(
         _OFFICERS,
         effect=Bilingual(
             "Đính chính không làm thay đổi ngày gửi. Sau khi rút lại, lần gửi mới được xét theo thời hạn.",
             "A correction keeps the day of sending. After a withdrawal, the deadline applies to the new sending.",
         ),
     ),
-    p.TargetRevisedV2: _remedy(
+    p.TargetRevisedV2: _correctable_by_publisher(
         _OFFICERS,
         "target",
         effect=Bilingual(
@@ -70,7 +74,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "It applies to the year's latest revision. Results are compared with the value then in force, in later years too.",
         ),
     ),
-    p.TargetResultReportedV2: _remedy(
+    p.TargetResultReportedV2: _correctable_by_publisher(
         _MEMBER,
         "unit",
         "target",
@@ -79,7 +83,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "After a withdrawal the unit has no result for the target until it reports again.",
         ),
     ),
-    p.ExampleReported: _remedy(
+    p.ExampleReported: _correctable_by_publisher(
         _MEMBER,
         "unit",
         "example",
@@ -92,8 +96,8 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "The follow-up notes are withdrawn with the example.",
         ),
     ),
-    p.ExampleFollowed: _remedy(_OFFICERS, "example", "stage"),
-    p.ExampleAdopted: _remedy(
+    p.ExampleFollowed: _correctable_by_publisher(_OFFICERS, "example", "stage"),
+    p.ExampleAdopted: _correctable_by_publisher(
         _MEMBER,
         "unit",
         "example",
@@ -103,7 +107,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "A withdrawn adoption no longer counts in a tie-break.",
         ),
     ),
-    p.InspectionPlanned: _remedy(
+    p.InspectionPlanned: _correctable_by_publisher(
         _OFFICERS,
         "inspection",
         until=Bilingual(
@@ -111,7 +115,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "While the inspection has no result, or its result is withdrawn.",
         ),
     ),
-    p.InspectionRecorded: _remedy(
+    p.InspectionRecorded: _correctable_by_publisher(
         _MEMBER,
         "unit",
         "inspection",
@@ -120,7 +124,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "While no fix is reported, or those reports are withdrawn.",
         ),
     ),
-    p.ShortcomingMended: _remedy(_MEMBER, "unit", "inspection", "shortcoming"),
+    p.ShortcomingMended: _correctable_by_publisher(_MEMBER, "unit", "inspection", "shortcoming"),
     p.PledgeEventWithdrawn: NoRemedy(
         Bilingual(
             "Nếu rút nhầm, gửi lại nội dung gốc thành sự kiện mới.",

@@ -1,4 +1,4 @@
-"""Remedies for the registry events of the units service."""
+"""The rules for correcting or withdrawing the events of an authority's registry, such as units and memberships."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ _ARRIVALS_FIXED: Final = NoRemedy(
 )
 
 
-def _by_authority(*key: str, until: Bilingual, effect: Bilingual) -> Remedy:
-    """Return the remedy of an item that the authority can both correct and withdraw."""
+def _correctable_by_authority(*key: str, until: Bilingual, effect: Bilingual) -> Remedy:
+    """Return the rule for an event type that the authority can both correct and withdraw."""
     return Remedy(key=key, correctable=True, withdrawn_by=_AUTHORITY, until=until, effect=effect)
 
 
@@ -69,7 +69,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
     u.AuthorityEstablished: Remedy(
         key=("authority",), correctable=True, until=_ANY_TIME, effect=_NO_EFFECT
     ),
-    u.CalendarPublishedV2: _by_authority(
+    u.CalendarPublishedV2: _correctable_by_authority(
         "year",
         until=_ANY_TIME,
         effect=Bilingual(
@@ -77,7 +77,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Limits in working days are computed again. Events already decided do not change.",
         ),
     ),
-    u.BaseSalarySet: _by_authority(
+    u.BaseSalarySet: _correctable_by_authority(
         "valid_from",
         until=_ANY_TIME,
         effect=Bilingual(
@@ -85,7 +85,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "A reward already decided keeps its amount until that decision is itself corrected.",
         ),
     ),
-    u.RegulationIssuedV3: _by_authority(
+    u.RegulationIssuedV3: _correctable_by_authority(
         "year",
         "group",
         until=Bilingual(
@@ -99,14 +99,14 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Later events follow the new rules. If a group's regulation is withdrawn, its clusters follow the general one.",
         ),
     ),
-    u.DossierRequirementsSet: _by_authority(
+    u.DossierRequirementsSet: _correctable_by_authority(
         "year",
         until=_ANY_TIME,
         effect=Bilingual(
             "Hồ sơ được đối chiếu với danh mục mới.", "Dossiers are compared with the new list."
         ),
     ),
-    u.UnitRegisteredV2: _by_authority(
+    u.UnitRegisteredV2: _correctable_by_authority(
         "unit",
         until=Bilingual(
             "Đính chính bất cứ lúc nào. Chỉ rút lại khi đơn vị không còn gắn với cụm, việc sáp nhập, khóa, người đại diện "
@@ -118,7 +118,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Pages and documents use the corrected name. The code of a withdrawn unit can be registered again.",
         ),
     ),
-    u.UnitRenamedV2: _by_authority(
+    u.UnitRenamedV2: _correctable_by_authority(
         "unit",
         "valid_from",
         until=_ANY_TIME,
@@ -134,9 +134,13 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         until=_ANY_TIME,
         effect=_NO_EFFECT,
     ),
-    u.UnitMerged: _by_authority("into", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED),
-    u.UnitSplit: _by_authority("unit", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED),
-    u.UnitDissolved: _by_authority("unit", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED),
+    u.UnitMerged: _correctable_by_authority(
+        "into", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED
+    ),
+    u.UnitSplit: _correctable_by_authority(
+        "unit", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED
+    ),
+    u.UnitDissolved: _correctable_by_authority("unit", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED),
     u.KeyRegisteredV2: Remedy(superseded_by=(u.KeyRevoked,), until=_ANY_TIME, effect=_KEY_REPLACED),
     u.KeyRotated: Remedy(
         superseded_by=(u.KeyRotated, u.KeyRevoked), until=_ANY_TIME, effect=_KEY_REPLACED
@@ -164,7 +168,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
     ),
     u.AccessGranted: Remedy(superseded_by=(u.AccessRevoked,), until=_ANY_TIME, effect=_NO_EFFECT),
     u.AccessRevoked: Remedy(superseded_by=(u.AccessGranted,), until=_ANY_TIME, effect=_NO_EFFECT),
-    u.ClusterFormed: _by_authority(
+    u.ClusterFormed: _correctable_by_authority(
         "cluster",
         until=Bilingual(
             "Đính chính bất cứ lúc nào. Chỉ rút lại khi cụm không có thành viên, cách tổ chức, quy định riêng hay năm thi đua nào.",
@@ -172,7 +176,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         ),
         effect=_NO_EFFECT,
     ),
-    u.ClusterOrganised: _by_authority(
+    u.ClusterOrganised: _correctable_by_authority(
         "cluster",
         "year",
         until=_MEMBERS_KEPT,
@@ -181,10 +185,10 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Later events follow the corrected organisation, or that of the previous year after a withdrawal.",
         ),
     ),
-    u.MembershipStarted: _by_authority(
+    u.MembershipStarted: _correctable_by_authority(
         "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
     ),
-    u.MembershipEnded: _by_authority(
+    u.MembershipEnded: _correctable_by_authority(
         "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
     ),
     u.DeadlineExtended: Remedy(

@@ -1,4 +1,4 @@
-"""The description of how a mistake in one event type is put right."""
+"""The classes that describe whether and how a mistaken event can be corrected or withdrawn."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Bilingual(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Remedy:
-    """The ways to put right a mistaken event of one type. The deciding service enforces them."""
+    """The rules for correcting or withdrawing a mistaken event of one type, which the service for that type enforces."""
 
     key: tuple[str, ...] = ()
     """The fields that identify one item of this type within its subject. A correction cannot change them."""
