@@ -8,6 +8,7 @@ from decimal import Decimal
 
 import pytest
 
+from services.tools.scenarios.sandbox import JUDGES
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, answer, assert_refused, protest, ranking, totals
@@ -18,6 +19,7 @@ from thidua.contracts import upcast
 from thidua.contracts.remedies import item_of
 from thidua.deciding import Recorded
 from thidua.refusals import Code
+from thidua.testing.story import Story
 
 AT = "2020-11-23 09:00"
 DEPUTY = "/units/LCA"
@@ -270,3 +272,32 @@ def test_a_unit_that_left_at_the_end_of_the_year_is_ranked_in_january() -> None:
         accept(each, "2021-01-08 09:00", year.CHAIR, u.ScoringClosed())
 
     assert ("SLA" in totals(story), "SLA" in totals(earlier)) == (True, False)
+
+
+@pytest.mark.parametrize("service", ["units", "ballots", "pledges"])
+def test_every_judge_sees_a_reopened_year(service) -> None:
+    [judge] = [judge for judge in JUDGES if judge.service == service]
+    story = Story(judge, authority=year.AUTHORITY, cycle=year.CYCLE)
+    story.given(AT, year.MINISTRY, u.CycleOpened())
+    story.given(AT, year.MINISTRY, u.CycleClosed())
+    assert judge.over(story.state)
+
+    story.given(AT, year.MINISTRY, withdrawal(u.CycleClosed()))
+
+    assert not judge.over(story.state)
+    assert u.CycleEventWithdrawn.TYPE.encode() in story.fold.wanted
+
+
+def test_the_ballots_judge_sees_withdrawn_registrations_exceptions_and_suspensions() -> None:
+    [judge] = [judge for judge in JUDGES if judge.service == "ballots"]
+    story = Story(judge, authority=year.AUTHORITY, cycle=year.CYCLE)
+    for data in (
+        year.participation("SLA"),
+        u.ExceptionGranted(unit="SLA", rule="pledge", reason=WHY),
+        u.UnitSuspended(unit="SLA", reason=WHY, basis="QĐ 1"),
+    ):
+        story.given(AT, year.MINISTRY, data)
+        story.given(AT, year.MINISTRY, withdrawal(data))
+
+    facts = story.state.considered
+    assert (facts.registered, facts.exceptions, facts.suspended) == ({}, {}, {})

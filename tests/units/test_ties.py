@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from services.units.domain.ranking import compute_ranking
 from services.units.domain.state import CrossCheckResult, Cycle, Participation, Report
 from tests.units import year_2020 as year
+from thidua.contracts import upcast
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import Frame
@@ -55,7 +56,7 @@ def tied(
         examples={"a-1": "AAA", "b-1": "BBB"},
         learned=frozenset(learned),
     )
-    rulebook = year.rulebook(ties=ties)
+    rulebook = upcast(year.rulebook(ties=ties))
     made = compute_ranking(
         cycle, rulebook, tuple(points or {}), version=1, left_out=(), judge=judge, led=led or {}
     )

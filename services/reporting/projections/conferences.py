@@ -191,6 +191,8 @@ def _on_conference_closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows:
 
 @CONFERENCES.on(u.MidYearReviewHeld)
 def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: Rows) -> None:
+    if entry.correction:
+        _delete_review(entry, rows)
     rows.put(
         reviews,
         cycle=entry.subject,
@@ -208,7 +210,12 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
 def _on_mid_year_review_withdrawn(
     entry: ProjectedEntry, _: u.MidYearReviewHeld, rows: Rows
 ) -> None:
-    rows.delete(reviews, entry.subject)
+    _delete_review(entry, rows)
+
+
+def _delete_review(entry: ProjectedEntry, rows: Rows) -> None:
+    for review in rows.where(reviews, cycle=entry.subject):
+        rows.delete(reviews, entry.subject, review["held_on"])
 
 
 @CONFERENCES.on(b.ClusterReportSubmitted)

@@ -186,7 +186,7 @@ def scores(rules: Rules, rows: list[Row]) -> Values:
 def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
     """Yield errors unless every criterion is scored once, within its range and step, with any required evidence or note."""
     yield from _duplicate_errors(rows, "criterion")
-    unit = rows[0].values["unit"]
+    unit = rows[0].values.get("unit")
     lines = {line.code: line for line in rules.criteria if unit not in line.exempt}
     exempt = {line.code for line in rules.criteria} - lines.keys()
     for row in rows:

@@ -265,7 +265,7 @@ def rules_of(
     kind: Kind,
     subject: str,
     *,
-    rulebook: u.RulebookAdoptedV2 | None,
+    rulebook: u.RulebookAdoptedV3 | None,
     regulation: u.RegulationIssuedV3 | None,
     pledge: p.PledgeDraftedV2 | None,
     revised: dict[str, Decimal],
@@ -278,6 +278,7 @@ def rules_of(
         raise RulesMissingError("danh mục danh hiệu / regulation-issued")
     if kind == "ket-qua" and pledge is None:
         raise RulesMissingError("giao ước / pledge-drafted")
+    # Programs written for earlier releases pass an earlier version of the event.
     table = cast("u.RulebookAdoptedV3", upcast(rulebook)).scoring if rulebook else None
     titles = regulation.titles if regulation else ()
     targets = pledge.targets if pledge else ()

@@ -72,7 +72,7 @@ async def test_a_protest_stays_on_the_desk_until_it_is_answered(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     page = await desk_of("CBG", tmp_path_factory, chair_answers)
-    [waits] = re.findall("Đang chờ trả lời: ([^<]*)", page)
+    [waits] = re.findall("Đang chờ trả lời: ([^<]*)", " ".join(page.split()))
     assert waits.startswith("kiến nghị tiêu chí I.4, đề nghị 11,0 điểm, 12/11/2020")
 
 

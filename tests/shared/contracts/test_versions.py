@@ -58,7 +58,7 @@ def test_figures_have_15_digits_from_the_second_version_on_and_points_keep_their
 ) -> None:
     newer = (GOLDEN / f"thidua.{name}.v2.json").read_bytes()
     said = read_envelope(newer)
-    assert upcast(said.data) == said.data
+    assert dict(upcast(said.data)).items() >= dict(said.data).items()
 
     with pytest.raises(FormError, match="SCHEMA_INVALID"):
         read_envelope(newer.replace(f"{name}.v2".encode(), f"{name}.v1".encode()))

@@ -9,6 +9,7 @@ from tests.system.together import SERVICES, Together
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts import upcast
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import Offer, offers
 from thidua.testing.story import local
@@ -33,7 +34,7 @@ class Dutiful:
         self.done: list[tuple[str, EventData]] = []
         self.answers: dict[type[EventData], dict[str, Any]] = {
             u.RegulationIssuedV3: dict(year.regulation(**regulation)),
-            u.RulebookAdoptedV2: {**dict(year.rulebook()), "adopted_on": date(2020, 3, 1)},
+            u.RulebookAdoptedV3: {**dict(upcast(year.rulebook())), "adopted_on": date(2020, 3, 1)},
         }
         self._initialise()
 

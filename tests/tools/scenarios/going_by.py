@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from thidua.log import Entry
 
 NAMES: Final = {
-    u.ScoreProtestedV2: "protest",
+    u.ScoreProtestedV3: "protest",
     u.PointsAdjusted: "adjustment",
     b.ConferenceConvened: "conference",
     b.BallotOpened: "ballot",
