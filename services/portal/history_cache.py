@@ -34,7 +34,7 @@ _REQUESTED_AS_OF: Final[ContextVar[str | None]] = ContextVar("as_of", default=No
 
 
 class InvalidAsOfError(RejectError):
-    """The error raised when ``as_of`` lies outside the sealed log or is too large to rebuild for a request."""
+    """The error raised when the log position ``as_of`` is not in the archive, or is too large to replay during a request."""
 
     def __init__(self, given: str) -> None:
         super().__init__(given)
@@ -42,7 +42,7 @@ class InvalidAsOfError(RejectError):
 
 
 class StillRebuildingError(RetryError):
-    """The error raised when a request times out waiting for another request's historical read models."""
+    """The error raised when a request times out while another request is rebuilding historical read models."""
 
     def __init__(self) -> None:
         super().__init__("another moment is being rebuilt")
@@ -101,25 +101,25 @@ class ReadModelProvider:
         """
         Yield the database engine for the position that the current request asks for.
 
-        Raise :class:`NoSuchMomentError` for an invalid position, and :class:`StillRebuildingError` if waiting
+        Raise :class:`InvalidAsOfError` for an invalid position, and :class:`StillRebuildingError` if waiting
         for another request times out.
         """
         as_of = _REQUESTED_AS_OF.get()
         if not as_of:
             yield self.live
             return
-        cached = self._acquire(self._resolve_position(as_of))
+        cached = self._acquire_database(self._resolve_position(as_of))
         try:
             with _lock_with_timeout(cached.lock):
                 yield cached.engine
         finally:
-            self._release(cached)
+            self._release_database(cached)
 
     def dispose(self) -> None:
         """Release all cached databases."""
         with self._cache_lock:
             while self._cache:
-                self._evict()
+                self._evict_oldest()
 
     def _resolve_position(self, as_of: str) -> int:
         try:
@@ -141,7 +141,7 @@ class ReadModelProvider:
             raise InvalidAsOfError(message)
         return position
 
-    def _acquire(self, position: int) -> _CachedDatabase:
+    def _acquire_database(self, position: int) -> _CachedDatabase:
         if (cached := self._acquire_cached(position)) is not None:
             return cached
         with _lock_with_timeout(self._build_lock):
@@ -155,7 +155,7 @@ class ReadModelProvider:
             with self._cache_lock:
                 cached = self._cache[position] = _CachedDatabase(engine, users=1)
                 while len(self._cache) > MAX_CACHED:
-                    self._evict()
+                    self._evict_oldest()
             return cached
 
     def _acquire_cached(self, position: int) -> _CachedDatabase | None:
@@ -166,13 +166,13 @@ class ReadModelProvider:
                 cached.users += 1
             return cached
 
-    def _release(self, cached: _CachedDatabase) -> None:
+    def _release_database(self, cached: _CachedDatabase) -> None:
         with self._cache_lock:
             cached.users -= 1
             if cached.evicted and not cached.users:
                 cached.engine.dispose()
 
-    def _evict(self) -> None:
+    def _evict_oldest(self) -> None:
         _, oldest = self._cache.popitem(last=False)
         oldest.evicted = True
         if not oldest.users:

@@ -47,11 +47,21 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
         or units_yet_to_answer(cycle, registry, day, view.version)
     ):
         return ()
-    return (Own(conclusion(cycle.opened, cycle.signed, cycle.declined), subject, cycle.opened_by),)
+    return (
+        Own(
+            build_concluded_event(cycle.opened, cycle.signed, cycle.declined),
+            subject,
+            cycle.opened_by,
+        ),
+    )
 
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
-    """Return when the last unit that has not answered the pledge stops being a member, or ``None``."""
+    """
+    Return when the pledge will conclude by itself, or ``None`` if it will not.
+
+    That happens when the last unit that has neither signed nor declined stops being a member.
+    """
     cycle = view.cycle(subject)
     if cycle.frame.closed or cycle.opened is None or cycle.concluded or not cycle.answered:
         return None
@@ -68,7 +78,12 @@ def alarm(view: View[Cycle], subject: str) -> datetime | None:
 
 
 def pledge_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
-    """Return the year's members that have not ceased to exist by *day*, including those that begin with the year."""
+    """
+    Return the units that can take part in the year's pledge on *day*.
+
+    These are the year's members that have not been merged or dissolved, including units that only come into
+    existence when the year starts.
+    """
     members = year_members(registry, frame, day, version)
     return tuple(unit for unit in members if day < (registry.units[unit].ended or date.max))
 
@@ -76,7 +91,11 @@ def pledge_members(registry: Registry, frame: Frame, day: date, version: int) ->
 def _continuation_events(
     cycle: Cycle, before: Cycle, registry: Registry, day: date, version: int
 ) -> tuple[Own, ...]:
-    """Return the event that continues last year's pledge if its term covers this year; new signatures stay possible."""
+    """
+    Return the event that carries last year's multi-year pledge into this year, if its term covers this year.
+
+    Members that have not signed may still do so.
+    """
     frame, opened, (first, until) = cycle.frame, before.opened, before.term
     members = pledge_members(registry, frame, day, version)
     if opened is None or until < frame.year or not before.in_force or not members:
@@ -115,13 +134,17 @@ def _opening_events(
 def units_yet_to_answer(
     cycle: Cycle, registry: Registry, day: date, version: int
 ) -> frozenset[str]:
-    """Return the units that may still answer the pledge on *day*: on its roll, still members, and without an answer."""
+    """
+    Return the units that may still sign or decline the pledge on *day*.
+
+    They were members when the pledge was opened, are still members, and have not answered yet.
+    """
     roll = cycle.opened.members if cycle.opened is not None else ()
     members = pledge_members(registry, cycle.frame, day, version)
     return frozenset(roll).intersection(members) - cycle.answered
 
 
-def conclusion(
+def build_concluded_event(
     opened: p.PledgeOpened | p.PledgeContinued, signed: tuple[str, ...], declined: tuple[str, ...]
 ) -> p.PledgeConcluded:
     return p.PledgeConcluded(version=opened.version, signed=signed, declined=declined)

@@ -12,9 +12,9 @@ from services.pledges.domain.state import (
     TRACKED_EVENTS,
     Cycle,
     cycle_with_targets,
+    cycle_without_item,
     evolve,
-    start,
-    without,
+    initial_cycle,
 )
 from thidua.contracts import Event
 from thidua.contracts import pledges as p
@@ -43,7 +43,7 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse *event*; every event gets a result in every state."""
+    """Decide whether to record or refuse *event*; a decision is returned for any event and any cycle state."""
     if refusal := check_remedy(event):
         return refusal
     registry = view.registry(event.subject)
@@ -67,7 +67,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         or _check_own_unit(event)
     )
     if isinstance(data, p.PledgeEventWithdrawn):
-        judgement = judgement or remedies.withdrawal(data, event, cycle, roles)
+        judgement = judgement or remedies.judge_withdrawal(data, event, cycle, roles)
     else:
         rule = _judge_cycle_event if event.correction is None else _judge_correction
         judgement = judgement or rule(data, cycle, view, rx)
@@ -91,8 +91,8 @@ def _judge_movement_approval(
 def _judge_correction(
     data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
-    """Validate a correction by the ordinary rule of its type, against the cycle without the original."""
-    rest = without(cycle, data)
+    """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
+    rest = cycle_without_item(cycle, data)
     if rest is None:
         return unknown_item(data)
     if isinstance(data, p.PledgeSent) and data.version == cycle.version:
@@ -115,7 +115,7 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
         case p.PledgeDraftedV2():
             return pledge.judge_draft(data, cycle, view, rx)
         case p.PledgeSigned() | p.PledgeDeclined():
-            return pledge.judge_answer(data, cycle, registry, rx, version)
+            return pledge.judge_signature_or_decline(data, cycle, registry, rx, version)
         case p.PledgeSent():
             return pledge.judge_submission(data, cycle, registry, rx, version)
         case p.TargetRevisedV2():
@@ -123,16 +123,16 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
         case p.TargetResultReportedV2():
             return pledge.judge_target_result(data, cycle, registry, rx, version)
         case p.ExampleReported():
-            return movement.example_reported(data, cycle)
+            return movement.judge_example_reported(data, cycle)
         case p.ExampleFollowed() | p.ExampleAdopted():
-            return movement.example_followed(data, cycle)
+            return movement.judge_example_followed(data, cycle)
         case p.InspectionPlanned():
             members = pledge_members(registry, cycle.frame, local_day(rx), version)
-            return movement.inspection_planned(data, cycle, members)
+            return movement.judge_inspection_planned(data, cycle, members)
         case p.InspectionRecorded():
-            return movement.inspection_recorded(data, cycle, local_day(rx))
+            return movement.judge_inspection_recorded(data, cycle, local_day(rx))
         case p.ShortcomingMended():
-            return movement.shortcoming_fixed(data, cycle)
+            return movement.judge_shortcoming_fixed(data, cycle)
         case OwnEvent() | p.PledgeEventWithdrawn():
             return role_required(data.ROLES, frozenset())
         case _:
@@ -153,12 +153,21 @@ def _already_done_refusal(what: str) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": what})
 
 
-def over(cycle: Cycle) -> bool:
+def is_cycle_closed(cycle: Cycle) -> bool:
     """Return whether the authority has closed the cycle."""
     return cycle.frame.closed
 
 
 JUDGE: Final = Judge(
-    "pledges", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, over
+    "pledges",
+    NEWEST,
+    initial_cycle,
+    judge,
+    evolve,
+    due,
+    alarm,
+    TRACKED_EVENTS,
+    offers,
+    is_cycle_closed,
 )
 """The pure decision logic of the pledges service."""

@@ -14,15 +14,15 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-def example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
-    """Validate a reported good example; only the unit that first reported it may update it."""
+def judge_example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
+    """Validate a report of a good example (a model practice); only the unit that first reported it may update it."""
     example = cycle.examples.get(data.example)
     if example is not None and example.unit != data.unit:
         return Refused(Code.OVERLAP, {"what": Fact.GOOD_EXAMPLE})
     return Recorded()
 
 
-def example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -> Judgement:
+def judge_example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -> Judgement:
     """Validate the follow-up or adoption of a good example reported this year; no unit may adopt its own."""
     example = cycle.examples.get(data.example)
     if example is None:
@@ -32,7 +32,7 @@ def example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -
     return Recorded()
 
 
-def inspection_planned(
+def judge_inspection_planned(
     data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
 ) -> Judgement:
     """
@@ -53,8 +53,13 @@ def inspection_planned(
     return Recorded()
 
 
-def inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: date) -> Judgement:
-    """Validate an inspection's result: from a team member, not before the planned date, about inspected units only."""
+def judge_inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: date) -> Judgement:
+    """
+    Validate the result of an inspection.
+
+    A member of the inspection team must report it, on or after the planned date. It may only concern the
+    inspected units.
+    """
     inspection = cycle.inspections.get(data.inspection)
     if inspection is None or data.unit not in inspection.plan.members:
         return _unknown_reference_refusal(Fact.INSPECTION_OF_TEAM, data.inspection)
@@ -79,8 +84,8 @@ def inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: date) -
     )
 
 
-def shortcoming_fixed(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
-    """Validate the fix of a shortcoming, reported by the unit where it was found; a later report replaces it."""
+def judge_shortcoming_fixed(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
+    """Validate a unit's report that it fixed a shortcoming found by an inspection; a later report replaces it."""
     inspection = cycle.inspections.get(data.inspection)
     shortcomings = (
         inspection.record.shortcomings

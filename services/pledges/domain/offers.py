@@ -1,4 +1,8 @@
-"""Candidate actions for the pledges service; those that its judge (decider) would record are shown to the user."""
+"""
+The actions that the pledges service can offer to a user.
+
+An action is shown only if the service's judge (decider) would accept its event.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
-    """Yield the candidate actions of the publisher *source* for *subject*."""
+    """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
     today = local_day(rx)
     if "/" not in subject:
         yield from _movement_offers(subject, today)
@@ -54,7 +58,11 @@ def _movement_offers(authority: str, today: date) -> Iterator[Offer]:
 
 
 def _answer_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
-    """Yield the actions that sign or decline the pledge, due by the chair's deadline for submitting it."""
+    """
+    Yield the actions that sign or decline the pledge.
+
+    They are due on the day by which the chair must submit the pledge to the authority.
+    """
     if cycle.opened is None:
         return
     subject, version = cycle.frame.subject, cycle.opened.version

@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 
 from services.pledges.domain.derived_events import (
     REVISED_RULES,
-    conclusion,
+    build_concluded_event,
     pledge_members,
     units_yet_to_answer,
 )
@@ -36,9 +36,9 @@ from thidua.refusals.fact_steps import Fact
 def judge_draft(
     data: p.PledgeDraftedV2, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
-    """Validate a pledge draft; the next version replaces it."""
+    """Validate a draft of the pledge: its version number, its targets and its final year."""
     registry, version = view.registry(cycle.frame.subject), view.version
-    if cycle.opened is not None and (refusal := _check_replaceable(cycle, view)):
+    if cycle.opened is not None and (refusal := _check_pledge_replaceable(cycle, view)):
         return refusal
     current = cycle.version
     if data.version != current + 1:
@@ -57,7 +57,7 @@ def judge_draft(
     return Recorded()
 
 
-def _check_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
+def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
     """Refuse to replace an opened pledge on which the authority, the next year or a ranking already relies."""
     if view.version < REVISED_RULES:
         return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
@@ -69,7 +69,7 @@ def _check_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
     return check_scoring_open(cycle)
 
 
-def judge_answer(
+def judge_signature_or_decline(
     data: p.PledgeSigned | p.PledgeDeclined,
     cycle: Cycle,
     registry: Registry,
@@ -77,9 +77,11 @@ def judge_answer(
     version: int,
 ) -> Judgement:
     """
-    Validate a signature or a decline: each member answers once, and the last answer on the roll concludes the pledge.
+    Validate a member's signature on the pledge, or its refusal to sign.
 
-    From judge version 3, a member without an answer may still give one afterwards, even if it is not on the roll.
+    Each member answers once. The pledge is concluded when all units that were members at its opening have
+    answered. From version 3 of the decision rules, members may still answer after that, including those that
+    joined later.
     """
     opened, is_roll_final = cycle.opened, version < REVISED_RULES
     if opened is None or (cycle.concluded and is_roll_final):
@@ -102,7 +104,7 @@ def judge_answer(
     signs = isinstance(data, p.PledgeSigned)
     signed = (*cycle.signed, data.unit) if signs else cycle.signed
     declined = cycle.declined if signs else (*cycle.declined, data.unit)
-    return Recorded((Own(conclusion(opened, signed, declined), cycle.frame.subject),))
+    return Recorded((Own(build_concluded_event(opened, signed, declined), cycle.frame.subject),))
 
 
 def judge_submission(
@@ -130,13 +132,24 @@ def judge_submission(
 
 
 def _original_deadline(cycle: Cycle, registry: Registry) -> Deadline | None:
-    """Return the deadline for sending the pledge without extensions, which must not prolong the wait for answers."""
+    """
+    Return the deadline for submitting the pledge to the authority, ignoring extensions.
+
+    An extension must not make the cluster wait longer for its members' signatures.
+    """
     regulation = regulation_of(registry, Frame(cycle.frame.subject))
     return None if regulation is None else regulation.deadlines.pledge_sent
 
 
-def _check_running(cycle: Cycle, registry: Registry, rx: datetime, version: int) -> Refused | None:
-    """Refuse unless the pledge is in force or, from judge version 3, open and past the deadline for sending it."""
+def _check_pledge_in_force(
+    cycle: Cycle, registry: Registry, rx: datetime, version: int
+) -> Refused | None:
+    """
+    Return a refusal if the pledge is not in force.
+
+    From version 3 of the decision rules, a pledge that is still open for signing counts as in force once its
+    submission deadline has passed.
+    """
     if cycle.in_force:
         return None
     deadline = _original_deadline(cycle, registry) if version >= REVISED_RULES else None
@@ -149,7 +162,7 @@ def judge_target_revision(
     data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     """Validate a revised target of the pledge in force: every signatory that is still a member must have been notified."""
-    if refusal := _check_running(cycle, registry, rx, version):
+    if refusal := _check_pledge_in_force(cycle, registry, rx, version):
         return refusal
     if data.target not in cycle.targets:
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
@@ -166,8 +179,12 @@ def judge_target_revision(
 def judge_target_result(
     data: p.TargetResultReportedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
-    """Validate a target result: a signatory reports on a target that applies to it, for a date that is not in the future."""
-    if refusal := _check_running(cycle, registry, rx, version):
+    """
+    Validate a unit's reported result for a pledge target.
+
+    The unit must have signed the pledge, the target must apply to it, and the date must not be in the future.
+    """
+    if refusal := _check_pledge_in_force(cycle, registry, rx, version):
         return refusal
     target = cycle.targets.get(data.target)
     if target is None or (target.of and data.unit not in target.of):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from services.pledges.domain.state import Cycle, without
+from services.pledges.domain.state import Cycle, cycle_without_item
 from thidua.contracts import pledges as p
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -15,14 +15,18 @@ if TYPE_CHECKING:
     from thidua.contracts import Event, EventData, Role
 
 
-def withdrawal(
+def judge_withdrawal(
     data: p.PledgeEventWithdrawn, event: Event, cycle: Cycle, roles: frozenset[Role]
 ) -> Judgement:
-    """Validate a withdrawal: the item is in force, and neither a ranking nor a later event depends on it."""
+    """
+    Validate the withdrawal of a recorded event.
+
+    The event must still be in force. It cannot be withdrawn if the ranking or a later event depends on it.
+    """
     item = cast("EventData", withdrawn(data))
     if refusal := check_withdrawer(event, item, roles):
         return refusal
-    if without(cycle, item) is None:
+    if cycle_without_item(cycle, item) is None:
         return unknown_item(item)
     match item:
         case p.PledgeSigned() | p.PledgeDeclined() | p.ExampleAdopted():
@@ -36,14 +40,18 @@ def withdrawal(
 
 
 def check_scoring_open(cycle: Cycle) -> Refused | None:
-    """Refuse a change that would alter the ranking or the eligibility that follows from it."""
+    """Return a refusal if scoring is closed, because a change could then alter the ranking or award eligibility."""
     if not cycle.scoring_closed:
         return None
     return state_fault(Fact.RANKING_OF(cycle.frame.subject), Fact.SCORING_REOPENED_FIRST)
 
 
 def check_inspection_unused(item: EventData, cycle: Cycle) -> Refused | None:
-    """Refuse a remedy for an inspection's plan or result while the next step of that inspection is in force."""
+    """
+    Refuse to correct or withdraw an inspection step that a later step builds on.
+
+    A recorded result blocks changes to the plan, and a reported fix blocks changes to the result.
+    """
     match item:
         case p.InspectionPlanned(inspection=name) if cycle.inspections[name].record is not None:
             return state_fault(Fact.INSPECTION_HAS_RESULT, Fact.WITHDRAWN_FIRST)

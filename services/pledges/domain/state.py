@@ -83,7 +83,7 @@ class Cycle:
 
     @property
     def version(self) -> int:
-        """The version of the opened pledge, else of the latest draft, else 0."""
+        """The version number of the pledge opened for signing, or of the latest draft if none is open; 0 without a draft."""
         if self.opened is not None:
             return self.opened.version
         return 0 if self.draft is None else self.draft.data.version
@@ -102,13 +102,17 @@ class Cycle:
         return frozenset((*self.signed, *self.declined))
 
 
-def start(subject: str) -> Cycle:
+def initial_cycle(subject: str) -> Cycle:
     """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))
 
 
 def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
-    """Return the cycle with its targets as last revised; a multi-year pledge stores them in its first year."""
+    """
+    Return the cycle's state with the latest revised values of its pledge targets.
+
+    The targets of a multi-year pledge are read from the pledge's first year.
+    """
     cycle = view.cycle(subject)
     years, targets = [cycle], dict(cycle.targets)
     if isinstance(cycle.opened, p.PledgeContinued):
@@ -132,14 +136,18 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
         return cycle
     if isinstance(event.data, Withdrawal):
         item = withdrawn(event.data)
-        return (None if item is None else without(cycle, item)) or cycle
+        return (None if item is None else cycle_without_item(cycle, item)) or cycle
     if event.correction is not None:
-        cycle = _before_correction(cycle, event.data)
+        cycle = _undo_corrected_event(cycle, event.data)
     return _apply_event(cycle, event)
 
 
-def without(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - one line per event
-    """Return *cycle* without *item*, of which only the key fields are read; ``None`` if it is not in force."""
+def cycle_without_item(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - one line per event
+    """
+    Return the state of *cycle* with the recorded event *item* undone, or ``None`` if no such event is in force.
+
+    Only the fields that identify *item* are read.
+    """
     match item:
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=False)
@@ -178,10 +186,10 @@ def without(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - o
             return None
 
 
-def _before_correction(cycle: Cycle, data: EventData) -> Cycle:
-    """Remove the original of a correction where applying the correction would otherwise add a second item."""
+def _undo_corrected_event(cycle: Cycle, data: EventData) -> Cycle:
+    """Undo the event that is being corrected, if applying the correction would otherwise create a duplicate."""
     is_appended = isinstance(data, p.PledgeSigned | p.PledgeDeclined | p.TargetRevisedV2)
-    return (without(cycle, data) if is_appended else None) or cycle
+    return (cycle_without_item(cycle, data) if is_appended else None) or cycle
 
 
 def _without_inspection_step(

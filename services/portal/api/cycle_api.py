@@ -136,25 +136,29 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
     def scores_of(cycle: given.Cycle, code: given.Code) -> Answer[Scores]:
         """Return a unit's self-assessed and current points per criterion, with the reasons for changes."""
 
-        def ask_scores(read: ReadSnapshot) -> Scores:
+        def query_scores(read: ReadSnapshot) -> Scores:
             require_found(unit_of(read, code), code)
             return scores(read, cycle, code)
 
-        return query_cycle(cycle, ask_scores)
+        return query_cycle(cycle, query_scores)
 
     @routes.get(f"{YEAR}/evidence/{{code}}", summary="Tài liệu kiểm chứng / a unit's evidence")
     def evidence_files(cycle: given.Cycle, code: given.Code) -> Answer[list[EvidenceFile]]:
         """List a unit's evidence files, with whether each is stored and where else it is used."""
 
-        def ask_files(read: ReadSnapshot) -> list[EvidenceFile]:
+        def query_evidence_files(read: ReadSnapshot) -> list[EvidenceFile]:
             require_found(unit_of(read, code), code)
             return evidence_of(read, cycle, code)
 
-        return query_cycle(cycle, ask_files)
+        return query_cycle(cycle, query_evidence_files)
 
     @routes.get(f"{YEAR}/pledge", summary="Giao ước thi đua / the pledge")
     def pledge_of(cycle: given.Cycle) -> Answer[Pledge | None]:
-        """Return the pledge's text, signatures and targets with revisions and results, or null if it is not drafted."""
+        """
+        Return the pledge's text, signatures and targets, or null if it is not drafted.
+
+        Each target includes its revisions and reported results.
+        """
         return query_cycle(cycle, lambda read: pledge(read, cycle))
 
     @routes.get(f"{YEAR}/examples", summary="Điển hình tiên tiến / good examples")
@@ -213,7 +217,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         f"{YEAR}/ballots/{{ballot}}/trackers", summary="Mã tra cứu phiếu kín / trackers in the box"
     )
     def trackers(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrackedVote]]:
-        """List the tracker of every vote in the ballot box, and whether the vote counts."""
+        """List the tracker (fingerprint) of every encrypted vote in a secret ballot, and whether the vote counts."""
         return query_cycle(
             cycle, lambda read: require_found(trackers_of(read, cycle, ballot), ballot)
         )
@@ -226,7 +230,11 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         ballot: given.Slug,
         starts: Annotated[str, Query(min_length=MIN_PREFIX_LENGTH, max_length=60)],
     ) -> Answer[TrackerSearch]:
-        """Look up a tracker, or a prefix of at least 8 characters, and report it as present, replaced or absent."""
+        """
+        Look up an encrypted vote by its tracker (fingerprint) and report it as present, replaced or absent.
+
+        The first 8 characters of the tracker are enough.
+        """
         prefix = require_found(parse_tracker_prefix(starts), starts)
         return query_cycle(
             cycle, lambda read: require_found(find_tracker(read, cycle, ballot, prefix), ballot)
@@ -236,14 +244,14 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
         f"{YEAR}/ballots/{{ballot}}/key-generation", summary="Khóa kiểm phiếu / the trustees' keys"
     )
     def keys_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrusteeShare]]:
-        """List the data that each trustee published in each round of key generation."""
+        """List the data that each trustee of a secret ballot published in each round of key generation."""
         return query_cycle(
             cycle, lambda read: require_found(key_generation(read, cycle, ballot), ballot)
         )
 
     @routes.get(f"{YEAR}/outdated", summary="Kết quả cần xem lại / outdated results")
     def outdated(cycle: given.Cycle) -> Answer[list[OutdatedResult]]:
-        """List the results that rest on an earlier version of the ranking or on an annulled ballot."""
+        """List the results that are based on a superseded ranking or on an annulled ballot."""
         return query_cycle(cycle, lambda read: outdated_results(read, cycle))
 
     @routes.get(f"{YEAR}/awards", summary="Đề nghị và khen thưởng / proposals and awards")
@@ -261,7 +269,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
 
     @routes.get(f"{YEAR}/dossiers", summary="Hồ sơ / dossiers")
     def dossiers(cycle: given.Cycle) -> Answer[list[Dossier]]:
-        """List the dossiers, with their processing history and both sides' deadlines in working days."""
+        """List the award dossiers with their processing history, and the units' and the authority's deadlines in working days."""
         return query_cycle(cycle, lambda read: dossiers_of(read, cycle))
 
 

@@ -1,4 +1,4 @@
-"""The draft counting minutes as JSON."""
+"""The API route that returns a ballot's draft vote-counting minutes as JSON."""
 
 from __future__ import annotations
 

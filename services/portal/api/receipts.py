@@ -1,4 +1,4 @@
-"""Receipt verification: a pasted receipt is compared with the log and its sealed bytes."""
+"""Verification of submission receipts: a pasted receipt is compared with the archived log entry."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class ReceiptClaim:
-    """A receipt's claims: the event hash and, if stated, the position, entry hash and tracker."""
+    """The values stated in a receipt: the event's hash and, optionally, its log position, entry hash and vote tracker."""
 
     hash: str
     position: int | None = None

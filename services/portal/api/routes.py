@@ -66,7 +66,7 @@ def add_api(
     app.include_router(sealed, prefix="/v1", responses=ERROR_RESPONSES)
 
 
-def _envelope(read: ReadSnapshot, data: Any, *, sandbox: bool) -> Answer[Any]:
+def _wrap_in_envelope(read: ReadSnapshot, data: Any, *, sandbox: bool) -> Answer[Any]:
     return Answer(position=read.position, sandbox=sandbox, data=data)
 
 
@@ -75,19 +75,21 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     def units() -> Answer[list[Unit]]:
         """List every unit ever registered, with its names, changes and memberships."""
         with moments.reading() as read:
-            return _envelope(read, all_units(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, all_units(read), sandbox=sandbox)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
     def unit(code: given.Code) -> Answer[Unit]:
         """Return a unit's name history, mergers, memberships and delegates."""
         with moments.reading() as read:
-            return _envelope(read, require_found(unit_of(read, code), code), sandbox=sandbox)
+            return _wrap_in_envelope(
+                read, require_found(unit_of(read, code), code), sandbox=sandbox
+            )
 
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:
         """List all clusters with their names and memberships."""
         with moments.reading() as read:
-            return _envelope(read, all_clusters(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, all_clusters(read), sandbox=sandbox)
 
     @routes.get(
         "/clusters/{authority}/{cluster}/officers",
@@ -99,17 +101,19 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
                 raise NotFoundError(f"{authority}/{cluster}")
-            return _envelope(read, officers_by_year(read, authority, cluster), sandbox=sandbox)
+            return _wrap_in_envelope(
+                read, officers_by_year(read, authority, cluster), sandbox=sandbox
+            )
 
     @routes.get("/keys", summary="Các khóa ký / keys")
     def keys() -> Answer[list[RegisteredKey]]:
-        """List every key ever registered, with its status and the progress of its event chains."""
+        """List every signing key ever registered, with its status and the latest event that it signed for each service."""
         with moments.reading() as read:
-            return _envelope(read, all_keys(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, all_keys(read), sandbox=sandbox)
 
 
 def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
-    def listed(
+    def build_list_response(
         read: ReadSnapshot, path: str, part: given.ListQuery, data: list[Any]
     ) -> Listed[Any]:
         has_more = len(data) == part.most and data[-1].position > 1
@@ -136,41 +140,41 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
                 most=part.most,
                 before=part.before,
             )
-            return listed(read, "/v1/timeline", part, data)
+            return build_list_response(read, "/v1/timeline", part, data)
 
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
     def entry(position: given.Position) -> Answer[TimelineEntry]:
         """Return the description of the log entry at a position."""
         with moments.reading() as read:
             data = require_found(find_timeline_entry(read, position=position), position)
-            return _envelope(read, data, sandbox=sandbox)
+            return _wrap_in_envelope(read, data, sandbox=sandbox)
 
     @routes.get("/corrections", summary="Đính chính và rút lại / corrections and withdrawals")
     def corrections(
         subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
     ) -> Answer[list[Replacement]]:
-        """List the corrections and withdrawals in a cycle or registry, with the entries that they replace."""
+        """List the corrections and withdrawals in a cycle or registry, with the log entries that they replace."""
         with moments.reading() as read:
-            return _envelope(read, corrections_of(read, subject), sandbox=sandbox)
+            return _wrap_in_envelope(read, corrections_of(read, subject), sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
     def entries() -> Answer[Counted]:
         """Return the numbers of recorded and refused entries."""
         with moments.reading() as read:
-            return _envelope(read, entries_by_outcome(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
         """List refused events without their content, newest first, optionally filtered by subject."""
         with moments.reading() as read:
             data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
-            return listed(read, "/v1/refused", part, data)
+            return build_list_response(read, "/v1/refused", part, data)
 
     @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
     def refused_one(position: given.Position) -> Answer[RefusedEvent]:
         """Return the reason that an event was refused and what its publisher can do."""
         with moments.reading() as read:
-            return _envelope(
+            return _wrap_in_envelope(
                 read, require_found(refused_at(read, position), position), sandbox=sandbox
             )
 
@@ -178,7 +182,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     def parked() -> Answer[list[ParkedEntry]]:
         """List the entries that could not be applied to the read models, with the reasons."""
         with moments.reading() as read:
-            return _envelope(read, parked_entries(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, parked_entries(read), sandbox=sandbox)
 
 
 def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
@@ -213,7 +217,7 @@ def _add_receipt_route(
             checked = check_receipt(read, archive, hash)
             entry = require_found(checked.entry, hash[:80])
             result = {"state": checked.state, "position": entry.position, "hash": entry.hash}
-            return _envelope(read, result, sandbox=sandbox)
+            return _wrap_in_envelope(read, result, sandbox=sandbox)
 
 
 def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
@@ -237,13 +241,13 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
 
     @routes.get("/checks", summary="Các lần tự kiểm / the service's own verifications")
     def checks() -> dict[str, Any]:
-        """Return the results of the service's own verifications; auditors should run their own."""
+        """Return the results of the service's own integrity checks of the log; auditors should verify it independently."""
         history = read_checks(archive.folder)
         return {"lamps": status_indicators(history[0] if history else None), "checks": history}
 
     @routes.get("/archive", summary="Kho lưu / the archive")
     def archive_now() -> dict[str, Any]:
-        """Return the size of the sealed log and whether the write gate is open."""
+        """Return the number of archived log entries and whether the write gate currently allows new events."""
         gate, checkpoint = archive.gate(), archive.checkpoint()
         return {
             "position": checkpoint.size if checkpoint else 0,

@@ -1,4 +1,4 @@
-"""The data needed to verify a sealed entry: its bytes, signed event, inclusion proof and checkpoint."""
+"""The data needed to verify an archived log entry: its bytes, signed event, inclusion proof and checkpoint."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class SealedEntry:
 
 
 def sealed_bytes(archive: SealedLog, position: int) -> bytes | None:
-    """Return the exact bytes of the entry at a position, or ``None`` if it is not sealed yet."""
+    """Return the exact bytes of the log entry at a position, or ``None`` if it is not archived yet."""
     newest = archive.checkpoint()
     if newest is None or not 1 <= position <= newest.size:
         return None
@@ -53,7 +53,7 @@ def sealed_bytes(archive: SealedLog, position: int) -> bytes | None:
 
 
 def sealed_entry(archive: SealedLog, position: int) -> SealedEntry | None:
-    """Return the entry at a position with its proof, or ``None`` if it is not sealed yet."""
+    """Return the log entry at a position with its inclusion proof, or ``None`` if it is not archived yet."""
     newest, raw = archive.checkpoint(), sealed_bytes(archive, position)
     if newest is None or raw is None:
         return None

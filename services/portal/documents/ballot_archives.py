@@ -66,29 +66,35 @@ class BallotArchiveCache:
         self._cache: OrderedDict[tuple[str, str], BallotArchiveDigest] = OrderedDict()
 
     def of(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
-        """Return a decided ballot's archive hash, or ``None`` if the ballot is not secret or not fully sealed."""
+        """
+        Return the hash of a decided secret ballot's export archive.
+
+        Return ``None`` if the ballot is not secret, or if some of its log entries are not archived yet.
+        """
         box = self._cache.get((cycle, ballot))
         if box is None:
-            box = self._compute(read, cycle, ballot)
+            box = self._compute_digest(read, cycle, ballot)
             if box is not None:
                 self._cache[cycle, ballot] = box
                 if len(self._cache) > MAX_CACHED:
                     self._cache.popitem(last=False)
         return box
 
-    def _compute(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
-        positions = _positions(read, cycle, ballot)
+    def _compute_digest(
+        self, read: ReadSnapshot, cycle: str, ballot: str
+    ) -> BallotArchiveDigest | None:
+        positions = _ballot_entry_positions(read, cycle, ballot)
         if not positions or positions[-1] > self._size():
             return None
         archives = Archives()
-        for position, raw in self._entries(positions):
+        for position, raw in self._read_entries(positions):
             archives.take(recorded_event(read_entry(position, raw)))
         archive = archives.get(cycle, ballot)
         if archive is None or archive.result is None:
             return None
         return BallotArchiveDigest(sha256(archive.bel).hexdigest(), len(archive.bel))
 
-    def _entries(self, positions: list[int]) -> Iterator[tuple[int, bytes]]:
+    def _read_entries(self, positions: list[int]) -> Iterator[tuple[int, bytes]]:
         """Yield the entries at *positions*, reading each archive bundle once."""
         for _, bundle in groupby(positions, key=lambda position: (position - 1) // WIDTH):
             wanted = list(bundle)
@@ -97,8 +103,8 @@ class BallotArchiveCache:
                     yield position, raw
 
 
-def _positions(read: ReadSnapshot, cycle: str, ballot: str) -> list[int]:
-    """Return the positions of the cycle's election events and of the ballot's votes."""
+def _ballot_entry_positions(read: ReadSnapshot, cycle: str, ballot: str) -> list[int]:
+    """Return the log positions of the cycle's secret-ballot events and of this ballot's votes."""
     votes = [row["position"] for row in read.rows(secret_votes, cycle=cycle, ballot=ballot)]
     if not votes:
         return []

@@ -50,7 +50,7 @@ class Letterhead:
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """An instruction on completing the draft, to be deleted from the final document."""
+    """An instruction to the person who completes the draft, to be deleted from the final document."""
 
     shape: ClassVar[str] = "notice"
     text: str

@@ -35,8 +35,8 @@ class NomineeLine:
     """
     The votes for one nominee.
 
-    ``percent`` is relative to the outcome's base, rounded half up to two places. ``no`` and ``none`` are null
-    when voters mark names in a list, which has no explicit "no".
+    ``percent`` is a share of the number of voters on which the threshold is based, rounded half up to two
+    places. ``no`` and ``none`` are null when voters mark names in a list, which has no explicit "no".
     """
 
     unit: str
@@ -128,14 +128,14 @@ def counting_minutes(
         bases=bases,
         rulebook=rules.version if rules else None,
         conference=conferences[0] if conferences else None,
-        lines=_nominee_lines(summary, listed=_is_list(read, full, cycle)),
+        lines=_nominee_lines(summary, listed=_is_list_ballot(read, full, cycle)),
         counts=full.counts,
         written=[
             WrittenOpinion(vote["unit"], vote["document"], not vote["after_opening"])
             for vote in full.votes
             if vote["kind"] == "written"
         ],
-        secret=_secret_box(read, boxes, summary, cycle),
+        secret=_build_secret_box(read, boxes, summary, cycle),
         names=_names_on_count_day(read, summary, conferences, cycle),
         by_hand=sorted(full.hands),
     )
@@ -167,7 +167,7 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
     return lines
 
 
-def _is_list(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
+def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     """Return whether voters marked names in a list instead of answering for each nominee."""
     ballot = full.ballot
     secret = secret_election(read, cycle, ballot.ballot)
@@ -178,7 +178,7 @@ def _is_list(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     return any(each.form == "choose" for each in questions if each.about == ballot.about)
 
 
-def _secret_box(
+def _build_secret_box(
     read: ReadSnapshot, boxes: BallotArchiveCache, ballot: Ballot, cycle: str
 ) -> SecretBox | None:
     election = secret_election(read, cycle, ballot.ballot)

@@ -95,7 +95,7 @@ def common_drafts(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, footing: Provenance
 ) -> list[Draft]:
     """Generate the cluster-wide documents that every unit's dossier includes."""
-    return _drafts(read, boxes, cycle, footing, _CLUSTER_DOCUMENTS)
+    return _render_drafts(read, boxes, cycle, footing, _CLUSTER_DOCUMENTS)
 
 
 def build_dossier(
@@ -115,7 +115,7 @@ def build_dossier(
         return None
     if common is None:
         common = common_drafts(read, boxes, cycle, footing)
-    drafts = [*_drafts(read, boxes, cycle, footing, _UNIT_DOCUMENTS, unit), *common]
+    drafts = [*_render_drafts(read, boxes, cycle, footing, _UNIT_DOCUMENTS, unit), *common]
     from services.portal.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
     attached, missing = uploaded_files(read, cycle, unit), missing_documents(read, cycle, unit)
@@ -139,7 +139,7 @@ def build_dossier(
     )
 
 
-def _drafts(
+def _render_drafts(
     read: ReadSnapshot,
     boxes: BallotArchiveCache,
     cycle: str,

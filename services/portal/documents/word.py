@@ -53,31 +53,33 @@ class _WordWriter:
         """Append *block* to the document."""
         match block:
             case a.Letterhead():
-                self._head(block)
+                self._add_letterhead(block)
             case a.Notice(text):
                 _add_run(self._word.add_paragraph(), text, size=11, italic=True, red=True)
             case a.Title(kind, subject):
                 self._word.add_paragraph(xml_safe(kind), "Title")
                 self._word.add_paragraph(xml_safe(subject), "Subtitle")
-                _make_rule(self._word.add_paragraph(), Mm(55))
+                _format_as_horizontal_rule(self._word.add_paragraph(), Mm(55))
             case a.Addressees():
                 for line in block.lines:
                     _add_run(self._word.add_paragraph(), line)
                 self._add_gap()
             case a.LegalBases() | a.Items():
                 for line in block.lines:
-                    self._line(line).runs[0].italic = isinstance(block, a.LegalBases) or None
+                    self._add_body_paragraph(line).runs[0].italic = (
+                        isinstance(block, a.LegalBases) or None
+                    )
             case a.Heading(text, centred):
                 heading = self._word.add_paragraph(xml_safe(text), "Heading 1")
                 heading.alignment = _CENTRE if centred else _LEFT
             case a.Line(text):
-                self._line(text)
+                self._add_body_paragraph(text)
             case a.CodeList():
-                self._add_codes(block)
+                self._add_code_list(block)
             case a.Table():
                 self._add_data_table(block)
             case a.Signatures(places, recipients):
-                self._signatures(places, recipients)
+                self._add_signatures(places, recipients)
             case a.Annex(title, about):
                 self._word.add_paragraph(
                     xml_safe(title), "Title"
@@ -85,27 +87,27 @@ class _WordWriter:
                 self._word.add_paragraph(xml_safe(about), "Subtitle")
                 _add_run(self._word.add_paragraph(), block.reference, italic=True)
 
-    def _head(self, head: a.Letterhead) -> None:
+    def _add_letterhead(self, head: a.Letterhead) -> None:
         # The number and date get their own row, so that they stay level however long the issuer's name is.
         (left, right), (number, day) = (
-            row.cells for row in self._table(2, _LETTERHEAD_WIDTHS).rows
+            row.cells for row in self._create_table(2, _LETTERHEAD_WIDTHS).rows
         )
         issuer = left.paragraphs[0]
         if head.parent:
             _add_run(issuer, head.parent.upper(), size=12)
             issuer = left.add_paragraph()
         _add_run(issuer, head.issuer.upper(), size=12, bold=True)
-        _add_rule(left, Mm(20))
+        _add_horizontal_rule(left, Mm(20))
         _add_run(number.paragraphs[0], head.number)
         if head.about is not None:
             _add_run(number.add_paragraph(), f"V/v {head.about}", size=12)
         _add_run(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
         _add_run(right.add_paragraph(), a.MOTTO, bold=True)
-        _add_rule(right, Mm(19))
+        _add_horizontal_rule(right, Mm(19))
         _add_run(day.paragraphs[0], head.place, italic=True)
         self._add_gap()
 
-    def _line(self, text: str) -> Paragraph:
+    def _add_body_paragraph(self, text: str) -> Paragraph:
         line = self._word.add_paragraph(xml_safe(text), "Body Text")
         if text.endswith(":"):
             line.paragraph_format.keep_with_next = True
@@ -114,11 +116,11 @@ class _WordWriter:
             line.alignment = _LEFT
         return line
 
-    def _add_codes(self, signs: a.CodeList) -> None:
+    def _add_code_list(self, signs: a.CodeList) -> None:
         is_single = len(signs.texts) == 1
-        line = self._line(signs.label + (" " if is_single else ""))
+        line = self._add_body_paragraph(signs.label + (" " if is_single else ""))
         for text in signs.texts:
-            line = line if is_single else self._line("- ")
+            line = line if is_single else self._add_body_paragraph("- ")
             line.alignment = _LEFT
             line.add_run(xml_safe(text)).font.size = Pt(11)
 
@@ -127,13 +129,13 @@ class _WordWriter:
         if above.name != "Heading 1":
             self._word.add_paragraph(xml_safe(table.caption), "Caption")
         widths = [Mm(each.width) for each in table.columns]
-        grid: Any = self._table(1, widths, "Table Grid")
+        grid: Any = self._create_table(1, widths, "Table Grid")
         for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):
             _add_run(cell.paragraphs[0], column.heading, size=12, bold=True)
-        _mark_row(grid, "w:tblHeader")
+        _set_last_row_property(grid, "w:tblHeader")
         for row in table.rows or [("…",) * len(widths)]:
             cells = grid.add_row().cells
-            _mark_row(grid, "w:cantSplit")
+            _set_last_row_property(grid, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
                 _add_run(cell.paragraphs[0], text, size=12)
                 if not column.figures:
@@ -141,22 +143,22 @@ class _WordWriter:
         _set_widths(grid, widths)
         self._add_gap()
 
-    def _signatures(self, places: Sequence[a.Signature], recipients: Sequence[str]) -> None:
+    def _add_signatures(self, places: Sequence[a.Signature], recipients: Sequence[str]) -> None:
         self._keep_with_next()
         pairs = [places[first : first + 2] for first in range(0, len(places), 2)]
         if not pairs:
             return
         # Use one table: LibreOffice keeps a table's rows together, but not one table with the next.
-        table: Any = self._table(0, (WIDTH // 2, WIDTH - WIDTH // 2))
+        table: Any = self._create_table(0, (WIDTH // 2, WIDTH - WIDTH // 2))
         for at, pair in enumerate(pairs):
             cells = table.add_row().cells
-            _mark_row(table, "w:cantSplit")
+            _set_last_row_property(table, "w:cantSplit")
             # A single signature goes on the right, where the responsible official signs.
             for cell, signature in zip(cells[-len(pair) :], pair, strict=True):
-                _signature(cell, signature)
+                _write_signature_field(cell, signature)
                 cell.paragraphs[0].paragraph_format.space_before = Pt(14 if at else 0)
         if recipients:
-            _recipients(table.rows[-1].cells[0], recipients)
+            _add_recipients(table.rows[-1].cells[0], recipients)
 
     def _keep_with_next(self) -> None:
         """Keep the last paragraphs on the same page as what follows, so that no page holds only signatures."""
@@ -169,7 +171,7 @@ class _WordWriter:
         self._word.save(buffer)
         return strip_timestamps(buffer.getvalue())
 
-    def _table(self, rows: int, widths: Sequence[int], style: str | None = None) -> Table:
+    def _create_table(self, rows: int, widths: Sequence[int], style: str | None = None) -> Table:
         grid: Table = self._word.add_table(rows, len(widths), style)
         grid.alignment = WD_TABLE_ALIGNMENT.CENTER
         grid.autofit = False
@@ -212,7 +214,7 @@ def _add_run(
     line.paragraph_format.space_after = Pt(0)
 
 
-def _signature(cell: _Cell, signature: a.Signature) -> None:
+def _write_signature_field(cell: _Cell, signature: a.Signature) -> None:
     for place, role in enumerate(signature.roles):
         _add_run(cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True)
     _add_run(cell.add_paragraph(), signature.hand, size=12, italic=True)
@@ -224,7 +226,7 @@ def _signature(cell: _Cell, signature: a.Signature) -> None:
         line.paragraph_format.keep_with_next = True
 
 
-def _recipients(cell: _Cell, lines: Sequence[str]) -> None:
+def _add_recipients(cell: _Cell, lines: Sequence[str]) -> None:
     """Add the distribution list to the signature row, so that it never appears alone on a page."""
     line = cell.add_paragraph() if cell.text else cell.paragraphs[0]
     _add_run(line, a.RECIPIENTS, size=12, bold=True, italic=True, left=True)
@@ -232,11 +234,11 @@ def _recipients(cell: _Cell, lines: Sequence[str]) -> None:
         _add_run(cell.add_paragraph(), text, size=11, left=True)
 
 
-def _add_rule(cell: _Cell, indent: Length) -> None:
-    _make_rule(cell.add_paragraph(), indent)
+def _add_horizontal_rule(cell: _Cell, indent: Length) -> None:
+    _format_as_horizontal_rule(cell.add_paragraph(), indent)
 
 
-def _make_rule(line: Paragraph, indent: Length) -> None:
+def _format_as_horizontal_rule(line: Paragraph, indent: Length) -> None:
     """Turn an empty paragraph into a horizontal rule, indented by *indent* on each side."""
     form = line.paragraph_format
     form.left_indent = form.right_indent = indent
@@ -256,7 +258,7 @@ def _add_field(line: Paragraph, code: str) -> None:
     line.paragraph_format.element.append(field)
 
 
-def _mark_row(table: Table, name: str) -> None:
+def _set_last_row_property(table: Table, name: str) -> None:
     """Add the property *name* to a table's last row."""
     row = table.rows[-1].cells[0].paragraphs[0].paragraph_format.element.getparent().getparent()
     row.get_or_add_trPr().append(element(name))

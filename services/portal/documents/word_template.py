@@ -81,7 +81,7 @@ def _set_font_and_language(word: Word) -> None:
 
 
 def _format_styles(word: Word) -> None:
-    """Format the retained styles as the decree requires, removing the default template's formatting."""
+    """Format the template's styles as Decree 30/2020 requires, removing python-docx's default formatting."""
     styles = {style.style_id: style for style in word.styles if isinstance(style, ParagraphStyle)}
     wanted: Mapping[str, Mapping[str, Any]] = {
         "Normal": {},

@@ -1,4 +1,8 @@
-"""Reproducible Excel rendering of list documents, with each sheet's columns taken from its table."""
+"""
+Excel rendering of the official documents that are lists.
+
+The output is reproducible. Each sheet uses the column widths of the table on it.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +79,7 @@ class _SheetWriter:
         self.has_table = table is not None
         self._widths = tuple(item.width for item in table.columns) if table else _LETTERHEAD_WIDTHS
         self._book, self._mark = book, mark
-        self._row, self._height, self._heading = 0, 0.0, 0
+        self._row, self._estimate_text_height, self._heading = 0, 0.0, 0
         self._sheet = book.add_worksheet(name)
         for index, width in enumerate(self._widths):
             self._sheet.set_column_pixels(index, index, round(width * _PIXELS_PER_MM))
@@ -90,46 +94,50 @@ class _SheetWriter:
         """Append *block* to the sheet."""
         match block:
             case a.Letterhead():
-                self._head(block)
+                self._write_letterhead(block)
             case a.Notice(text):
-                self._text(text, font_size=11, italic=True, font_color=_RED, align="center")
+                self._write_paragraph(
+                    text, font_size=11, italic=True, font_color=_RED, align="center"
+                )
             case a.Title(kind, subject) | a.Annex(kind, subject):
-                self._text(kind, bold=True, font_size=14, align="center")
-                self._text(subject, bold=True, font_size=14, align="center")
-                self._lines(
+                self._write_paragraph(kind, bold=True, font_size=14, align="center")
+                self._write_paragraph(subject, bold=True, font_size=14, align="center")
+                self._write_paragraphs(
                     [block.reference] if isinstance(block, a.Annex) else [],
                     italic=True,
                     align="center",
                 )
                 self._end_row(_GAP)
             case a.Addressees():
-                self._lines(block.lines, align="center")
+                self._write_paragraphs(block.lines, align="center")
             case a.LegalBases():
-                self._lines(block.lines, italic=True)
+                self._write_paragraphs(block.lines, italic=True)
             case a.Heading(text, centred):
-                self._text(text, bold=True, align="center" if centred else "left")
+                self._write_paragraph(text, bold=True, align="center" if centred else "left")
             case a.Line(text):
-                self._text(text)
+                self._write_paragraph(text)
             case a.Items():
-                self._lines(block.lines)
+                self._write_paragraphs(block.lines)
             case a.CodeList(label, texts):
-                self._lines((label, *texts))
+                self._write_paragraphs((label, *texts))
             case a.Table():
-                self._table(block)
+                self._write_table(block)
             case a.Signatures(places, recipients):
-                self._signatures(places)
+                self._write_signatures(places)
                 if recipients:
-                    self._text(a.RECIPIENTS, font_size=12, bold=True, italic=True)
-                    self._lines(recipients, font_size=11)
+                    self._write_paragraph(a.RECIPIENTS, font_size=12, bold=True, italic=True)
+                    self._write_paragraphs(recipients, font_size=11)
 
     def end(self, foot: Iterable[str]) -> None:
         """Add the footer lines and configure the print layout."""
         self._end_row(_GAP)
-        self._lines(foot, font_size=10, align="center")
+        self._write_paragraphs(foot, font_size=10, align="center")
         if self._mark:
-            self._text(self._mark, font_size=10, bold=True, font_color=_RED, align="center")
+            self._write_paragraph(
+                self._mark, font_size=10, bold=True, font_color=_RED, align="center"
+            )
         # Shrink a slightly overlong sheet to one page, so that no signature ends up alone on a page.
-        is_short = self._height < _MAX_PAGE_HEIGHT
+        is_short = self._estimate_text_height < _MAX_PAGE_HEIGHT
         self._sheet.fit_to_pages(1, 1 if is_short else 0)
         if self._heading and not is_short:
             self._sheet.repeat_rows(self._heading)
@@ -138,7 +146,7 @@ class _SheetWriter:
         """Show this sheet when the file is opened."""
         self._sheet.activate()
 
-    def _head(self, head: a.Letterhead) -> None:
+    def _write_letterhead(self, head: a.Letterhead) -> None:
         plain: dict[str, Any] = {"font_size": 12}
         bold: dict[str, Any] = {"font_size": 12, "bold": True}
         left = [
@@ -151,24 +159,24 @@ class _SheetWriter:
             (a.MOTTO, {"bold": True, "underline": 1, **one_line}),
         ]
         split = self._column_at(_LETTERHEAD_WIDTHS[0])
-        self._side_by_side(left, right, split)
+        self._write_side_by_side(left, right, split)
         about = [] if head.about is None else [(f"V/v {head.about}", plain)]
-        self._side_by_side(
+        self._write_side_by_side(
             [(head.number, {}), *about], [(head.place, {"italic": True, **one_line})], split
         )
         self._end_row(_GAP)
 
-    def _signatures(self, places: Sequence[a.Signature]) -> None:
+    def _write_signatures(self, places: Sequence[a.Signature]) -> None:
         middle = self._column_at(sum(self._widths) // 2)
         for first in range(0, len(places), 2):
             self._end_row(_GAP)
-            pair = [_signature(item) for item in places[first : first + 2]]
+            pair = [_signature_lines(item) for item in places[first : first + 2]]
             # A single signature goes on the right, where the responsible official signs.
             left, right = pair if len(pair) > 1 else ([], *pair)
-            self._side_by_side(left, right, middle)
+            self._write_side_by_side(left, right, middle)
         self._end_row(_GAP)
 
-    def _side_by_side(
+    def _write_side_by_side(
         self,
         left: Sequence[tuple[str, dict[str, Any]]],
         right: Sequence[tuple[str, dict[str, Any]]],
@@ -187,7 +195,7 @@ class _SheetWriter:
     def _end_row(self, height: float) -> None:
         """Set the current row's height in points and move to the next row."""
         self._sheet.set_row(self._row, height)
-        self._height += height
+        self._estimate_text_height += height
         self._row += 1
 
     def _column_at(self, millimetres: int) -> int:
@@ -195,37 +203,42 @@ class _SheetWriter:
         begins = list(accumulate(self._widths))[:-1]
         return 1 + min(range(len(begins)), key=lambda index: abs(begins[index] - millimetres))
 
-    def _table(self, table: a.Table) -> None:
-        self._text(table.caption, bold=True, align="center")
-        head = self._format(border=1, bold=True, font_size=12, align="center")
+    def _write_table(self, table: a.Table) -> None:
+        self._write_paragraph(table.caption, bold=True, align="center")
+        head = self._create_cell_format(border=1, bold=True, font_size=12, align="center")
         for index, column in enumerate(table.columns):
             self._sheet.write_string(self._row, index, xml_safe(column.heading), head)
         self._heading = self._row
         # Bold text is wider, so measure it one size larger.
-        self._end_row(max(_height(item.heading, item.width, 13) for item in table.columns))
+        self._end_row(
+            max(_estimate_text_height(item.heading, item.width, 13) for item in table.columns)
+        )
         for row in table.rows:
             for index, (column, text) in enumerate(zip(table.columns, row, strict=True)):
-                self._cell(index, xml_safe(text), figures=column.figures)
+                self._write_cell(index, xml_safe(text), figures=column.figures)
             heights = (
-                _height(text, width, 12) for text, width in zip(row, self._widths, strict=True)
+                _estimate_text_height(text, width, 12)
+                for text, width in zip(row, self._widths, strict=True)
             )
             self._end_row(max(heights))
         self._end_row(_GAP)
 
-    def _cell(self, index: int, text: str, *, figures: bool) -> None:
+    def _write_cell(self, index: int, text: str, *, figures: bool) -> None:
         cell_format = {"border": 1, "font_size": 12, "align": "center" if figures else "left"}
         number = _parse_number(text) if figures else None
         if number is None:
-            self._sheet.write_string(self._row, index, text, self._format(**cell_format))
+            self._sheet.write_string(
+                self._row, index, text, self._create_cell_format(**cell_format)
+            )
         else:
-            style = self._format(**cell_format, num_format=number[1])
+            style = self._create_cell_format(**cell_format, num_format=number[1])
             self._sheet.write_number(self._row, index, float(number[0]), style)
 
-    def _lines(self, texts: Iterable[str], **cell_format: Any) -> None:
+    def _write_paragraphs(self, texts: Iterable[str], **cell_format: Any) -> None:
         for text in texts:
-            self._text(text, **cell_format)
+            self._write_paragraph(text, **cell_format)
 
-    def _text(self, text: str, **cell_format: Any) -> None:
+    def _write_paragraph(self, text: str, **cell_format: Any) -> None:
         """Write a paragraph across all columns."""
         self._end_row(self._write_merged(xml_safe(text), 0, len(self._widths) - 1, **cell_format))
 
@@ -233,14 +246,16 @@ class _SheetWriter:
         self, text: str, first: int, last: int, height: int = 0, **cell_format: Any
     ) -> float:
         """Write text across columns *first* to *last* of the current row, and return the height it needs in points."""
-        style = self._format(**cell_format)
+        style = self._create_cell_format(**cell_format)
         if last > first:
             self._sheet.merge_range(self._row, first, self._row, last, "", style)
         self._sheet.write_string(self._row, first, text, style)
         size, room = cell_format.get("font_size", 13), sum(self._widths[first : last + 1])
-        return max(_height("" if "shrink" in cell_format else text, room, size), height)
+        return max(
+            _estimate_text_height("" if "shrink" in cell_format else text, room, size), height
+        )
 
-    def _format(self, **cell_format: Any) -> Any:
+    def _create_cell_format(self, **cell_format: Any) -> Any:
         usual = {
             "font_name": "Times New Roman",
             "font_size": 13,
@@ -250,7 +265,7 @@ class _SheetWriter:
         return self._book.add_format({**usual, **cell_format})
 
 
-def _signature(signature: a.Signature) -> list[tuple[str, dict[str, Any]]]:
+def _signature_lines(signature: a.Signature) -> list[tuple[str, dict[str, Any]]]:
     return [
         *((role.upper(), {"bold": True}) for role in signature.roles),
         (signature.hand, {"font_size": 12, "italic": True}),
@@ -258,7 +273,7 @@ def _signature(signature: a.Signature) -> list[tuple[str, dict[str, Any]]]:
     ]
 
 
-def _height(text: str, width: int, size: int) -> float:
+def _estimate_text_height(text: str, width: int, size: int) -> float:
     """
     Estimate the height in points of *text* wrapped to *width* millimetres.
 
@@ -267,15 +282,15 @@ def _height(text: str, width: int, size: int) -> float:
     room = width * 72 / 25.4 / size - 0.3
     lines, used = 1, 0.0
     for word in text.split(" "):
-        needed = sum(map(_width, word))
+        needed = sum(map(_estimate_character_width, word))
         if used and used + needed > room:
             lines, used = lines + 1, 0.0
         lines += int(needed / room)
-        used += needed % room + _width(" ")
+        used += needed % room + _estimate_character_width(" ")
     return lines * size * 1.25
 
 
-def _width(letter: str) -> float:
+def _estimate_character_width(letter: str) -> float:
     """Estimate a character's width in Times New Roman, as a fraction of the font size."""
     if letter in " .,;:()/-'ijltI":
         return 0.29

@@ -53,7 +53,7 @@ def audit_pages(
             payload = proven.payload if proven and record.outcome == "recorded" else None
             context: dict[str, Any] = {
                 "entry": record,
-                "desks": [] if read.is_earlier else _desks_with_remedy(record),
+                "desks": [] if read.is_earlier else _desks_that_can_correct(record),
                 "refusal": refused_at(read, position),
                 "proven": proven,
                 "said": describe_event(payload, Formatter(language, read, record.subject)),
@@ -120,8 +120,12 @@ def audit_pages(
     return routes
 
 
-def _desks_with_remedy(entry: TimelineEntry) -> list[str]:
-    """Return the publisher and the authority of an entry that is in force and whose type has a remedy."""
+def _desks_that_can_correct(entry: TimelineEntry) -> list[str]:
+    """
+    Return the codes of the publisher and the authority, whose workspaces can correct or withdraw a log entry.
+
+    The list is empty if the entry was refused or replaced, or if its type cannot be changed.
+    """
     if entry.outcome != "recorded" or entry.replaced is not None:
         return []
     published = CONTRACTS[entry.type].data

@@ -29,7 +29,7 @@ class Bar(NamedTuple):
 
 
 def bars(figures: Iterable[Figure]) -> list[Bar]:
-    """Return the bars for *figures*; return none if a value is negative or all values are zero."""
+    """Return the chart bars for *figures*, or no bars if a value is negative or all values are zero."""
     listed = list(figures)
     values = [Decimal(figure.value) for figure in listed]
     values += [Decimal(figure.against) for figure in listed if figure.against is not None]
@@ -37,15 +37,15 @@ def bars(figures: Iterable[Figure]) -> list[Bar]:
     if largest <= 0 or min(values) < 0:
         return []
 
-    def scaled(value: str) -> str:
+    def scale_to_percent(value: str) -> str:
         return f"{Decimal(value) * 100 / largest:.1f}"
 
     return [
         Bar(
             figure.unit,
             figure.value,
-            scaled(figure.value),
-            figure.against and scaled(figure.against),
+            scale_to_percent(figure.value),
+            figure.against and scale_to_percent(figure.against),
             figure.passed,
         )
         for figure in listed

@@ -70,7 +70,7 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     """Return the routes of the cycle pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
-    def show(
+    def render_cycle_page(
         template: str,
         cycle: str,
         suffix: str,
@@ -91,8 +91,8 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
                 **load_context(read),
             )
 
-    _add_scoring_pages(routes, show)
-    _add_award_pages(routes, show)
+    _add_scoring_pages(routes, render_cycle_page)
+    _add_award_pages(routes, render_cycle_page)
     return routes
 
 
@@ -100,10 +100,10 @@ def _missing_documents(
     read: ReadSnapshot, cycle: str, dossiers: Iterable[Dossier]
 ) -> dict[str, list[str]]:
     """
-    Return the documents missing from each unit's dossier.
+    Return the documents missing from each unit's award dossier.
 
-    These are the reasons for its return or, until it is appraised, the absent items of the authority's
-    checklist.
+    For a dossier that the authority sent back, these are the documents that it asked for. For one that is not
+    appraised yet, they are the absent items of the authority's checklist.
     """
     missing = {}
     for dossier in dossiers:
@@ -114,10 +114,10 @@ def _missing_documents(
     return missing
 
 
-def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
+def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(YEAR)
     def board_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             of_units, passed = board(read, cycle), milestones_of(read, cycle)
             year = cycle_of(read, cycle)
             return {
@@ -133,11 +133,11 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }
 
-        return show("board.html", cycle, "", "/board", ask)
+        return render_cycle_page("board.html", cycle, "", "/board", query_page_data)
 
     @routes.get(f"{YEAR}/xep-hang")
     def ranking_page(cycle: given.Cycle, version: given.Version = None) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             found_ranking = ranking(read, cycle, version)
             if version is not None:
                 require_found(found_ranking, version)
@@ -156,11 +156,11 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "eligibility": eligibility(read, cycle),
             }
 
-        return show("ranking.html", cycle, "/xep-hang", "/ranking", ask)
+        return render_cycle_page("ranking.html", cycle, "/xep-hang", "/ranking", query_page_data)
 
     @routes.get(f"{YEAR}/don-vi/{{code}}")
     def unit_page(cycle: given.Cycle, code: given.Code) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             require_found(unit_of(read, code), code)
             ranked = ranking(read, cycle)
             lines = ranked.rows if ranked else []
@@ -192,11 +192,13 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 ],
             }
 
-        return show("unit_year.html", cycle, f"/don-vi/{code}", f"/scores/{code}", ask)
+        return render_cycle_page(
+            "unit_year.html", cycle, f"/don-vi/{code}", f"/scores/{code}", query_page_data
+        )
 
     @routes.get(f"{YEAR}/giao-uoc")
     def pledge_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             signed = pledge(read, cycle)
             targets = signed.targets if signed else []
             drawn = {
@@ -207,13 +209,13 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
             }
             return {"pledge": signed, "drawn": drawn}
 
-        return show("pledge.html", cycle, "/giao-uoc", "/pledge", ask)
+        return render_cycle_page("pledge.html", cycle, "/giao-uoc", "/pledge", query_page_data)
 
     @routes.get(f"{YEAR}/dien-hinh")
     def examples_page(
         cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             every = examples_of(read, cycle)
             return {
                 "examples": filter_examples(every, field, place),
@@ -222,11 +224,11 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
                 "asked": {"field": field, "place": place},
             }
 
-        return show("examples.html", cycle, "/dien-hinh", "/examples", ask)
+        return render_cycle_page("examples.html", cycle, "/dien-hinh", "/examples", query_page_data)
 
     @routes.get(f"{YEAR}/kiem-tra")
     def inspections_page(cycle: given.Cycle) -> HTMLResponse:
-        return show(
+        return render_cycle_page(
             "inspections.html",
             cycle,
             "/kiem-tra",
@@ -235,10 +237,10 @@ def _add_scoring_pages(routes: APIRouter, show: Show) -> None:
         )
 
 
-def _add_award_pages(routes: APIRouter, show: Show) -> None:
+def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(f"{YEAR}/bo-phieu")
     def ballots_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             return {
                 "ballots": ballots_of(read, cycle),
                 "conferences": conferences_of(read, cycle),
@@ -247,7 +249,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
                 "ahead": upcoming_elections(read, cycle),
             }
 
-        return show("ballots.html", cycle, "/bo-phieu", "/ballots", ask)
+        return render_cycle_page("ballots.html", cycle, "/bo-phieu", "/ballots", query_page_data)
 
     @routes.get(f"{YEAR}/bo-phieu/{{ballot}}")
     def ballot_page(
@@ -255,7 +257,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
         ballot: given.Slug,
         ma: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "",
     ) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             full = require_found(ballot_details(read, cycle, ballot), ballot)
             prefix = parse_tracker_prefix(ma)
             search = find_tracker(read, cycle, ballot, prefix) if prefix else None
@@ -269,11 +271,13 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
             context = {"full": full, "drawn": drawn}
             return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}
 
-        return show("ballot.html", cycle, f"/bo-phieu/{ballot}", f"/ballots/{ballot}", ask)
+        return render_cycle_page(
+            "ballot.html", cycle, f"/bo-phieu/{ballot}", f"/ballots/{ballot}", query_page_data
+        )
 
     @routes.get(f"{YEAR}/khen-thuong")
     def awards_page(cycle: given.Cycle) -> HTMLResponse:
-        return show(
+        return render_cycle_page(
             "awards.html",
             cycle,
             "/khen-thuong",
@@ -287,7 +291,7 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
 
     @routes.get(f"{YEAR}/ho-so")
     def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
-        def ask(read: ReadSnapshot) -> dict[str, Any]:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             sent = dossiers_of(read, cycle)
             proposed = {item.unit for item in awards_of(read, cycle).rows if item.proposal_position}
             return {
@@ -297,4 +301,4 @@ def _add_award_pages(routes: APIRouter, show: Show) -> None:
                 "signatures": signatures_of(read, cycle),
             }
 
-        return show("dossiers.html", cycle, "/ho-so", "/dossiers", ask)
+        return render_cycle_page("dossiers.html", cycle, "/ho-so", "/dossiers", query_page_data)

@@ -29,10 +29,10 @@ _INCOMPLETE_STATES: Final = ("open", "missed")
 
 class Stage(NamedTuple):
     """
-    A stage of a cycle, identified by its kind and code in ``WORDS``, with its completion date.
+    A stage of a cycle, with its state and completion date.
 
-    ``gap`` marks an incomplete stage that precedes a completed one. Until its deadline passes, it is ``now``
-    instead.
+    ``kind`` and ``code`` select its label in ``WORDS``. An incomplete stage that precedes a completed one has
+    the state ``now`` until its deadline passes, and ``gap`` after that.
     """
 
     kind: str

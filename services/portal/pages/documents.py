@@ -122,7 +122,11 @@ def document_files(
 
     @routes.get(f"/nam/{_YEAR}/ho-so/{{code}}.zip")
     def dossier(cycle: given.Cycle, code: given.Code) -> Response:
-        """Return the public part of a dossier; the desk adds the unit's uploads for users whose key permits it."""
+        """
+        Return the public files of a unit's award dossier.
+
+        The workspace adds the unit's uploaded files for users whose key gives access to them.
+        """
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             footer = _build_footer(archive, read.position, sandbox=sandbox)

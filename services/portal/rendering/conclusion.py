@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 def conclusion(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str]) -> str:
     """Describe who passed, how a tie was broken and what happens next; *name_of* returns a unit's name."""
 
-    def units(codes: list[str]) -> str:
+    def join_unit_names(codes: list[str]) -> str:
         return ", ".join(name_of(code) for code in codes)
 
     sentences = [_describe_winners(ballot, speech, name_of)]
@@ -23,14 +23,17 @@ def conclusion(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str])
         by = speech.word("tie", ballot.tie_by)
         sentences.append(speech.t(f"Bằng phiếu, phân định theo {by}.", f"A tie, decided by {by}."))
     if ballot.tie is not None:
-        sentences.append(_describe_tie(ballot.tie, speech, units))
+        sentences.append(_describe_tie(ballot.tie, speech, join_unit_names))
     elif ballot.next == "empty":
         sentences.append(speech.t("Vị trí còn lại để khuyết.", "The places left stay empty."))
     elif ballot.next and ballot.next != "done":
         following = speech.word("next", ballot.next)
         sentences.append(speech.t(f"Tiếp theo: {following}.", f"Next: {following}."))
     if ballot.revote:
-        among, why = units(ballot.revote["among"]), speech.word("revote", ballot.revote["reason"])
+        among, why = (
+            join_unit_names(ballot.revote["among"]),
+            speech.word("revote", ballot.revote["reason"]),
+        )
         sentences.append(
             speech.t(
                 f"Bỏ phiếu lại giữa: {among} ({why}).", f"To be voted again among: {among} ({why})."
@@ -40,7 +43,7 @@ def conclusion(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str])
 
 
 def threshold(ballot: Ballot, speech: Formatter) -> str:
-    """Describe the number of votes required and the number of places."""
+    """Describe how many votes a nominee needs and how many winners the ballot can have."""
     share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
     base = speech.word("base", ballot.base_of)
     places = "số lượng bầu" if ballot.about in {"chair", "deputy"} else "số lượng đề nghị"
@@ -76,15 +79,15 @@ def _describe_winners(ballot: Ballot, speech: Formatter, name_of: Callable[[str]
     return speech.t("Không đơn vị nào đạt.", "Nobody was chosen.")
 
 
-def _describe_tie(tie: Tie, speech: Formatter, units: Callable[[list[str]], str]) -> str:
+def _describe_tie(tie: Tie, speech: Formatter, join_unit_names: Callable[[list[str]], str]) -> str:
     """Describe a tie: the tied units, and who has broken it or must break it."""
-    among = units(tie.among)
+    among = join_unit_names(tie.among)
     equal = speech.t(
         f"{among} bằng phiếu và đồng hạng, còn {tie.places} vị trí",
         f"{among} are equal in votes and rank, with {tie.places} places left",
     )
     if tie.chosen:
-        chosen = units(tie.chosen)
+        chosen = join_unit_names(tie.chosen)
         if tie.left_to == "lots":
             return speech.t(
                 f"{equal}: bốc thăm tại hội nghị, chọn được {chosen}.",

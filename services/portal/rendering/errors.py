@@ -54,7 +54,7 @@ class LogLoadingError(RetryError):
 
 
 def require_found(value: Any, given: object) -> Any:
-    """Return *value*, or raise `UnknownError` for the name *given* if it is ``None``."""
+    """Return *value*, or raise :class:`NotFoundError` if it is ``None``; *given* is the name that was looked up."""
     if value is None:
         raise NotFoundError(str(given))
     return value

@@ -83,12 +83,12 @@ class Formatter:
         return self.terms.span(year) if self.english else self.terms.year(year)
 
     def span(self, cycle: str) -> str:
-        """Format the calendar years of any cluster's cycle, such as ``2020`` or ``2024–2025``."""
+        """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
         terms = terms_of(self._read, cycle) if self._read else self.terms
         return terms.span(int(cycle.rpartition("/")[2]))
 
     def word(self, kind: str, code: str | None) -> str:
-        """Return the label of a read-model code, or a dash for ``None``."""
+        """Return the display label of a code stored in the read models, or a dash for ``None``."""
         if code is None:
             return NOTHING
         known = WORDS[kind].get(code)
@@ -100,7 +100,7 @@ class Formatter:
         return self.t(word.inside("vi"), word.inside("en")).lstrip("✓✗⚠○– ")
 
     def name(self, code: str) -> str:
-        """Return the name of a unit, cluster or authority: the English name if applicable, or else the short name."""
+        """Return the short name of a unit, cluster or authority, or its English name on an English page if it has one."""
         if self._names is None:
             return code
         in_full = self.english and not self._has_no_english(code)
@@ -196,7 +196,11 @@ class Formatter:
         return {"title": words.title_vi, "detail": words.detail_vi, "fix": words.fix_vi}
 
     def fact(self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})) -> str:
-        """Format a submitted value as a date, a timestamp or a display name; return other values unchanged."""
+        """
+        Format a value that a refusal quotes: dates and timestamps are localised, and codes become display names.
+
+        Other values are returned unchanged.
+        """
         # A submitted value may look like a date without being a valid one.
         with suppress(ValueError, OverflowError):
             if _DAY.fullmatch(fact):
@@ -272,7 +276,11 @@ class Formatter:
         return f"{self.full(cluster)}, {named}"
 
     def subject(self, subject: str) -> Markup:
-        """Return a link to an entry's subject, a cycle or a registry; an unopened cycle has no page and is plain text."""
+        """
+        Return a link to the cycle or registry that a log entry belongs to.
+
+        A cycle that is not opened has no page, so it is returned as plain text.
+        """
         if "/" in subject:
             label = self.cycle(subject)
             has_page = self._read is not None and cycle_of(self._read, subject) is not None

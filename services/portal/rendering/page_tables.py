@@ -49,7 +49,7 @@ def extract_tables(html: str) -> list[PageTable]:
 
 def parse_cell(shown: str, kind: str, language: str) -> Cell:
     """
-    Parse a cell's text back into a value, reversing the formatting done by ``Speech``.
+    Parse a cell's text back into a value, reversing the formatting done by ``Formatter``.
 
     *kind* is the cell's CSS class. Only numbers (``n``) and dates (``day``) are parsed; other text is
     unchanged.

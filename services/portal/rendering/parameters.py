@@ -23,11 +23,11 @@ Version = Annotated[int | None, Query(ge=1, le=_MAX_POSITION)]
 FilterText = Annotated[str | None, Query(max_length=300)]
 
 
-def _cycle(authority: Code, cluster: Code, year: Year) -> str:
+def _cycle_from_path(authority: Code, cluster: Code, year: Year) -> str:
     return f"{authority}/{cluster}/{year}"
 
 
-Cycle = Annotated[str, Depends(_cycle)]
+Cycle = Annotated[str, Depends(_cycle_from_path)]
 """The cycle identified by the authority, cluster and year in the URL."""
 
 

@@ -110,13 +110,13 @@ class Renderer:
 
 
 def _pin_links(html: str, position: int) -> str:
-    """Add ``as_of`` to a page's internal links, so that they stay at the log position shown."""
+    """Add the ``as_of`` parameter to a page's internal links, so that linked pages show the same log position."""
 
-    def pin(match: re.Match[str]) -> str:
+    def pin_link(match: re.Match[str]) -> str:
         path = match[1]
         if "as_of=" in path:
             return match[0]
         separator = "&amp;" if "?" in path else "?"
         return f'href="{path}{separator}as_of={position}'
 
-    return _LINK.sub(pin, html)
+    return _LINK.sub(pin_link, html)

@@ -89,7 +89,11 @@ def build_document(
 def available_documents(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
 ) -> Iterator[tuple[Kind, list[str]]]:
-    """Yield each kind of document that is available for a cycle, with its subjects, in the order of the year."""
+    """
+    Yield each kind of document that can be built for a cycle, with the units, ballots or other subjects it covers.
+
+    The kinds are in the order in which they are needed during the year.
+    """
     facts = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
     for kind in DOCUMENT_KINDS.values():
         available = kind.subjects(facts)

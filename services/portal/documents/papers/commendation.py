@@ -45,7 +45,7 @@ def commendation_submission(facts: DocumentData) -> Paper | None:
     rows = tuple(
         (
             f"{place}",
-            _recipient(proposal),
+            _recipient_text(proposal),
             facts.formatter.title(proposal.proposed),
             proposal.achieved,
         )
@@ -73,7 +73,7 @@ def commendation_decision(facts: DocumentData) -> Paper | None:
     if not proposed:
         return None
     grants = tuple(
-        f"Tặng {facts.formatter.title(proposal.award or proposal.proposed)} cho {_recipient(proposal)}, tiền thưởng "
+        f"Tặng {facts.formatter.title(proposal.award or proposal.proposed)} cho {_recipient_text(proposal)}, tiền thưởng "
         f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else SHORT_BLANK} đồng"
         for proposal in proposed
     )
@@ -100,8 +100,12 @@ def _type_name(proposed: list[Commendation]) -> str:
     return f"khen thưởng {', '.join(word for kind, word in _KINDS.items() if kind in kinds)}"
 
 
-def _recipient(proposal: Commendation) -> str:
-    """Return the recipient; the log identifies a person only by role, so the name is left blank."""
+def _recipient_text(proposal: Commendation) -> str:
+    """
+    Return the text that names a commendation's recipient.
+
+    For a person the name is left blank, because the log records only the person's role.
+    """
     return f"{PERSON}, {proposal.name_vi}" if proposal.who == "individual" else proposal.name_vi
 
 

@@ -55,14 +55,14 @@ _OMITTED_EVENT_TYPES: Final = wire_names(
 _APPROVED: Final = wire_names(b.RankingApproved)
 
 
-def _conference(facts: DocumentData) -> Conference | None:
+def _find_conference(facts: DocumentData) -> Conference | None:
     conferences = conferences_of(facts.read, facts.cycle)
     return next((each for each in conferences if each.conference == facts.about), None)
 
 
 def invitation(facts: DocumentData) -> Paper | None:
     """Build the chair's invitation to a conference."""
-    conference = _conference(facts)
+    conference = _find_conference(facts)
     if conference is None or conference.starts is None:
         return None
     return facts.paper(
@@ -81,7 +81,7 @@ def invitation(facts: DocumentData) -> Paper | None:
 
 def conference_minutes(facts: DocumentData) -> Paper | None:
     """Build the conference minutes in chronological order, leaving the discussion for the secretary to fill in."""
-    conference = _conference(facts)
+    conference = _find_conference(facts)
     if conference is None or conference.opened is None:
         return None
     presiding = facts.unit(conference.presiding) if conference.presiding else DOTS
@@ -106,7 +106,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
         Line("5. Thành phần tham dự:"),
         Items((*counted, f"Đại biểu mời: {DOTS}")),
         Heading("II. Nội dung, diễn biến hội nghị"),
-        Items(_proceedings(facts, conference)),
+        Items(_list_proceedings(facts, conference)),
         Line(f"Ý kiến thảo luận: {DOTS}"),
         Heading("III. Kết luận"),
         Line(DOTS),
@@ -123,7 +123,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
     )
 
 
-def _proceedings(facts: DocumentData, conference: Conference) -> tuple[str, ...]:
+def _list_proceedings(facts: DocumentData, conference: Conference) -> tuple[str, ...]:
     """Return the events recorded between the conference's opening and closing, each with its time."""
     lines = []
     for entry in reversed(timeline_entries(facts.read, subject=facts.cycle, most=_MAX_ENTRIES)):
@@ -137,7 +137,7 @@ def _proceedings(facts: DocumentData, conference: Conference) -> tuple[str, ...]
     return tuple(lines)
 
 
-def _latest_start(facts: DocumentData) -> str | None:
+def _latest_conference_start(facts: DocumentData) -> str | None:
     conferences = conferences_of(facts.read, facts.cycle)
     return conferences[-1].starts if conferences else None
 
@@ -176,7 +176,7 @@ def ballot_slip(facts: DocumentData) -> Paper | None:
     return facts.paper(
         f"Phiếu bầu {facts.about}",
         Title("PHIẾU BẦU", f"{facts.formatter.title(facts.about)} năm {year}"),
-        Line(f"{facts.cluster}, hội nghị {format_date(_latest_start(facts))}."),
+        Line(f"{facts.cluster}, hội nghị {format_date(_latest_conference_start(facts))}."),
         Table("Danh sách đề cử", columns, rows),
         Line(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
         Signatures((Signature(("Ban kiểm phiếu",), 0, "(đóng dấu)"),)),

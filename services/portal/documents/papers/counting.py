@@ -56,12 +56,12 @@ def counting_minutes_paper(facts: DocumentData) -> Paper | None:
     return Paper(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
         parse_instant(ballot.decided or ballot.closed or ballot.opened),
-        (*_opening(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
+        (*_opening_blocks(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
         source,
     )
 
 
-def _opening(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
+def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
     ballot = minutes.ballot
     about = f"{_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
     if ballot.round and ballot.round > 1:
@@ -88,27 +88,27 @@ class _MinutesBody:
             self._add_secret_box(minutes.secret)
         self._add_signatures()
 
-    def _add(self, *blocks: Block) -> None:
+    def _add_blocks(self, *blocks: Block) -> None:
         self.blocks += blocks
 
-    def _unit(self, code: str) -> str:
+    def _unit_name(self, code: str) -> str:
         return self.minutes.names.get(code, code)
 
-    def _units(self, codes: Iterable[str]) -> str:
-        return ", ".join(self._unit(code) for code in codes)
+    def _join_unit_names(self, codes: Iterable[str]) -> str:
+        return ", ".join(self._unit_name(code) for code in codes)
 
     def _add_attendance(self) -> None:
         ballot, formatter, conference = self.ballot, self.formatter, self.minutes.conference
-        self._add(Heading("I. Thời gian, địa điểm, thành phần"))
+        self._add_blocks(Heading("I. Thời gian, địa điểm, thành phần"))
         closed = ""
         if ballot.closed:
             why = f" ({formatter.word('closed by', ballot.closed_by)})" if ballot.closed_by else ""
             closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
-        self._add(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
+        self._add_blocks(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
         if conference is None:
-            self._add(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
+            self._add_blocks(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
         else:
-            presiding = self._unit(conference.presiding) if conference.presiding else DOTS
+            presiding = self._unit_name(conference.presiding) if conference.presiding else DOTS
             sentence = f"2. Hội nghị tại {conference.place or DOTS}, chủ trì: {PERSON}, {presiding}"
             if conference.chair_absent:
                 sentence += (
@@ -116,29 +116,37 @@ class _MinutesBody:
                 )
             there = [("Có mặt", conference.present), ("Trực tuyến", conference.remote)]
             counted = [
-                f"{what} {len(codes)} đơn vị: {self._units(codes)}."
+                f"{what} {len(codes)} đơn vị: {self._join_unit_names(codes)}."
                 for what, codes in there
                 if codes
             ]
-            counted.append(f"{absentees(conference.absent, self._units(conference.absent))}.")
+            counted.append(
+                f"{absentees(conference.absent, self._join_unit_names(conference.absent))}."
+            )
             known = conference.present or conference.remote or conference.absent
-            self._add(Line(" ".join([f"{sentence}.", *(counted if known else [])])))
+            self._add_blocks(Line(" ".join([f"{sentence}.", *(counted if known else [])])))
         self._add_counters()
 
     def _add_counters(self) -> None:
         secret = self.minutes.secret
         if self.ballot.mode == "paper":
             blank = (f"{PERSON}, {DOTS}, Trưởng ban", f"{PERSON}, {DOTS}")
-            named = tuple(f"{PERSON}, {self._member(each['member'])}" for each in self.board)
-            self._add(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:"))
-            self._add(Items(named or blank))
+            named = tuple(
+                f"{PERSON}, {self._describe_board_member(each['member'])}" for each in self.board
+            )
+            self._add_blocks(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:"))
+            self._add_blocks(Items(named or blank))
         elif secret is not None:
-            self._add(Line("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):"))
-            self._add(Items(tuple(self._holder(holder) for holder in secret.holders)))
+            self._add_blocks(
+                Line("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):")
+            )
+            self._add_blocks(
+                Items(tuple(self._describe_trustee(holder) for holder in secret.holders))
+            )
         else:
-            self._add(Line(f"3. Thư ký: {PERSON}."))
+            self._add_blocks(Line(f"3. Thư ký: {PERSON}."))
 
-    def _member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
+    def _describe_board_member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
         """Describe a counting board member by role and unit, numbered if the unit sent several."""
         member = next((each for each in self.board if each["member"] == code), None)
         if member is None:
@@ -150,12 +158,17 @@ class _MinutesBody:
         ]
         number = f" {alike.index(code) + 1}" if len(alike) > 1 else ""
         office = "Trưởng ban" if member["head"] else "Ủy viên"
-        return f"{office}{number}, {(name_of or self._unit)(member['unit'])}"
+        return f"{office}{number}, {(name_of or self._unit_name)(member['unit'])}"
 
     def _members(self, codes: Iterable[str] | None) -> str:
-        return "; ".join(self._member(code, self.formatter.name) for code in codes or ()) or "–"
+        return (
+            "; ".join(
+                self._describe_board_member(code, self.formatter.name) for code in codes or ()
+            )
+            or "–"
+        )
 
-    def _holder(self, holder: KeyHolder) -> str:
+    def _describe_trustee(self, holder: KeyHolder) -> str:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
         return f"{holder.owner}. {self.formatter.who(holder.source)}, {PERSON}: {part}"
 
@@ -164,46 +177,53 @@ class _MinutesBody:
         after = (
             f"; tiếp theo vòng {ballot.round - 1}" if ballot.previous and ballot.round > 1 else ""
         )
-        lines = [f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {self._units(ballot.roll)}."]
+        lines = [
+            f"Danh sách có quyền bỏ phiếu ({len(ballot.roll)}): {self._join_unit_names(ballot.roll)}."
+        ]
         lines = lines if ballot.roll else []
         if ballot.quorum is not None:
             took = (
                 f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
             )
             lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{took}.")
-        self._add(
+        self._add_blocks(
             Heading("II. Nội dung bỏ phiếu"),
             Line(
                 f"1. {formatter.title(ballot.about)}, hình thức: {formatter.word('mode', ballot.mode)}{after}. "
-                f"Danh sách: {self._units(ballot.nominees)}."
+                f"Danh sách: {self._join_unit_names(ballot.nominees)}."
             ),
             Line(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
         )
         if ballot.needed is not None:
             rules = self.minutes.rulebook
             by = f" ({self.formatter.terms.say('quy chế của Cụm')}, bản {rules})" if rules else ""
-            self._add(Line(f"3. {formatter.threshold(ballot)}{by}."))
+            self._add_blocks(Line(f"3. {formatter.threshold(ballot)}{by}."))
 
     def _add_results(self) -> None:
         ballot = self.ballot
-        self._add(Heading(f"III. Kết quả {_procedure_name(self.minutes).lower()}"))
+        self._add_blocks(Heading(f"III. Kết quả {_procedure_name(self.minutes).lower()}"))
         if ballot.valid is None:
-            self._add(Line("Không có kết quả."))
+            self._add_blocks(Line("Không có kết quả."))
         else:
-            self._add(Items(self._figures(ballot.valid)), self._nominee_table(self.minutes.lines))
+            self._add_blocks(
+                Items(self._ballot_figure_lines(ballot.valid)),
+                self._nominee_table(self.minutes.lines),
+            )
         if self.minutes.counts:
-            self._add(self._count_table())
+            self._add_blocks(self._count_table())
         if by_hand := self.minutes.by_hand:
-            units = f"{len(by_hand)} đơn vị: {self._units(by_hand)}"
-            self._add(Line(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}."))
+            units = f"{len(by_hand)} đơn vị: {self._join_unit_names(by_hand)}"
+            self._add_blocks(Line(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}."))
         if self.minutes.written:
             lines = [
-                self._unit(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
+                self._unit_name(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
                 for each in self.minutes.written
             ]
-            self._add(Line(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}."))
+            self._add_blocks(
+                Line(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}.")
+            )
 
-    def _figures(self, valid: int) -> tuple[str, ...]:
+    def _ballot_figure_lines(self, valid: int) -> tuple[str, ...]:
         ballot, slips = self.ballot, self.ballot.slips
         if ballot.mode == "roll-call":
             written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
@@ -239,7 +259,7 @@ class _MinutesBody:
         columns.append(Column("Kết quả", _TEXT_WIDTH_MM - sum(each.width for each in columns)))
         rows = []
         for place, line in enumerate(lines, 1):
-            row = [str(place), self._unit(line.unit), str(line.yes)]
+            row = [str(place), self._unit_name(line.unit), str(line.yes)]
             if answered:
                 row += [formatter.number(line.no), formatter.number(line.none)]
             if ballot.base:
@@ -260,7 +280,7 @@ class _MinutesBody:
         for count in self.minutes.counts:
             again = f" (thay lần {count['replaces']})" if count["replaces"] else ""
             unsigned = [
-                f"{self._member(each['member'], self.formatter.name)}: {each['reason']}"
+                f"{self._describe_board_member(each['member'], self.formatter.name)}: {each['reason']}"
                 for each in count["disputed_by"] or ()
             ]
             rows.append(
@@ -277,31 +297,31 @@ class _MinutesBody:
 
     def _add_conclusion(self) -> None:
         ballot = self.ballot
-        self._add(Heading("IV. Kết luận"))
+        self._add_blocks(Heading("IV. Kết luận"))
         if ballot.state == "void":
             why = ballot.void_reason or DOTS
             how = "cơ quan chủ trì đã hủy" if ballot.annulled else "đã hủy"
-            self._add(Line(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
+            self._add_blocks(Line(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
             return
-        self._add(Line(conclusion(ballot, self.formatter, self._unit)))
+        self._add_blocks(Line(conclusion(ballot, self.formatter, self._unit_name)))
         if ballot.tie is not None and ballot.tie.reason:
-            self._add(Line(f"Cách quyết định: {ballot.tie.reason}."))
+            self._add_blocks(Line(f"Cách quyết định: {ballot.tie.reason}."))
 
     def _add_secret_box(self, secret: SecretBox) -> None:
-        self._add(
+        self._add_blocks(
             Heading("V. Hòm phiếu kín"), CodeList("Mã băm nội dung phiếu:", (secret.fingerprint,))
         )
         if secret.bel_sha256:
             size = self.formatter.number(secret.bel_bytes)
-            self._add(
+            self._add_blocks(
                 CodeList(f"Tệp hòm phiếu (.bel, {size} byte), SHA-256:", (secret.bel_sha256,))
             )
         replaced = f"; đã thay bằng phiếu sau: {secret.replaced}" if secret.replaced else ""
         counted = f"({len(secret.trackers)}{replaced})"
         label = f"Mã tra cứu của các phiếu được tính, xếp theo chữ {counted}:"
-        self._add(CodeList(label, tuple(secret.trackers)))
+        self._add_blocks(CodeList(label, tuple(secret.trackers)))
         if secret.checked and secret.checked.of:
-            self._add(
+            self._add_blocks(
                 Line(
                     "Phiếu được tính mà chính đơn vị bỏ phiếu đã ký xác nhận là tìm thấy trong hòm: "
                     f"{secret.checked.checked}/{secret.checked.of}."
@@ -309,7 +329,7 @@ class _MinutesBody:
             )
 
     def _add_signatures(self) -> None:
-        self._add(
+        self._add_blocks(
             Line(
                 f"Biên bản được lập xong lúc {SHORT_BLANK} giờ {SHORT_BLANK} phút, {format_date(None)}, "
                 f"thành {SHORT_BLANK} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
@@ -323,4 +343,4 @@ class _MinutesBody:
             secret = self.minutes.secret is not None
             left = Signature(("Đại diện người giữ khóa" if secret else "Thư ký",))
             right = Signature(("Chủ trì",))
-        self._add(*signature_block(left, right))
+        self._add_blocks(*signature_block(left, right))

@@ -93,16 +93,20 @@ class DocumentData:
 
     @cached_property
     def year_named(self) -> str:
-        """The text that follows the word *năm*: a calendar year or a school year."""
+        """The cycle's year as printed after the word *năm* (year): a calendar year or a school year."""
         return self.formatter.year(self.year)
 
     def own(self, ours: str) -> str:
-        """Rewrite built-in Vietnamese text in the cluster's terminology; never pass user-entered text."""
+        """
+        Replace the standard terms in built-in Vietnamese text with the cluster's own terms.
+
+        Never pass text that a user entered.
+        """
         return self.formatter.terms.say(ours)
 
     @cached_property
     def members(self) -> str:
-        """The phrase for all member units in a distribution list."""
+        """The phrase that stands for all member units in a document's list of recipients."""
         return self.own("Các đơn vị trong Cụm")
 
     @cached_property
@@ -132,7 +136,11 @@ class DocumentData:
 
     @cached_property
     def units(self) -> list[str]:
-        """The member units on the date of the latest entry, or on the nearest day of the cycle's year."""
+        """
+        The cluster's member units on the date of the latest log entry.
+
+        If that date is outside the cycle's year, the nearest day of that year is used.
+        """
         terms = self.formatter.terms
         first, last = date(self.year, terms.first_month, 1), terms.last_day(self.year)
         day = min(max(local_day(self.now), first), last)
@@ -154,23 +162,23 @@ class DocumentData:
         return nominations_of(self.read, self.cycle)
 
     @cached_property
-    def _names(self) -> Names:
+    def _display_names(self) -> Names:
         return names(self.read)
 
     def unit(self, code: str, on: date | None = None) -> str:
         """Return a unit's full name, optionally as of a given date."""
-        return self._names.full(code, on)
+        return self._display_names.full(code, on)
 
     def list(self, codes: Iterable[str]) -> str:
         """Return the short names of units, separated by commas."""
-        return ", ".join(self._names.short(code) for code in codes)
+        return ", ".join(self._display_names.short(code) for code in codes)
 
     def step(self, unit: str, step: str) -> Row | None:
-        """Return the record of a step that a unit completed in this cycle, if any."""
+        """Return the record that a unit completed a step of the year, such as its registration, or ``None``."""
         return self.read.one(steps, cycle=self.cycle, unit=unit, step=step)
 
     def paper(self, title: str, *blocks: Block, source: str = "") -> Paper:
-        """Assemble a document from *blocks*, dated at the latest log entry."""
+        """Assemble a document from *blocks*, using the time of the latest log entry as its creation time."""
         return Paper(f"{title}, {self.cycle}", self.now, blocks, source)
 
     def by_cluster(
@@ -180,12 +188,12 @@ class DocumentData:
         number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
         place = place_and_date(letterhead(self.read, self.leading.chair).place)
         head = Letterhead(self.formatter.full(self.authority), self.cluster, number, place=place)
-        return self._opening(head, kind, subject, to)
+        return self._opening_blocks(head, kind, subject, to)
 
     def by_unit(
         self, sign: str, kind: str, subject: str, *, to: str | None = None
     ) -> tuple[Block, ...]:
-        """Return the opening of a document issued by the subject unit, with blanks if it has set no letterhead."""
+        """Return the opening blocks of a document that a unit issues, with blanks if the unit has set no letterhead."""
         details = letterhead(self.read, self.about)
         parent, number = (
             details.parent or SHORT_BLANK * 5,
@@ -194,12 +202,12 @@ class DocumentData:
         head = Letterhead(
             parent, self.unit(self.about), number, place=place_and_date(details.place)
         )
-        return self._opening(head, kind, subject, to)
+        return self._opening_blocks(head, kind, subject, to)
 
     def by_authority(
         self, sign: str, kind: str, subject: str, *, issuer: str | None = None
     ) -> tuple[Block, ...]:
-        """Return the opening of a document issued by the authority, or by another *issuer* under its regulation."""
+        """Return the opening blocks of a document that the authority issues; *issuer* names a different issuing body."""
         head = Letterhead(
             "",
             issuer or self.formatter.full(self.authority),
@@ -217,7 +225,7 @@ class DocumentData:
             Addressees((to,)),
         )
 
-    def _opening(
+    def _opening_blocks(
         self, head: Letterhead, kind: str, subject: str, to: str | None
     ) -> tuple[Block, ...]:
         blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]

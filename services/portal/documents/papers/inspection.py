@@ -56,7 +56,7 @@ def inspection_minutes(facts: DocumentData) -> Paper:
         Heading("III. Kết quả kiểm tra"),
         *paragraphs(inspection.result),
         Heading("IV. Tồn tại, hạn chế và kiến nghị"),
-        _shortcomings(facts, inspection),
+        _shortcomings_block(facts, inspection),
         Heading("V. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
         Line(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
@@ -89,7 +89,7 @@ def _details_and_scope(facts: DocumentData, inspection: Inspection, when: str) -
     )
 
 
-def _shortcomings(facts: DocumentData, inspection: Inspection) -> Block:
+def _shortcomings_block(facts: DocumentData, inspection: Inspection) -> Block:
     if not inspection.shortcomings:
         return Line(
             "Đoàn kiểm tra không ghi nhận tồn tại, hạn chế." if inspection.held_on else DOTS

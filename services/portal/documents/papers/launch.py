@@ -98,7 +98,7 @@ def targets(facts: DocumentData, agreed: Pledge) -> Table:
 
 
 def registration(facts: DocumentData) -> Paper | None:
-    """Build a unit's registration of the titles and goals that it competes for."""
+    """Build the document in which a unit registers the award titles and goals that it aims for this year."""
     step = facts.step(facts.about, "registration")
     if step is None:
         return None

@@ -16,15 +16,15 @@ if TYPE_CHECKING:
 
 
 def year_if_officers(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if it has an officer whom the authority has not refused."""
-    return [YEAR] if _officers(facts) else []
+    """Return the whole year as the document's subject if there is a chair or deputy for the authority to recognise."""
+    return [YEAR] if _officers_to_recognise(facts) else []
 
 
 def recognition_decision(facts: DocumentData) -> Paper:
     """Build the draft decision that recognises the year's chair and deputies."""
     named = [
         (facts.formatter.word("office", officer.office), facts.unit(officer.unit))
-        for officer in _officers(facts)
+        for officer in _officers_to_recognise(facts)
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
     return facts.paper(
@@ -43,7 +43,7 @@ def recognition_decision(facts: DocumentData) -> Paper:
     )
 
 
-def _officers(facts: DocumentData) -> list[OfficerStep]:
+def _officers_to_recognise(facts: DocumentData) -> list[OfficerStep]:
     officers = officers_of(facts.read, facts.cycle)
     return [
         officer

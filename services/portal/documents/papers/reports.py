@@ -109,7 +109,7 @@ def _unit_report(facts: DocumentData, kind: str) -> Paper | None:
 
 
 def _list_or_blank(lead: str, lines: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
-    """Return *lines* as a list under the lead-in, or a blank to fill in if there are none."""
+    """Return *lines* as a list with an introductory line, or a blank to fill in if there are no lines."""
     items = (text.removesuffix(".") for text in lines)
     return list_with_lead(Line(f"{lead}:"), items) or (Line(empty or f"{lead}: {DOTS}"),)
 
@@ -166,7 +166,9 @@ def cluster_report(facts: DocumentData) -> Paper:
     about, ahead = _HEADINGS_BY_KIND["yearly"]
     authority = facts.formatter.full(facts.authority)
 
-    def for_all_units(describe: Callable[[DocumentData, str], tuple[str, ...]]) -> tuple[str, ...]:
+    def describe_all_units(
+        describe: Callable[[DocumentData, str], tuple[str, ...]],
+    ) -> tuple[str, ...]:
         return tuple(
             f"{facts.formatter.name(unit)}: {text}"
             for unit in facts.units
@@ -184,20 +186,20 @@ def cluster_report(facts: DocumentData) -> Paper:
         Line(f"{facts.cluster} gồm {len(facts.units)} đơn vị: {facts.list(facts.units)}."),
         Line(f"Thuận lợi, khó khăn: {DOTS}"),
         Heading("II. Kết quả thực hiện giao ước thi đua"),
-        _targets_met(facts),
+        _targets_met_table(facts),
         Heading("III. Công tác thi đua, khen thưởng"),
         Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
         *_list_or_blank(
             "2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến",
-            for_all_units(describe_examples),
+            describe_all_units(describe_examples),
         ),
-        *_list_or_blank("3. Công tác khen thưởng", for_all_units(describe_commendations)),
+        *_list_or_blank("3. Công tác khen thưởng", describe_all_units(describe_commendations)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
-        *_list_or_blank("1. Xếp hạng", _ranks(facts)),
+        *_list_or_blank("1. Xếp hạng", _ranking_lines(facts)),
         *_list_or_blank("2. Đề nghị khen thưởng", proposed),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
         *_list_or_blank(
-            "Qua kiểm tra phong trào thi đua", for_all_units(describe_shortcomings), empty=DOTS
+            "Qua kiểm tra phong trào thi đua", describe_all_units(describe_shortcomings), empty=DOTS
         ),
         Heading(f"VI. {ahead}"),
         Line(DOTS),
@@ -207,7 +209,7 @@ def cluster_report(facts: DocumentData) -> Paper:
     )
 
 
-def _targets_met(facts: DocumentData) -> Block:
+def _targets_met_table(facts: DocumentData) -> Block:
     agreed = pledge(facts.read, facts.cycle)
     if agreed is None:
         return Line(DOTS)
@@ -231,7 +233,7 @@ def _targets_met(facts: DocumentData) -> Block:
     return Table("Kết quả từng chỉ tiêu", columns, rows)
 
 
-def _ranks(facts: DocumentData) -> tuple[str, ...]:
+def _ranking_lines(facts: DocumentData) -> tuple[str, ...]:
     ranked, classes = ranking(facts.read, facts.cycle), classes_of(facts.read, facts.cycle)
     classed = (
         {item.unit: f", xếp loại {item.unit_class}" for item in classes.units} if classes else {}

@@ -75,7 +75,7 @@ def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
 
 
 def _scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Line]:
-    """Return the line that says how the points of *unit* are scaled, if some criteria do not apply to it."""
+    """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
     exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
     own, total = (
         facts.formatter.points(str(each)) for each in (table.maximum_of(unit), table.total)

@@ -1,4 +1,9 @@
-"""The subjects for which each kind of document is available, found with cheap queries so that listing is fast."""
+"""
+Queries that list the subjects for which each kind of official document can be built.
+
+A subject is what a document is about, such as a unit, a ballot or the whole year. The queries are cheap, so
+that listing the documents is fast.
+"""
 
 from __future__ import annotations
 
@@ -21,17 +26,17 @@ YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""
 
 
-def _year_if(condition: object) -> list[str]:
+def _year_subject_if(condition: object) -> list[str]:
     return [YEAR] if condition else []
 
 
-def _distinct(codes: Iterable[str]) -> list[str]:
+def _without_duplicates(codes: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(codes))
 
 
 def year_if_launched(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if its movement has been launched."""
-    return _year_if(facts.read.one(launches, cycle=facts.cycle))
+    """Return the whole year as the only document subject if its emulation movement is launched, or else no subjects."""
+    return _year_subject_if(facts.read.one(launches, cycle=facts.cycle))
 
 
 def registered_units(facts: DocumentData) -> list[str]:
@@ -40,8 +45,8 @@ def registered_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_pledged(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if its pledge has been drafted."""
-    return _year_if(facts.read.one(pledges, cycle=facts.cycle))
+    """Return the whole year as the only document subject if its pledge is drafted, or else no subjects."""
+    return _year_subject_if(facts.read.one(pledges, cycle=facts.cycle))
 
 
 def members(facts: DocumentData) -> list[str]:
@@ -55,13 +60,13 @@ def scoring_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_scored(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if it has members and a scoring table."""
-    return _year_if(scoring_units(facts))
+    """Return the whole year as the only document subject if it has members and a scoring table, or else no subjects."""
+    return _year_subject_if(scoring_units(facts))
 
 
 def year_if_checks_planned(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if its cross-checks are planned."""
-    return _year_if(facts.read.rows(teams, cycle=facts.cycle))
+    """Return the whole year as the only document subject if its cross-checks are planned, or else no subjects."""
+    return _year_subject_if(facts.read.rows(teams, cycle=facts.cycle))
 
 
 def checked_units(facts: DocumentData) -> list[str]:
@@ -72,8 +77,10 @@ def checked_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_ranked(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if it has a ranking."""
-    return _year_if([row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]])
+    """Return the whole year as the only document subject if it has a ranking, or else no subjects."""
+    return _year_subject_if(
+        [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
+    )
 
 
 def convened_conferences(facts: DocumentData) -> list[str]:
@@ -90,7 +97,7 @@ def opened_conferences(facts: DocumentData) -> list[str]:
 
 def nominated_titles(facts: DocumentData) -> list[str]:
     """Return the titles and offices that have a nominee."""
-    return _distinct(row["about"] for row in facts.nominations) if facts.rulebook else []
+    return _without_duplicates(row["about"] for row in facts.nominations) if facts.rulebook else []
 
 
 def finished_ballots(facts: DocumentData) -> list[str]:
@@ -100,8 +107,8 @@ def finished_ballots(facts: DocumentData) -> list[str]:
 
 
 def year_if_proposed(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if the cluster has proposed any award."""
-    return _year_if(facts.proposed)
+    """Return the whole year as the only document subject if the cluster has proposed an award, or else no subjects."""
+    return _year_subject_if(facts.proposed)
 
 
 def proposed_units(facts: DocumentData) -> list[str]:
@@ -110,18 +117,18 @@ def proposed_units(facts: DocumentData) -> list[str]:
 
 
 def units_with_returned_dossier(facts: DocumentData) -> list[str]:
-    """Return the units whose dossier was returned."""
+    """Return the units whose award dossier the authority sent back as incomplete."""
     rows = facts.read.rows(dossiers, cycle=facts.cycle)
     return [row["unit"] for row in rows if row["returned"]]
 
 
 def year_if_decided(facts: DocumentData) -> list[str]:
-    """Return the year as a subject if the authority has decided on any award."""
-    return _year_if([award for award in facts.awards if award.state != "proposed"])
+    """Return the whole year as the only document subject if the authority has decided on an award, or else no subjects."""
+    return _year_subject_if([award for award in facts.awards if award.state != "proposed"])
 
 
 def awarded_titles(facts: DocumentData) -> list[str]:
     """Return the titles that have a proposed or decided award."""
-    return _distinct(
+    return _without_duplicates(
         award.award for award in facts.awards if award.state in ("proposed", "decided")
     )
