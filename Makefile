@@ -86,7 +86,7 @@ ifeq ($(ARGS),)
 endif
 
 test-browser: server
-	@$(call require,node,nodejs); $(call require,chromium,chromium)
+	@$(call require,node,nodejs); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)
 	@THIDUA_DESK=short $(BIN)/python -m pytest -q -m "$(BROWSER) and not long" $(ARGS)
 
 test-long: servers
