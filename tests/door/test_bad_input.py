@@ -322,7 +322,7 @@ async def _(house: DoorStack) -> str:
         for entry in await house.entries()
         if entry.jws and b"rulebook-adopted" in parse_jws(entry.jws).payload
     )
-    return house.sign("SOA", "thidua.units.rulebook-adopted.v1", {**rulebook, "version": 2})
+    return house.sign("SOA", "thidua.units.rulebook-adopted.v1", {**rulebook, "version": 3})
 
 
 @row("not a member", Code.NOT_MEMBER, "refused", "SOE")
