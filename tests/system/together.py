@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from copy import copy
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
@@ -33,13 +34,19 @@ SERVICES: Final = ("units", "ballots", "pledges")
 class Together:
     """One log and its three judges; after every event, each service records the derived events that are due."""
 
-    def __init__(self) -> None:
+    def __init__(self, authority: str = year.AUTHORITY, cycle: str = year.CYCLE) -> None:
         judges: tuple[Judge[Any], ...] = (UNITS, BALLOTS, PLEDGES)
         self.stories: dict[str, Story[Any]] = {
-            judge.service: Story(judge, authority=year.AUTHORITY, cycle=year.CYCLE)
-            for judge in judges
+            judge.service: Story(judge, authority=authority, cycle=cycle) for judge in judges
         }
         self.events: list[Event] = []
+
+    def branch(self) -> Together:
+        """Return an independent copy, which can be continued without affecting this log."""
+        other = copy(self)
+        other.stories = {service: story.branch() for service, story in self.stories.items()}
+        other.events = [*self.events]
+        return other
 
     def stands(self, at: str | datetime, source: str, data: EventData) -> None:
         """Add *data* to the log without judging it, as for genesis entries."""
@@ -47,10 +54,16 @@ class Together:
         self._share()
 
     def says(
-        self, at: str | datetime, source: str, data: EventData, subject: str | None = None
+        self,
+        at: str | datetime,
+        source: str,
+        data: EventData,
+        subject: str | None = None,
+        *,
+        correction: str | None = None,
     ) -> Judgement:
         """Submit *data* and return the verdict, after every service has recorded the derived events that are due."""
-        judgement = self._story(data).when(at, source, data, subject)
+        judgement = self._story(data).when(at, source, data, subject, correction=correction)
         self._share()
         self.settle(local(at) if isinstance(at, str) else at)
         return judgement
