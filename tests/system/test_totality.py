@@ -16,7 +16,7 @@ from services.units.domain import JUDGE as UNITS
 from tests.pledges import scenarios as pledging
 from tests.units import scenarios as reporting
 from tests.units import year_2020 as year
-from tests.units.any_events import any_data
+from tests.units.any_events import any_correction, any_data
 from thidua.contracts import Scope
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -131,7 +131,8 @@ def test_every_event_in_every_state_is_recorded_or_refused_and_what_is_recorded_
     )
 
     for data, source, at, elsewhere in drawn.draw(st.lists(step, min_size=1, max_size=6)):
-        assert_public(story.when(at, source, data, subject_of(data, elsewhere=elsewhere)))
+        subject, correction = subject_of(data, elsewhere=elsewhere), drawn.draw(any_correction())
+        assert_public(story.when(at, source, data, subject, correction=correction))
 
 
 @judges
@@ -143,7 +144,13 @@ def test_whatever_a_year_has_come_to_anybody_can_be_told_what_it_may_say(
     story = told.up_to(drawn.draw(st.integers(0, len(told.year()))))
     step = st.tuples(any_of(told.types), st.sampled_from(SOURCES), st.sampled_from(MOMENTS))
     for data, source, at in drawn.draw(st.lists(step, max_size=4)):
-        story.when(at, source, data, subject_of(data, elsewhere=False))
+        story.when(
+            at,
+            source,
+            data,
+            subject_of(data, elsewhere=False),
+            correction=drawn.draw(any_correction()),
+        )
 
     source, at = drawn.draw(st.sampled_from(SOURCES)), drawn.draw(st.sampled_from(MOMENTS))
     for subject in (year.AUTHORITY, "BTP", year.CYCLE, "BVHTTDL/BGPB/2021"):
@@ -166,7 +173,8 @@ def test_a_judge_answers_its_rightful_publisher_whatever_the_data(
     own = f"/units/{unit}" if unit in year.UNITS else year.CHAIR
     source = drawn.draw(st.sampled_from((year.MINISTRY, year.CHAIR, year.DEPUTY, own)))
 
-    assert_public(story.when(drawn.draw(st.sampled_from(MOMENTS)), source, data))
+    at, correction = drawn.draw(st.sampled_from(MOMENTS)), drawn.draw(any_correction())
+    assert_public(story.when(at, source, data, correction=correction))
 
 
 @judges
@@ -180,5 +188,7 @@ def test_even_in_a_state_no_judge_would_have_allowed_there_is_a_judgement(
         story.given("2020-11-05 08:00", year.CHAIR, forced)
     data, source = drawn.draw(st.tuples(any_of(told.types), st.sampled_from(SOURCES)))
 
-    assert_public(story.when("2020-11-07 08:00", source, data))
+    assert_public(
+        story.when("2020-11-07 08:00", source, data, correction=drawn.draw(any_correction()))
+    )
     told.judge.alarm(story.fold.view(), year.CYCLE)

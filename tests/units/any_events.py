@@ -10,7 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 from hypothesis import strategies as st
 
 from tests.units import year_2020 as year
+from thidua.contracts.registry import service_of
+from thidua.contracts.remedies import REMEDIES, item_of
 from thidua.contracts.units import JudgeActivated
+from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
@@ -54,12 +57,35 @@ POOLS: Final[dict[str, tuple[object, ...]]] = {
 @cache
 def any_data(data: type[EventData]) -> SearchStrategy[EventData]:
     """Return a strategy for arbitrary data of one event type, parsed from JSON as in production."""
+    if issubclass(data, Withdrawal):
+        # Arbitrary names would never reach a judge's own rules, so the withdrawal names a possible item.
+        kinds = [kind for kind, remedy in REMEDIES.items() if getattr(remedy, "withdrawn_by", ())]
+        items = [any_data(kind) for kind in kinds if _withdrawal_type(kind) is data]
+        return st.one_of(items).map(withdrawal_of)
     schema = data.model_json_schema()
     drawn = _strategy_for(schema, schema.get("$defs", {}), "")
     if issubclass(data, JudgeActivated):
         # A version that this release does not support is rejected before it reaches a judge.
         drawn = drawn.map(lambda fields: {**fields, "version": min(fields["version"], NEWEST)})
     return drawn.map(lambda fields: data.model_validate_json(json.dumps(fields)))
+
+
+def any_correction() -> SearchStrategy[str | None]:
+    """Return a strategy for the envelope attribute ``correction``, which most events lack."""
+    return st.sampled_from((None, None, "Nhập nhầm"))
+
+
+def withdrawal_of(data: EventData) -> Withdrawal:
+    """Return the event that withdraws the item *data*."""
+    return _withdrawal_type(type(data))(event=data.word(), item=item_of(data), reason="Nhập nhầm")
+
+
+def _withdrawal_type(kind: type[EventData]) -> type[Withdrawal]:
+    return next(
+        withdrawal
+        for withdrawal in Withdrawal.__subclasses__()
+        if (service_of(withdrawal.TYPE), withdrawal.SCOPE) == (service_of(kind.TYPE), kind.SCOPE)
+    )
 
 
 def _strategy_for(schema: dict[str, Any], defs: dict[str, Any], name: str) -> SearchStrategy[Any]:
