@@ -11,8 +11,11 @@ from pathlib import Path
 import pytest
 
 from tests.shared.contracts.events_page import PAGE, events_page
+from tests.shared.contracts.remedies_page import PAGES, remedies_page
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
+from thidua.contracts.base import OwnEvent
+from thidua.contracts.remedies import REMEDIES, NoRemedy
 from thidua.words.events import EVENTS, event_name
 
 ROOT = Path(__file__).parents[2]
@@ -38,6 +41,30 @@ def test_every_event_type_is_judged(service: str) -> None:
     newest = {event_of(name) for name, one in CONTRACTS.items() if one.service == service}
     missing = [kind for kind in newest if kind and not issubclass(kind, judged(service))]
     assert [f"{place}: {kind.__name__}" for kind in missing] == []
+
+
+def test_every_event_type_that_people_publish_has_a_remedy_or_a_reason_for_having_none() -> None:
+    published = {kind for kind in map(event_of, CONTRACTS) if not issubclass(kind, OwnEvent)}
+    mismatched = published.symmetric_difference(REMEDIES)
+    assert [f"shared/thidua/contracts/remedies/: {kind.__name__}" for kind in mismatched] == []
+
+
+def test_every_remedy_has_a_way_a_key_of_real_fields_and_texts_in_both_languages() -> None:
+    for kind, remedy in REMEDIES.items():
+        if isinstance(remedy, NoRemedy):
+            texts = [remedy.reason]
+        else:
+            texts = [remedy.until, remedy.effect]
+            assert remedy.correctable or remedy.withdrawn_by or remedy.superseded_by, kind
+            assert set(remedy.key) <= kind.model_fields.keys(), kind
+            assert set(remedy.superseded_by) <= REMEDIES.keys(), kind
+        assert all(vi.strip() and en.strip() and vi != en for vi, en in texts), kind
+
+
+@pytest.mark.parametrize("language", PAGES)
+def test_the_page_on_corrections_lists_the_current_remedies(language: str) -> None:
+    """After a remedy changed, run ``make golden``."""
+    assert PAGES[language].read_text(encoding="utf-8") == remedies_page(language)
 
 
 def test_every_event_type_has_its_golden_example() -> None:
