@@ -27,7 +27,7 @@ def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> No
     """
     proposal = facts.last(b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title))
     decision = _latest_decision(facts, unit, title)
-    if proposal is None and decision is None:
+    if decision is None and (proposal is None or facts.has_lapsed(proposal)):
         explain_no_award(facts, chain, unit, title)
         return
     if proposal is not None:
@@ -168,7 +168,7 @@ def _check_reward(
 ) -> None:
     rules = facts.regulation()
     day = decision.data.decided_on
-    salaries = facts.before(decision.position).in_force(u.BaseSalarySet)
+    salaries = facts.before(decision.position).all(u.BaseSalarySet)
     salary = [event for event in salaries if event.data.valid_from <= day]
     if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return

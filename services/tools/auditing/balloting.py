@@ -228,7 +228,9 @@ def _check_outcome(
     data = outcome.data
     chain.add(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
     add_triggering_event(chain, outcome, facts.by_hash(outcome.event.cause))
-    rules = facts.last(u.RulebookAdoptedV3, lambda item: item.version == data.rulebook)
+    rules = facts.before(outcome.position).last(
+        u.RulebookAdoptedV3, lambda item: item.version == data.rulebook
+    )
     if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]
         if questions:

@@ -69,6 +69,8 @@ class Chain:
     concluded_by: int | None = None
     links: dict[int, Link] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
+    outdated: list[Finding] = field(default_factory=list)
+    """The results in the chain whose basis has changed since. They do not make the chain incomplete."""
 
     def add(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> Link:
         """Add an event to the explanation, with the reason why it matters in Vietnamese and English."""
@@ -88,6 +90,10 @@ class Chain:
         self.findings.append(
             Finding(recorded_event.position if recorded_event else None, BilingualText(vi, en))
         )
+
+    def add_outdated(self, position: int, vi: str, en: str) -> None:
+        """Flag the result at *position* as outdated."""
+        self.outdated.append(Finding(position, BilingualText(vi, en)))
 
     def require(
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
@@ -135,6 +141,9 @@ class Chain:
             ],
             "findings": [
                 {"position": item.position, **item.words._asdict()} for item in self.findings
+            ],
+            "outdated": [
+                {"position": item.position, **item.words._asdict()} for item in self.outdated
             ],
         }
 

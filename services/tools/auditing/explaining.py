@@ -10,6 +10,7 @@ from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import BilingualText, Chain
 from services.tools.auditing.classing import explain_classes
+from services.tools.auditing.corrections import explain_corrections, flag_outdated
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge, explain_unit
 from services.tools.auditing.replaying import replay_read_models
@@ -17,6 +18,7 @@ from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import ballot_conclusion
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
+from thidua.contracts import units as u
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
@@ -62,6 +64,9 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
             explain_unit(facts, chain, unit)
         case _:
             raise NoSuchResultError(" ".join(words))
+    kind, _, *about = words
+    unit_code = about[0] if about and kind != "ballot" else None
+    explain_corrections(facts, chain, kind, unit_code, about[1] if kind == "award" else None)
     _annotate_links(archive, chain, facts, until)
     return chain
 
@@ -75,19 +80,34 @@ def _conclude_ranking(facts: CycleEvents, chain: Chain, unit: str | None = None)
             f"{row.rank}. {row.unit} {row.total}{classes.get(row.unit, '')}" for row in rows
         )
         chain.conclusion = BilingualText(f"xếp hạng: {listed}", f"ranking: {listed}")
+        if facts.last(u.ScoringClosed) is None:
+            chain.add_outdated(
+                ranking.position,
+                "việc chấm điểm đã được mở lại, chưa có bảng xếp hạng mới",
+                "scoring was reopened, and there is no new ranking yet",
+            )
 
 
 def _conclude_ballot(facts: CycleEvents, chain: Chain, ballot: str) -> None:
-    outcome = explain_ballot(facts, chain, ballot)
-    if outcome is not None:
+    annulment = facts.annulment(ballot)
+    outcome = explain_ballot(
+        facts if annulment is None else facts.before(annulment.position), chain, ballot
+    )
+    if annulment is not None:
+        chain.conclusion = BilingualText(
+            "cuộc bỏ phiếu đã bị hủy, không còn kết quả",
+            "the ballot was annulled and has no outcome",
+        )
+    elif outcome is not None:
         chain.conclusion = ballot_conclusion(facts, outcome.data)
 
 
 def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until: int) -> None:
     """Add to each entry of an explanation its description, signer and Merkle inclusion proof, and verify its signature."""
-    by_position = {recorded.position: recorded for recorded in facts.events}
+    by_position = {recorded.position: recorded for recorded in facts.history}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
+        flag_outdated(read, facts, chain)
         sentences = timeline_entries_at(read, [link.position for link in chain.links.values()])
         for link in chain.links.values():
             recorded = by_position[link.position]

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 
-from thidua.contracts.remedies import item_of, withdrawn
+from services.reporting.projections.corrections import TRACKED, is_self_superseding, item_name
+from thidua.contracts import ballots as b
+from thidua.contracts.remedies import withdrawn
 from thidua.contracts.units import RegulationIssuedV3
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.log_index import recorded_event
@@ -28,17 +31,44 @@ class RecordedEvent(NamedTuple, Generic[D]):
     data: D
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True)
 class CycleEvents:
     """
     The recorded events of one cycle and of its authority's registry, in log order.
 
     Use ``before(position)`` to restrict a search to earlier events, since a result cannot depend on later
-    ones.
+    ones. Searches by type skip the events that have been corrected or withdrawn by then.
     """
 
     cycle: str
-    events: list[RecordedEvent[EventData]] = field(default_factory=list)
+    history: list[RecordedEvent[EventData]]
+
+    @cached_property
+    def replacements(self) -> list[tuple[RecordedEvent[EventData], RecordedEvent[EventData]]]:
+        """The corrected and withdrawn events, each with the event that corrected or withdrew it."""
+        versions: dict[tuple[str, str], list[RecordedEvent[EventData]]] = {}
+        pairs = []
+        for recorded in self.history:
+            is_withdrawal = isinstance(data := recorded.data, Withdrawal)
+            item = withdrawn(data) if isinstance(data, Withdrawal) else data
+            if item is None or type(item) not in TRACKED:
+                continue
+            earlier = versions.setdefault((recorded.event.subject, item_name(item)), [])
+            if earlier and (is_withdrawal or recorded.event.correction is not None):
+                pairs.append((earlier.pop(), recorded))
+            if not is_withdrawal:
+                earlier.append(recorded)
+            elif is_self_superseding(type(item)):
+                # A superseded version does not come back into force.
+                pairs += [(version, recorded) for version in earlier]
+                earlier.clear()
+        return pairs
+
+    @cached_property
+    def events(self) -> list[RecordedEvent[EventData]]:
+        """The events that are neither corrected nor withdrawn."""
+        replaced = {original.position for original, _ in self.replacements}
+        return [recorded for recorded in self.history if recorded.position not in replaced]
 
     def all(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
@@ -57,23 +87,10 @@ class CycleEvents:
         matches = self.all(kind, where)
         return matches[-1] if matches else None
 
-    def in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
-        """Return the latest event of each item of type *kind*, leaving out the items that were withdrawn."""
-        items: dict[tuple[tuple[str, str], ...], RecordedEvent[D]] = {}
-        for recorded in self.events:
-            data = recorded.data
-            if isinstance(data, kind):
-                items[tuple(item_of(data).items())] = cast("RecordedEvent[D]", recorded)
-            elif isinstance(data, Withdrawal) and isinstance(item := withdrawn(data), kind):
-                items.pop(tuple(item_of(item).items()), None)
-        return list(items.values())
-
     def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
         """Return the regulation that applies to the cycle: that of its cluster's group, or else the general one."""
         _, cluster, year = self.cycle.split("/")
-        of_year = [
-            item for item in self.in_force(RegulationIssuedV3) if item.data.year == int(year)
-        ]
+        of_year = [item for item in self.all(RegulationIssuedV3) if item.data.year == int(year)]
         own = (item for item in of_year if cluster in item.data.clusters)
         general = (item for item in of_year if item.data.group is None)
         return next(own, None) or next(general, None)
@@ -81,13 +98,36 @@ class CycleEvents:
     def by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""
         return next(
-            (recorded for recorded in self.events if recorded.event.hash == event_hash), None
+            (recorded for recorded in self.history if recorded.event.hash == event_hash), None
+        )
+
+    def annulment(self, ballot: str) -> RecordedEvent[EventData] | None:
+        """Return the withdrawal of a ballot, or ``None`` if the ballot is in force."""
+        if self.last(b.BallotOpened, lambda data: data.ballot == ballot) is not None:
+            return None
+        withdrawals = (
+            remedy
+            for original, remedy in reversed(self.replacements)
+            if isinstance(original.data, b.BallotOpened) and original.data.ballot == ballot
+        )
+        return next(withdrawals, None)
+
+    def has_lapsed(self, proposal: RecordedEvent[b.ProposalRecorded]) -> bool:
+        """Return whether the ballot, tie decision or consent behind *proposal* was withdrawn afterwards."""
+        unit, ballot = proposal.data.unit, proposal.data.ballot
+        return any(
+            isinstance(data := original.data, b.BallotOpened | b.TitleAgreed | b.TieDecided)
+            and data.ballot == ballot
+            and (not isinstance(data, b.TieDecided) or unit in data.chosen)
+            and isinstance(remedy.data, Withdrawal)
+            and remedy.position > proposal.position
+            for original, remedy in self.replacements
         )
 
     def before(self, position: int) -> CycleEvents:
         """Return the events that precede *position* in the log."""
         return CycleEvents(
-            self.cycle, [recorded for recorded in self.events if recorded.position < position]
+            self.cycle, [recorded for recorded in self.history if recorded.position < position]
         )
 
 
@@ -97,12 +137,12 @@ def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> Cy
 
     If *cycle* is a registry's subject, only the registry's events are collected.
     """
-    facts, authority = CycleEvents(cycle), registry_of(cycle)
+    history, authority = [], registry_of(cycle)
     for position, raw in entries:
         entry = read_entry(position, raw)
         if not entry.is_recorded:
             continue
         event = recorded_event(entry)
         if {cycle, authority}.intersection(touched(event)):
-            facts.events.append(RecordedEvent(position, event, event.data))
-    return facts
+            history.append(RecordedEvent(position, event, event.data))
+    return CycleEvents(cycle, history)

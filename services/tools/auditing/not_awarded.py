@@ -123,7 +123,11 @@ def _exclusion_reason(
     earlier = facts if ballot is None else facts.before(ballot.position)
     for proposal in earlier.all(b.ProposalRecorded, lambda data: data.unit == unit):
         other = titles.get(proposal.data.title)
-        if other and (other.code in title.excludes or title.code in other.excludes):
+        if (
+            other
+            and not facts.has_lapsed(proposal)
+            and (other.code in title.excludes or title.code in other.excludes)
+        ):
             chain.add(proposal, "được đề nghị hình thức khác", "proposed for another title")
             return BilingualText(
                 f"đã được đề nghị tặng {other.name_vi}, không nhận cả hai trong một năm",

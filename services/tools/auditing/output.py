@@ -138,6 +138,7 @@ def format_chain(chain: Chain, checkpoint: Checkpoint) -> str:
     lines += ["", f"Mã xác nhận của sổ / checkpoint {checkpoint.short}"]
     if chain.conclusion.vi:
         lines.append(f"KẾT LUẬN / conclusion: {_format_bilingual(chain.conclusion)}")
+    lines += [f"CẦN XEM LẠI / outdated: {_format_bilingual(item.words)}" for item in chain.outdated]
     for finding in chain.findings:
         at = f"mục / entry {finding.position}: " if finding.position is not None else ""
         lines.append(f"✗ {at}{_format_bilingual(finding.words)}")

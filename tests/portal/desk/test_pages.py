@@ -61,7 +61,7 @@ async def test_a_unit_sees_its_own_duties_and_only_what_the_judges_would_take(
 ) -> None:
     mine = (await visitor.get(DESK)).text
     assert "Ký giao ước" in mine
-    assert "đến hết ngày 29/03/2020" in mine
+    assert "đến hết ngày 29/03/2020" in Page.read(mine).text
     assert "participation-registered" not in mine  # SLA registered three days before
     assert "pledge-signed" not in (await visitor.get("/ban-lam-viec/LCA")).text  # LCA has signed
 

@@ -25,7 +25,9 @@ from services.portal.documents.papers.facts import (
     signature_block,
 )
 from services.reporting.projections.conferences import conferences_of
-from services.reporting.projections.timeline import timeline_entries
+from services.reporting.projections.corrections import corrections_of
+from services.reporting.projections.outdated import outdated_results
+from services.reporting.projections.timeline import timeline_entries, timeline_entries_at
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
@@ -107,6 +109,10 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
         Items((*counted, f"Đại biểu mời: {DOTS}")),
         Heading("II. Nội dung, diễn biến hội nghị"),
         Items(_list_proceedings(facts, conference)),
+        *list_with_lead(
+            Line("Các nội dung đã đính chính, rút lại trong năm:"), _list_corrections(facts)
+        ),
+        *list_with_lead(Line("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _list_outdated(facts)),
         Line(f"Ý kiến thảo luận: {DOTS}"),
         Heading("III. Kết luận"),
         Line(DOTS),
@@ -133,7 +139,34 @@ def _list_proceedings(facts: DocumentData, conference: Conference) -> tuple[str,
             # The chair submits this event on behalf of the conference.
             approved = f"Hội nghị thông qua bảng xếp hạng phiên bản {entry.facts.get('ranking')}"
             description = approved if entry.type in _APPROVED else entry.vi
+            if entry.replaced is not None:
+                description += f" ({facts.formatter.word('replaced', entry.replaced.change)} mục {entry.replaced.position})"
             lines.append(f"{local:%H} giờ {local:%M}: {description}")
+    return tuple(lines)
+
+
+def _list_corrections(facts: DocumentData) -> tuple[str, ...]:
+    """Return the year's corrections and withdrawals, each with its author, original and reason."""
+    found, speech = corrections_of(facts.read, facts.cycle), facts.formatter
+    originals = timeline_entries_at(facts.read, [item.original for item in found])
+    return tuple(
+        f"Ngày {speech.day(item.rx)}, {speech.who(item.source)} {speech.word('replaces', item.change)} nội dung "
+        f"“{originals[item.original].vi}” (mục {item.original}, sửa tại mục {item.position}). Lý do: {item.reason}"
+        for item in found
+    )
+
+
+def _list_outdated(facts: DocumentData) -> tuple[str, ...]:
+    speech, lines = facts.formatter, []
+    for result in outdated_results(facts.read, facts.cycle):
+        what = speech.word("outdated result", result.kind)
+        if result.name is not None and result.unit is not None:
+            what += f" {speech.title(result.name)} cho {facts.unit(result.unit)}"
+        elif result.name is not None and result.kind == "ballot":
+            what += f" {speech.ballot_name(facts.cycle, result.name)}"
+        lines.append(
+            f"{what} (mục {result.position}): {speech.word('outdated cause', result.cause)} (mục {result.since})"
+        )
     return tuple(lines)
 
 

@@ -1,0 +1,101 @@
+"""The corrections, withdrawals and outdated flags that concern an explained result."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.projections.outdated import outdated_results
+from thidua.contracts import ballots as b
+from thidua.contracts import service_of
+from thidua.contracts import units as u
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.words.codes import WORDS
+
+if TYPE_CHECKING:
+    from services.reporting.snapshot import ReadSnapshot
+    from services.tools.auditing.chain import Chain
+    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+    from thidua.contracts import EventData
+
+_SERVICES_BY_RESULT: Final = {
+    "award": {"units", "ballots"},
+    "ranking": {"units"},
+    "ballot": {"ballots"},
+    "pledge": {"pledges"},
+    "unit": {"units"},
+}
+
+
+def explain_corrections(
+    facts: CycleEvents, chain: Chain, kind: str, unit: str | None, title: str | None
+) -> None:
+    """
+    Add every correction and withdrawal that concerns a result, with its author and reason, and its original.
+
+    *kind* is the first argument of ``thidua explain``; *unit* and *title* are those of the result, if any.
+    """
+    linked = [recorded for recorded in facts.history if recorded.position in chain.links]
+    items = {recorded.position for recorded in linked}
+    questions = {
+        title,
+        *(recorded.data.about for recorded in linked if isinstance(recorded.data, b.BallotOpened)),
+    }
+    # Earlier attempts at the same question concern the result too.
+    ballots = {
+        recorded.data.ballot
+        for recorded in facts.history
+        if (isinstance(recorded.data, b.BallotOpened) and recorded.data.about in questions)
+        or (isinstance(recorded.data, b.TitleAgreed) and recorded.data.title in questions)
+    }
+
+    def concerns(original: RecordedEvent[EventData]) -> bool:
+        data = original.data
+        if original.event.subject != facts.cycle:
+            return False
+        if isinstance(data, u.ScoringClosed | u.CycleClosed):
+            return kind != "pledge"
+        return (
+            service_of(data.TYPE) in _SERVICES_BY_RESULT[kind]
+            and (unit is None or getattr(data, "unit", unit) in (unit, None))
+            and getattr(data, "ballot", None) in {None, *ballots}
+        )
+
+    # Newest first, so that a correction in the chain brings in every earlier version of its item.
+    for original, remedy in reversed(facts.replacements):
+        if not (items & {original.position, remedy.position} or concerns(original)):
+            continue
+        items.add(original.position)
+        author = remedy.event.source.rpartition("/")[2]
+        if isinstance(remedy.data, Withdrawal):
+            change, reason = "withdrawn", remedy.data.reason
+        else:
+            change, reason = "corrected", remedy.event.correction or ""
+        does, done = WORDS["replaces"][change], WORDS["replaced"][change]
+        chain.add(
+            remedy,
+            f"{author} {does.vi} mục {original.position}, lý do: {reason}",
+            f"{author} {does.en} entry {original.position}, reason: {reason}",
+        )
+        chain.add(
+            original,
+            f"không còn hiệu lực: {done.vi} mục {remedy.position}",
+            f"no longer in force: {done.en} entry {remedy.position}",
+        )
+
+
+def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Chain) -> None:
+    """Mark the chain's outdated results, and add the new ranking or the annulment that outdated each."""
+    by_position = {recorded.position: recorded for recorded in facts.history}
+    for result in outdated_results(read, facts.cycle):
+        if result.position in chain.links:
+            what, cause = (
+                WORDS["outdated result"][result.kind],
+                WORDS["outdated cause"][result.cause],
+            )
+            name = "".join(f" {part}" for part in (result.name, result.unit) if part)
+            chain.add(by_position[result.since], cause.vi, cause.en)
+            chain.add_outdated(
+                result.position,
+                f"{what.vi}{name}: {cause.vi} (mục {result.since})",
+                f"{what.en}{name}: {cause.en} (entry {result.since})",
+            )

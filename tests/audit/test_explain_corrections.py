@@ -1,0 +1,147 @@
+"""Explanations and minutes name corrections, reopenings and annulments, and do not rely on replaced events."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from services.portal.documents.ballot_archives import BallotArchiveCache
+from services.portal.documents.papers import DOCUMENT_KINDS, build_document
+from services.tools.auditing.explaining import explain
+from services.tools.auditing.minutes import format_minutes, generate_minutes
+from services.tools.auditing.replaying import replay_read_models
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import founded
+from tests.audit.played import PureDoor, sealed
+from tests.conftest import SEED
+from thidua.audit.verified_archive import hold
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+
+CYCLE = "BVHTTDL/BGPB/2020"
+YEAR = read_scenario(SEED)
+
+
+def archive_of(folder, lines):
+    scenario = replace(YEAR, lines=tuple(lines), numbers=tuple(range(len(lines))))
+    founding = founded(scenario, folder)
+    door = PureDoor(founding)
+    Player(scenario, door, founding.root, founding.root_kid).play()
+    public, policy, _ = sealed(founding, list(enumerate(door.raw, 1)), folder, folder)
+    return hold(public, policy)
+
+
+def first(kind):
+    return next(line for line in YEAR.lines if line.type == kind.TYPE)
+
+
+def until(kind):
+    return YEAR.lines[: YEAR.lines.index(first(kind))]
+
+
+def changed(line, **fields):
+    return line.model_copy(update=fields)
+
+
+def withdrawal(kind, after, event, reason, **item):
+    data = {"event": event.word(), "item": item, "reason": reason}
+    return changed(
+        first(u.ScoringClosed), publisher="BVHTTDL", time=after.time, type=kind.TYPE, data=data
+    )
+
+
+def reasons(chain):
+    return " | ".join(why.vi for link in chain.links.values() for why in link.why)
+
+
+@pytest.fixture(scope="module")
+def rescored(tmp_path_factory):
+    """The seed year up to the dossiers, in which the leader's bonus is then corrected and another is withdrawn."""
+    lines = until(b.DossierSubmitted)
+    last, bonus = lines[-1], first(u.PointsAdjusted)
+    return archive_of(
+        tmp_path_factory.mktemp("rescored"),
+        [
+            *lines,
+            withdrawal(u.CycleEventWithdrawn, last, u.ScoringClosed, "Phát hiện sai điểm thưởng"),
+            changed(
+                bonus,
+                time=last.time,
+                data={**bonus.data, "points": "1"},
+                correction="Ghi nhầm điểm thưởng",
+            ),
+            withdrawal(
+                u.CycleEventWithdrawn,
+                last,
+                u.PointsAdjusted,
+                "Giải của năm trước",
+                unit="LSN",
+                adjustment="thuong-1",
+            ),
+            changed(first(u.ScoringClosed), time=last.time),
+        ],
+    )
+
+
+def test_a_ranking_is_recomputed_from_the_events_in_force_and_names_every_remedy(rescored):
+    chain = explain(rescored, ["ranking", CYCLE])
+    assert chain.findings == []
+    for text in (
+        "BVHTTDL rút lại mục",
+        "Phát hiện sai điểm thưởng",
+        "LCH đính chính mục",
+        "Ghi nhầm điểm thưởng",
+        "Giải của năm trước",
+    ):
+        assert text in reasons(chain)
+
+
+def test_a_units_rank_names_only_the_remedies_that_concern_it(rescored):
+    named = reasons(explain(rescored, ["ranking", CYCLE, "LSN"]))
+    assert "Giải của năm trước" in named
+    assert "Ghi nhầm điểm thưởng" not in named
+
+
+def test_a_proposal_under_the_earlier_ranking_is_complete_but_outdated(rescored):
+    chain = explain(rescored, ["award", CYCLE, "LCA", "co-bo"])
+    assert chain.findings == []
+    assert any("bảng xếp hạng đã có bản mới" in item["vi"] for item in chain.document()["outdated"])
+
+
+def test_the_conference_minutes_list_remedies_and_outdated_results(rescored):
+    conference = first(b.ConferenceOpened).data["conference"]
+    with replay_read_models(rescored.pages, rescored.size) as read:
+        boxes = BallotArchiveCache(lambda: rescored.size, rescored.entries)
+        minutes = repr(
+            build_document(read, boxes, DOCUMENT_KINDS["bien-ban-hoi-nghi"], CYCLE, conference)
+        )
+    assert "Lai Châu đính chính nội dung" in minutes
+    assert "Lý do: Ghi nhầm điểm thưởng" in minutes
+    assert "bảng xếp hạng đã có bản mới" in minutes
+
+
+def test_an_annulled_ballot_has_no_outcome_and_proposes_nobody(tmp_path):
+    lines, reason = until(b.DossierSubmitted), "Kiểm phiếu sai quy trình"
+    archive = archive_of(
+        tmp_path,
+        [
+            *lines,
+            withdrawal(b.BallotEventWithdrawn, lines[-1], b.BallotOpened, reason, ballot="phieu-1"),
+        ],
+    )
+
+    ballot, award = (
+        explain(archive, ["ballot", CYCLE, "phieu-1"]),
+        explain(archive, ["award", CYCLE, "LCA", "co-bo"]),
+    )
+
+    assert (ballot.findings, award.findings) == ([], [])
+    assert "annulled" in ballot.conclusion.en
+    assert "was not proposed" in award.conclusion.en
+    assert reason in reasons(ballot)
+    assert reason in reasons(award)
+    assert reason in format_minutes(
+        generate_minutes(archive, CYCLE, "phieu-1", archive.size).minutes
+    )
