@@ -257,7 +257,10 @@ class FormBuilder:
             named = {code: self.word(words.codes, code) for code in shape.options}
         # Keep a selected value even if it is no longer among the choices.
         named |= {code: code for code in typed if code and code not in named}
-        return tuple(Option(code, name, code in typed) for code, name in named.items())
+        # Browsers submit ticked boxes in page order, so the ticked ones keep the order of the input.
+        ticked = iter(dict.fromkeys(code for code in typed if code in named))
+        codes = (next(ticked) if code in typed else code for code in named)
+        return tuple(Option(code, named[code], code in typed) for code in codes)
 
     def _widget_kind(self, shape: FieldSpec) -> str:
         if shape.kind != "choice":

@@ -243,8 +243,12 @@ class _Pages(DeskPages):
     def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
         """Render a new correction or withdrawal, headed by what would block it at present."""
         refused = obstacle(visit, task)
-        problem = refused and visit.speech.reason(
-            {"code": refused.code, "facts": refused.facts}, task.offer.subject
+        problem = (
+            None
+            if refused is None
+            else visit.speech.reason(
+                {"code": refused.code, "facts": refused.facts}, task.offer.subject
+            )
         )
         response = self._render_form(
             visit, task, initial_input(visit.ledger, task), problem=problem

@@ -161,7 +161,7 @@ def _replacements(history: Iterable[Row]) -> Iterator[Replacement]:
     for row in history:
         action = row["action"]
         if in_force and (action != "published" or row["supersedes"]):
-            change = "superseded" if action == "published" else action
+            change: Change = "superseded" if action == "published" else action
             yield Replacement(
                 change, in_force.pop(), row["position"], row["source"], row["rx"], row["reason"]
             )

@@ -124,7 +124,7 @@ def submitted(task, typed):
     """Render a task's form with *typed*, and return what a browser submits if nothing is touched."""
     builder = FormBuilder(
         english=False,
-        names=lambda _: {},
+        names=lambda _: {"SLA": "Sơn La", "LCA": "Lào Cai"},
         word=lambda _, code: code,
         heading=lambda _, code: code,
         typed=typed,
@@ -138,15 +138,12 @@ def submitted(task, typed):
 
 
 def comparable(shapes, data):
-    """Return *data* with ticked choices sorted, because checkboxes have no order."""
+    """Return *data* with ``None`` for each group without any value, which means the same."""
     result = dict(data)
     for shape in shapes:
         value = data[shape.name]
-        if shape.kind == "picks" and value:
-            result[shape.name] = sorted(value)
-        elif shape.kind == "group" and value:
+        if shape.kind == "group" and value:
             parts = comparable(shape.parts, value)
-            # A group without any value means the same as no group.
             result[shape.name] = parts if any(part is not None for part in parts.values()) else None
         elif shape.kind == "rows" and value:
             result[shape.name] = [comparable(shape.parts, row) for row in value]
@@ -174,6 +171,6 @@ def test_every_valid_value_is_signed_as_it_was_shown(kind):
 
 
 def test_a_new_form_shows_the_defaults_of_its_checkboxes():
-    typed = submitted(task_for(u.RulebookAdoptedV2.model_construct()), {})
+    typed = submitted(task_for(u.RulebookAdoptedV3.model_construct()), {})
     assert "yes" in typed["requirements/pledge"]
     assert typed["voting/self_vote"] == ("no",)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from decimal import Decimal
 
 import httpx
@@ -10,13 +11,14 @@ import pytest
 from lxml import html
 
 from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import founded
 from tests.conftest import SEED
+from tests.portal.desk import open_desk
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.pages.html import Page
 from thidua.clock import parse_instant
 from thidua.contracts import service_of
 from thidua.contracts import units as u
-from thidua.contracts.withdrawal import Withdrawal
 
 CYCLE = "BVHTTDL/BGPB/2020"
 REASON = "Ghi nhầm số điểm"
@@ -126,10 +128,10 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
         assert Page.read(chair.get(path)).faults == []
 
 
-def test_an_earlier_judge_version_names_what_the_authority_must_do(scoring, monkeypatch):
-    _, chair = scoring
-    monkeypatch.setattr(Withdrawal, "SINCE", 99)
-    page = chair.get(f"/ban-lam-viec/{chair.code}/sua-sai")
+def test_an_earlier_judge_version_names_what_the_authority_must_do(tmp_path, monkeypatch):
+    monkeypatch.setattr(open_desk, "founded", lambda *args: replace(founded(*args), judges=2))
+    with desk_before(tmp_path, u.ScoringClosed) as desk:
+        page = Clerk(desk, "LCH").get("/ban-lam-viec/LCH/sua-sai")
     assert "kích hoạt phiên bản 3" in page
     assert "/rut-lai." not in page
 

@@ -13,6 +13,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
+from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -56,7 +57,10 @@ def test_empty_lines_of_a_table_are_left_out_and_faults_still_point_at_the_line_
 SAID: Final = [
     one.data
     for one in CONTRACTS.values()
-    if one.data.ROLES != (Role.SERVICE,) and one.data.word() not in NON_TASK_EVENTS | {"log-opened"}
+    if one.data.ROLES != (Role.SERVICE,)
+    and one.data.word() not in NON_TASK_EVENTS | {"log-opened"}
+    # The form of a withdrawal asks only for the reason.
+    and not issubclass(one.data, Withdrawal)
 ]
 
 

@@ -51,7 +51,7 @@ RESOURCES = {
     "/v1/entries": "/v1/entries",
     "/v1/refused": "/v1/refused",
     "/v1/parked": "/v1/parked",
-    "/v1/corrections": "/v1/corrections?subject=BVHTTDL",
+    "/v1/corrections?subject=BVHTTDL": "/v1/corrections",
     f"/v1/outcome?cycle={CYCLE}": "/v1/outcome",
     "/v1/fingerprints": "/v1/fingerprints",
     "/v1/archive": "/v1/archive",
