@@ -168,7 +168,7 @@ def _check_reward(
 ) -> None:
     rules = facts.regulation()
     day = decision.data.decided_on
-    salaries = facts.before(decision.position).all(u.BaseSalarySet)
+    salaries = facts.before(decision.position).in_force(u.BaseSalarySet)
     salary = [event for event in salaries if event.data.valid_from <= day]
     if not chain.require(rules, "quy định của năm", "the year's regulation"):
         return

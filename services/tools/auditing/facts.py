@@ -90,7 +90,9 @@ class CycleEvents:
     def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
         """Return the regulation that applies to the cycle: that of its cluster's group, or else the general one."""
         _, cluster, year = self.cycle.split("/")
-        of_year = [item for item in self.all(RegulationIssuedV3) if item.data.year == int(year)]
+        of_year = [
+            item for item in self.in_force(RegulationIssuedV3) if item.data.year == int(year)
+        ]
         own = (item for item in of_year if cluster in item.data.clusters)
         general = (item for item in of_year if item.data.group is None)
         return next(own, None) or next(general, None)
@@ -100,6 +102,10 @@ class CycleEvents:
         return next(
             (recorded for recorded in self.history if recorded.event.hash == event_hash), None
         )
+
+    def in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
+        """Return the latest event of each item of type *kind*, leaving out the items that were withdrawn."""
+        return list({item_name(recorded.data): recorded for recorded in self.all(kind)}.values())
 
     def annulment(self, ballot: str) -> RecordedEvent[EventData] | None:
         """Return the withdrawal of a ballot, or ``None`` if the ballot is in force."""

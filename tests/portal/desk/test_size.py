@@ -79,7 +79,7 @@ class Visitor:
     def decides_all(self) -> None:
         """Check the decisions about all units, which are signed together."""
         path = f"{DESK}/{AUTHORITY}/cung-luc/award-decided.2020"
-        picked = tuple(re.findall(r'name="viec" value="([^"]+)" checked', self.opens(path)))
+        picked = tuple(re.findall(r'name="viec"\s+value="([^"]+)" checked', self.opens(path)))
         assert len(picked) == UNITS
         decision = {"decision": ("QĐ 300/QĐ-BVHTTDL",), "decided_on": ("28/1/2021",)}
         assert 'data-events="' in self.opens(path, {**decision, "viec": picked})

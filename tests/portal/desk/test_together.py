@@ -42,7 +42,7 @@ async def visitor(council_over: Stopped) -> AsyncIterator[httpx.AsyncClient]:
 
 def picked(page: str) -> dict[str, str]:
     """What is ticked in the form, by name."""
-    found = re.findall(r'name="viec" value="([^"]+)" checked> ([^<]+)', page)
+    found = re.findall(r'name="viec"\s+value="([^"]+)" checked> ([^<]+)', page)
     return {name: called.strip() for name, called in found}
 
 
