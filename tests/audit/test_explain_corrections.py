@@ -13,7 +13,7 @@ from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor, sealed
 from tests.conftest import SEED
 from thidua.audit.verified_archive import hold
@@ -26,7 +26,7 @@ YEAR = read_scenario(SEED)
 
 def archive_of(folder, lines):
     scenario = replace(YEAR, lines=tuple(lines), numbers=tuple(range(len(lines))))
-    founding = founded(scenario, folder)
+    founding = plan_sandbox_log(scenario, folder)
     door = PureDoor(founding)
     Player(scenario, door, founding.root, founding.root_kid).play()
     public, policy, _ = sealed(founding, list(enumerate(door.raw, 1)), folder, folder)
@@ -107,7 +107,7 @@ def test_a_units_rank_names_only_the_remedies_that_concern_it(rescored):
 def test_a_proposal_under_the_earlier_ranking_is_complete_but_outdated(rescored):
     chain = explain(rescored, ["award", CYCLE, "LCA", "co-bo"])
     assert chain.findings == []
-    assert any("bảng xếp hạng đã có bản mới" in item["vi"] for item in chain.document()["outdated"])
+    assert any("bảng xếp hạng đã có bản mới" in item["vi"] for item in chain.to_json_dict()["outdated"])
 
 
 def test_the_conference_minutes_list_remedies_and_outdated_results(rescored):

@@ -11,7 +11,7 @@ import pytest
 from lxml import html
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import founded
+from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
 from tests.portal.desk import open_desk
 from tests.portal.journeys.played_desk import PlayedDesk
@@ -129,7 +129,9 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
 
 
 def test_an_earlier_judge_version_names_what_the_authority_must_do(tmp_path, monkeypatch):
-    monkeypatch.setattr(open_desk, "founded", lambda *args: replace(founded(*args), judges=2))
+    monkeypatch.setattr(
+        open_desk, "plan_sandbox_log", lambda *args: replace(plan_sandbox_log(*args), judges=2)
+    )
     with desk_before(tmp_path, u.ScoringClosed) as desk:
         page = Clerk(desk, "LCH").get("/ban-lam-viec/LCH/sua-sai")
     assert "kích hoạt phiên bản 3" in page
