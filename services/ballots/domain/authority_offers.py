@@ -110,7 +110,11 @@ def _dossier_offers(context: EventContext) -> Iterator[Offer]:
 
 
 def _working_day_deadline(context: EventContext, clock: str, since: date | None) -> Deadline | None:
-    """Return the deadline that falls the regulation's number of working days for the step *clock* after *since*."""
+    """
+    Return the deadline for a step of the dossier process, counted in working days from the date *since*.
+
+    *clock* names the step; the regulation sets its number of working days.
+    """
     if since is None or context.regulation is None:
         return None
     days = getattr(context.regulation.working_days, clock)
@@ -142,7 +146,11 @@ def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
 
 
 def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
-    """Yield actions to confer the awards that the council voted on or need not vote on, and to refuse any proposal."""
+    """
+    Yield the actions that confer or refuse the proposed awards.
+
+    An award can be conferred once the awards council has voted on it, or at once if it needs no council vote.
+    """
     subject, today, decisions = context.frame.subject, context.day, context.decisions
     held_on: dict[UnitTitle, date | None] = {
         **{pair: None for pair in sorted(cycle.proposed) if not context.needs_council(pair[1])},

@@ -14,9 +14,10 @@ from thidua.deciding import Refused
 
 def check_awards_keep_their_basis(before: EventContext, after: EventContext) -> Refused | None:
     """
-    Refuse a remedy that would break a rule of the award process which held *before* it.
+    Refuse a correction or withdrawal that would newly violate a rule of the award process.
 
-    An annulled proposal is the exception: the award stays, and the read models flag it as outdated.
+    *before* and *after* are the states without and with the change. Annulling a proposal is allowed even if
+    it led to an award: the award stays, and the read models flag it as outdated.
     """
     if before.decisions is after.decisions:
         return None

@@ -130,9 +130,9 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
 
 def judge_result_notified(data: b.ResultNotified, context: EventContext) -> Judgement:
     """
-    Check that the authority has made a decision about every unit that it notifies.
+    Validate the notification of award results: the authority must have made a decision about each notified unit.
 
-    From judge version 2, the successors of merged units may be notified too.
+    From version 2 of the decision rules, the successors of merged units may be notified too.
     """
     decided = set(context.decisions.decided)
     if context.version > 1:
@@ -183,7 +183,7 @@ def check_exclusive_titles(
 
 
 def check_quota(context: EventContext, title: Title) -> Refused | None:
-    """Refuse one more award of *title* if the quota in force is used up."""
+    """Refuse a further award of *title* if its yearly quota is used up."""
     quota, award_count = context.quota(title.code), context.awarded(title.code) + 1
     if quota is None or award_count <= quota:
         return None
@@ -192,9 +192,10 @@ def check_quota(context: EventContext, title: Title) -> Refused | None:
 
 def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
     """
-    From judge version 3, refuse a new award to a suspended unit (NĐ 152/2025 Art 4(4)).
+    Refuse a new award to a suspended unit (Decree 152/2025, Art. 4(4)).
 
-    The regulation or an exception may allow it. Correcting an earlier decision confers nothing new.
+    This applies from version 3 of the decision rules, unless the regulation or an exception allows the award.
+    The correction of an earlier decision is not a new award.
     """
     suspension, regulation = context.considered.suspended.get(unit), context.regulation
     if (

@@ -108,7 +108,11 @@ def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContex
 
 
 def available_titles(context: EventContext, commendation: str) -> frozenset[str]:
-    """Return the titles that have a free place and, if *commendation* is already proposed, suit its recipient."""
+    """
+    Return the titles whose quota is not used up and that a commendation can therefore be given with.
+
+    If *commendation* is already proposed, only titles allowed for its kind of recipient are returned.
+    """
     proposal = context.decisions.commendations.get(commendation)
     return frozenset(
         title.code

@@ -103,9 +103,10 @@ def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
 
 def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     """
-    Return (title, proposed unit, passed-over unit) for each proposal that skips a better-ranked nominee.
+    Return the award proposals that pass over a better-ranked nominee.
 
-    Units in an unresolved tie do not count as passed over.
+    Each item is (title, proposed unit, passed-over unit). Units in an unresolved tie do not count as passed
+    over.
     """
     ranking = cycle.considered.ranking
     ranks = ranking.ranks if ranking is not None else {}
@@ -195,7 +196,7 @@ def _judge_board_election(
 
 
 def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
-    """Check that the minutes list exactly the proposals that depart from the ranking."""
+    """Validate the conference minutes: they must list exactly the award proposals that pass over a better-ranked unit."""
     if conference.state not in ("open", "closed"):
         return _wrong_state_refusal(conference, "open")
     if refusal := _check_no_running_ballot(cycle, conference):

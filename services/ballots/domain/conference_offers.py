@@ -45,7 +45,7 @@ def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
 
 
 def presided_conference(context: EventContext, cycle: Cycle) -> str | None:
-    """Return the name of the open conference over which the publisher presides, if any."""
+    """Return the name of the open conference that the event's publisher presides over, or ``None``."""
     open_conferences = (
         conference for conference in cycle.conferences.values() if conference.state == "open"
     )

@@ -35,7 +35,7 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
     if isinstance(title, Refused):
         return title
     roll = voter_roll(context, cycle)
-    refusal = _check_conference(data, context, cycle, conference, roll) or _check_units(
+    refusal = _check_conference(data, context, cycle, conference, roll) or _check_agreed_units(
         data, title, context
     )
     if refusal is not None:
@@ -65,7 +65,12 @@ def _check_conference(
     conference: Conference,
     roll: frozenset[str],
 ) -> Refused | None:
-    """Check that the presiding unit records the consensus at a quorate conference that accepted the current ranking."""
+    """
+    Check the conference at which a title is agreed by consensus.
+
+    The conference must have a quorum and have accepted the current ranking, and its presiding unit must
+    record the consensus.
+    """
     if conference.state != "open":
         return state_fault(
             Fact[f"CONFERENCE_{conference.state.upper()}"], b.ConferenceOpened.word()
@@ -92,8 +97,15 @@ def _check_conference(
     return check_current_ranking(conference.accepted or 0, cycle)
 
 
-def _check_units(data: b.TitleAgreed, title: TitleV3, context: EventContext) -> Refused | None:
-    """Check that the units are distinct, eligible members, fit the quota and are not in line for a conflicting title."""
+def _check_agreed_units(
+    data: b.TitleAgreed, title: TitleV3, context: EventContext
+) -> Refused | None:
+    """
+    Check the units that are proposed for a title by consensus.
+
+    They must be distinct, eligible members and fit within the title's quota. None may be a candidate for a
+    title that excludes this one.
+    """
     if len(set(data.units)) != len(data.units):
         return Refused(Code.OVERLAP, {"what": Fact.NOMINEES})
     for unit in data.units:

@@ -37,27 +37,29 @@ def judge_board_event(
         case b.SlipsIssued():
             return _judge_slips_issued(data, ballot, conference)
         case b.BoxSealed():
-            return _judge_box_step(
+            return _judge_box_sealed_or_opened(
                 ballot,
                 ready=ballot.issued is not None and ballot.box == "none",
                 needed=b.SlipsIssued.word(),
             )
         case b.BoxOpened():
-            return _judge_box_step(ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word())
+            return _judge_box_sealed_or_opened(
+                ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word()
+            )
         case b.CountRecorded():
             return _judge_count(data, event, ballot, conference)
         case b.CountSigned():
-            return _judge_signature(data, context, ballot, cycle, seat)
+            return _judge_count_signed(data, context, ballot, cycle, seat)
         case b.CountDisputed():
             return _check_member_and_count(data, event, ballot, conference) or Recorded()
 
 
 def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judgement:
     """
-    Validate the issue of ballot slips.
+    Validate the handing out of paper ballot slips.
 
-    Each slip goes to a distinct, attending member on the voter roll, and prepared = issued + unused (rule
-    P1).
+    Each slip goes to a different attending member on the voter roll. The prepared slips must equal the issued
+    plus the unused ones (rule P1 in ``docs/rules.md``).
     """
     if ballot.issued is not None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.SLIPS_OF(ballot.name)})
@@ -73,7 +75,7 @@ def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Confere
     return Recorded()
 
 
-def _judge_box_step(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
+def _judge_box_sealed_or_opened(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
     return Recorded() if ready else state_fault(Fact[f"BOX_{ballot.box.upper()}"], needed)
 
 
@@ -98,7 +100,12 @@ def _judge_count(
 
 
 def _check_count_totals(data: b.CountRecorded, ballot: Ballot) -> Refused | None:
-    """Check that the totals of a paper count are consistent (rules P1 to P3), and return the first violation."""
+    """
+    Return a refusal for the first total of a paper ballot count that does not add up, or ``None``.
+
+    For example, the returned slips must equal the valid plus the invalid ones (rules P1 to P3 in
+    ``docs/rules.md``).
+    """
     issued = len(ballot.issued or ())
     invalid = sum(data.invalid.values())
     if data.issued != issued:
@@ -134,14 +141,14 @@ def _check_member_and_count(
     return None
 
 
-def _judge_signature(
+def _judge_count_signed(
     data: b.CountSigned, context: EventContext, ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
-    Validate a board member's signature on a count (rules P4 and P5).
+    Validate a counting board member's signature on a count of paper ballots.
 
-    Different counters must have recorded an identical count. The ballot concludes once a majority of the
-    board, including its head, has signed.
+    A count can be signed only if other counters have recorded the same figures. The ballot concludes once a
+    majority of the board, including its head, has signed (rules P4 and P5 in ``docs/rules.md``).
     """
     conference = cycle.conferences[ballot.conference or ""]
     if refusal := _check_member_and_count(data, context.event, ballot, conference):

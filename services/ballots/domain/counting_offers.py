@@ -46,7 +46,11 @@ def _board_member_offers(
 
 
 def _confirmed_counts(ballot: Ballot) -> list[int]:
-    """Return the numbers of the counts that match another count; the board should sign the first."""
+    """
+    Return the sequence numbers of the paper ballot counts whose figures match another count.
+
+    The counting board should sign the first of them.
+    """
     counts = ballot.counts
     return [
         number

@@ -28,8 +28,8 @@ def verified_vote_credential(election: str, vote: str) -> str:
     """
     Verify every proof in an encrypted *vote* and return its credential, or raise BallotFaultError.
 
-    This is the most expensive check (80 ms for the longest list). The result is cached for a vote that is
-    judged again because the log has advanced.
+    This is the most expensive check (80 ms for the longest list of nominees). The result is cached, because a
+    vote is validated again if the log grows before the vote is appended.
     """
     parsed_election = parse_election(election)
     ballot = read_ballot(parsed_election, vote)

@@ -1,4 +1,4 @@
-"""The state of the award process without one of its items: a nomination, a dossier step, a vote or a decision."""
+"""Functions that undo one step of the award process in its state: a nomination, dossier step, vote or decision."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ from thidua.deciding.frozen import omit, replace
 
 
 def decisions_without(decisions: Decisions, item: EventData, year: int) -> Decisions | None:
-    """Return *decisions* without *item*, of which only the key fields are read; ``None`` if it is not in force."""
+    """
+    Return the award process state with the recorded event *item* undone, or ``None`` if no such event is in force.
+
+    Only the fields that identify *item* are read.
+    """
     match item:
         case b.NominationSubmitted() if nomination_key(item, year) in decisions.nominations:
             nominations = omit(decisions.nominations, nomination_key(item, year))

@@ -110,7 +110,7 @@ class Decisions:
     revisions: Mapping[str, int] = field(default_factory=dict)
 
     def original_award(self, award: UnitTitle) -> tuple[UnitTitle, date]:
-        """Return the award in force and its date or, if it results from downgrades, the award first conferred."""
+        """Return an award as it was first conferred, before any downgrades, and the date of that decision."""
         decided_on, seen = self.awards[award], {award}
         while replaced := [
             pair
@@ -212,7 +212,12 @@ def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, in
 
 
 def with_revision(decisions: Decisions, title: str) -> Decisions:
-    """Count a decision of the authority that justifies a new ballot on *title*."""
+    """
+    Return *decisions* with one more revision counted for *title*.
+
+    A revision is a decision of the authority that may change how many awards are available, so the cluster
+    may vote on the title again.
+    """
     revisions = {**decisions.revisions, title: decisions.revisions.get(title, 0) + 1}
     return replace(decisions, revisions=revisions)
 

@@ -176,7 +176,11 @@ def _check_completed(
 
 
 def _year_missing_calendar(returned_on: date, limit: date, context: EventContext) -> int | None:
-    """Return the year, if any, whose holiday calendar must be published before *limit* can be treated as passed."""
+    """
+    Return the year whose public holidays must be published before the deadline *limit* is certain, or ``None``.
+
+    The deadline is counted in working days, so unpublished holidays could postpone it.
+    """
     # Judge version 1 treated every weekday of a year without a calendar as a working day.
     if context.version == 1:
         return None

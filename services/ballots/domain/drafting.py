@@ -43,8 +43,8 @@ def judge_election_drafted(
     """
     Validate the draft of a secret ballot.
 
-    Whether its question may be voted on is checked later, at the opening. If the draft reuses an earlier
-    election's keys, the election parameters are fixed immediately.
+    If the draft reuses an earlier election's keys, the election parameters are fixed immediately. The check
+    that the cluster may vote on the question happens later, when the ballot is opened.
     """
     if data.ballot in cycle.elections or data.ballot in cycle.ballots:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
@@ -70,7 +70,7 @@ def judge_election_drafted(
 
 
 def check_presiding(name: str | None, context: EventContext, cycle: Cycle) -> Refused | None:
-    """Refuse a publisher other than the conference's presiding unit or, if there is none, the chair or a deputy."""
+    """Check that the conference's presiding unit published the event; without a conference, the chair or a deputy must."""
     conference = cycle.conferences.get(name or "")
     if conference is not None and conference.presiding is not None:
         if context.event.unit == conference.presiding:
@@ -157,9 +157,10 @@ def _check_layout(
     seat: OfficeOccupancy,
 ) -> Refused | None:
     """
-    Check that the ballot's layout suits the question, a place is free, and a vote fits in one log entry.
+    Check the layout of a secret ballot.
 
-    A question that chooses among nominees requires the list layout.
+    A question that chooses among nominees requires the list layout. At least one place must be left to fill,
+    and an encrypted vote must fit in one log entry.
     """
     if question.form == "choose" and data.form == "each":
         return Refused(Code.MODE_WRONG, {"mode": "each", "needed": "list"})

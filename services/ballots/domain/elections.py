@@ -68,7 +68,7 @@ class Election:
         return self.voided_at is not None
 
     def holder(self, owner: int) -> Place | None:
-        """Return the position of trustee number *owner*, or ``None`` if there is no such trustee."""
+        """Return where trustee number *owner* belongs in the trustee groups, or ``None`` if there is no such trustee."""
         return self.keys.seats[owner - 1] if owner <= len(self.keys.seats) else None
 
 

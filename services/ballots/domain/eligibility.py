@@ -81,12 +81,12 @@ class Pledge:
 @dataclass(frozen=True)
 class EligibilityFacts:
     """
-    The inputs to the eligibility computation and its last recorded result for all titles.
+    The facts from which the units' eligibility for titles is computed, and the last recorded result.
 
-    ``last_change_hash`` identifies the latest event that could change the result, including the last
-    determination itself, so each new version has a distinct causing event. ``reopened`` is true while the
-    authority has reopened scoring, so that the ranking is about to be replaced. ``ended_suspensions`` holds
-    the lifted suspensions, which return if the lifting is withdrawn.
+    ``last_change_hash`` identifies the latest event that could change the result. Recording a result also
+    updates it, so that each new result has a different causing event. ``reopened`` is true while the
+    authority has reopened scoring, which means that the ranking is about to be replaced.
+    ``ended_suspensions`` holds the lifted suspensions, which apply again if the lifting is withdrawn.
     """
 
     registered: Mapping[str, FindingEvidence] = field(default_factory=dict)

@@ -41,10 +41,10 @@ _FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
 
 def due_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
     """
-    Return the eligibility events that are due in a cycle.
+    Return the events that record a new eligibility result for a cycle, if one must be recorded now.
 
-    Nothing is due before the first ranking, while the result is unchanged, during a ballot on a title, or
-    after the year is closed.
+    No events are returned before the first ranking, while the result is unchanged, during a ballot on a
+    title, or after the year is closed.
     """
     cycle = view.cycle(subject)
     frame, considered = cycle.frame, cycle.considered
@@ -70,7 +70,7 @@ def due_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
 def _new_eligibility_events(
     considered: EligibilityFacts, ranking: Ranking, registry: Registry, frame: Frame, judge: int
 ) -> Sequence[EventData]:
-    """Compute eligibility under the given judge version and return its events, or none if the result is unchanged."""
+    """Compute the units' eligibility for titles and return the events that record it, or none if it is unchanged."""
     last = considered.determined
     regulation = regulation_of(registry, frame)
     if regulation is None or frame.rulebook is None:
@@ -119,7 +119,11 @@ def _event_for_title(
 def _event_for_all_titles(
     titles: Sequence[str], findings: _FindingsByUnit, version: int, ranking: int
 ) -> b.EligibilityDeterminedV2:
-    """Build one eligibility event for all titles, as judge version 1 does; a large cluster's is too big to log."""
+    """
+    Build a single eligibility event that covers all titles, as version 1 of the decision rules does.
+
+    For a large cluster, this event is too big for a log entry.
+    """
     cost = sum(
         100 + 3 * len(f.fact) for unit_findings in findings.values() for f in unit_findings
     ) * len(titles)

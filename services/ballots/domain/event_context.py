@@ -92,12 +92,16 @@ class EventContext:
 
     @property
     def is_version_3(self) -> bool:
-        """Whether the rules introduced by judge version 3 apply."""
+        """Whether version 3 or later of the decision rules is in force."""
         return self.version >= VERSION_3
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The units that can take part today; from judge version 3, the members of the cycle's year."""
+        """
+        The member units that can take part today.
+
+        From version 3 of the decision rules, membership is determined for the cycle's year.
+        """
         return active_members(self.registry, self.frame, self.day, self.version)
 
     def members_of(self, year: int | None) -> tuple[str, ...]:
@@ -109,13 +113,17 @@ class EventContext:
 
     @property
     def standing_proposals(self) -> list[UnitTitle]:
-        """The proposals that hold a place; from judge version 3, one that the authority turned down does not."""
+        """
+        The award proposals that count towards their title's quota.
+
+        From version 3 of the decision rules, a proposal that the authority refused no longer counts.
+        """
         proposals = [(proposal.unit, proposal.title) for proposal in self.cycle.proposals]
         released = self.decisions.refused | self.decisions.ended.keys()
         return [pair for pair in proposals if not (self.is_version_3 and pair in released)]
 
     def standing_for(self, title: str) -> frozenset[str]:
-        """Return the units whose proposal for *title* holds a place, or that are still competing for it."""
+        """Return the units that have a standing proposal for *title* or are still competing for it in a ballot."""
         proposed = {unit for unit, code in self.standing_proposals if code == title}
         return self.cycle.competing_for(title) | proposed
 
@@ -126,11 +134,15 @@ class EventContext:
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
 
     def with_proposals(self, proposals: tuple[Proposal, ...]) -> EventContext:
-        """Return this context with other proposals."""
+        """Return a copy of this context with the cycle's award proposals replaced."""
         return replace(self, cycle=replace(self.cycle, proposals=proposals))
 
     def quota(self, title: str) -> int | None:
-        """Return the quota in force for *title*: the authority's latest for this cluster, else the regulation's."""
+        """
+        Return the maximum number of awards of *title*.
+
+        The latest quota that the authority set for this cluster takes precedence over the regulation's.
+        """
         definition = self.titles.get(title)
         return self.decisions.quotas.get(title, None if definition is None else definition.quota)
 
@@ -143,7 +155,11 @@ class EventContext:
         return sum(held == title for _, held in self.decisions.awards) + self.commended(title)
 
     def commended(self, title: str) -> int:
-        """Return the number of commendations with *title* that count towards its quota; none before judge version 3."""
+        """
+        Return the number of ad hoc commendations with *title* that count towards its quota.
+
+        This is zero before version 3 of the decision rules.
+        """
         granted = self.decisions.commendations.values() if self.is_version_3 else ()
         return sum((item.answer, item.award) == ("decided", title) for item in granted)
 
@@ -210,7 +226,7 @@ class OfficeOccupancy:
         return self.seats - len(self.held)
 
     def taken(self, places: int = 1) -> str | None:
-        """Return a current holder if the office has no room for *places* more units, otherwise ``None``."""
+        """Return one of the office's holders if fewer than *places* seats are vacant, or ``None`` if there is room."""
         return self.held[0] if self.held and self.free < places else None
 
 
@@ -257,10 +273,10 @@ def check_candidate(
     context: EventContext, unit: str, about: str, for_year: int | None = None
 ) -> Refused | None:
     """
-    Refuse a unit that cannot stand for the title or office *about*, because it is not a member.
+    Refuse a candidate for the title or office *about* that is not a member of the cluster.
 
-    From judge version 3, an officer must be a member in its year of office, and a unit that merged after the
-    year ended may still stand for a title, which its successor receives.
+    Version 3 of the decision rules adds two refinements. An officer must be a member in its year of office. A
+    unit that merged after the year ended may still stand for a title, which its successor receives.
     """
     if not context.is_version_3:
         return check_membership(context, unit)
@@ -273,14 +289,14 @@ def check_candidate(
 
 
 def check_holder(title: TitleV3, holder: Holder) -> Refused | None:
-    """Refuse a kind of recipient that the regulation does not allow for *title*."""
+    """Refuse an award of *title* to a kind of recipient, individual or collective, that the regulation does not allow."""
     if title.may_be_held_by(holder):
         return None
     return state_fault(_NOT_FOR[holder](title.code), Fact.TITLE_FOR_THE_RECIPIENT)
 
 
 def check_scoring_closed(cycle: Cycle) -> Refused | None:
-    """Refuse to rely on the ranking while the authority has reopened scoring."""
+    """Refuse an event that relies on the ranking while the authority has reopened scoring."""
     reopened = cycle.considered.reopened
     return state_fault(Fact.SCORING_REOPENED, Fact.SCORING_CLOSED) if reopened else None
 
@@ -300,7 +316,11 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
 
 
 def undo_first_refusal(kind: type[EventData]) -> Refused:
-    """Return the refusal for a remedy that an event of the type *kind* blocks, naming who can withdraw that event."""
+    """
+    Return the refusal for a correction or withdrawal that a later event of type *kind* blocks.
+
+    The refusal names who can withdraw that later event.
+    """
     remedy = REMEDIES[kind]
     by_authority = isinstance(remedy, Remedy) and remedy.withdrawn_by == (Role.AUTHORITY,)
     needed = Fact.UNDONE_BY_THE_AUTHORITY if by_authority else Fact.UNDONE_BY_ITS_PUBLISHER

@@ -1,4 +1,8 @@
-"""The state of a cycle without one of its items, which a withdrawal produces and a correction is validated against."""
+"""
+Functions that compute a cycle's state as if one recorded event had not happened.
+
+A withdrawal produces this state, and a correction is validated against it.
+"""
 
 from __future__ import annotations
 
@@ -12,9 +16,10 @@ from thidua.deciding.frozen import omit, replace
 
 def cycle_without(cycle: Cycle, item: EventData) -> Cycle | None:
     """
-    Return *cycle* without *item*, or ``None`` if the item is not in force.
+    Return the state of *cycle* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
-    Only the key fields of *item* are read. Officers are part of the frame, which all services update.
+    Only the fields that identify *item* are read. Officers are not handled here, because they belong to the
+    state that all services share.
     """
     if isinstance(item, b.RankingApproved):
         return replace(cycle, approved=None) if cycle.approved == item.ranking else None
@@ -84,7 +89,7 @@ def _ballot_without(ballot: Ballot, item: EventData) -> Ballot | None:
 def _without_result(
     cycle: Cycle, item: b.BallotOpened | b.TieDecided | b.TitleAgreed
 ) -> Cycle | None:
-    """Annul a ballot, the decision of its tie or a consent, together with the proposals that resulted from it."""
+    """Return the cycle with a ballot, tie decision or consensus annulled and its resulting award proposals removed."""
     ballot, consent = cycle.ballots.get(item.ballot), cycle.consents.get(item.ballot)
     lapsed = [proposal for proposal in cycle.proposals if proposal.ballot == item.ballot]
     match item:

@@ -1,4 +1,9 @@
-"""The ballots service's judge (decider), which routes each event to its rule and produces the derived events that are due."""
+"""
+The decider (judge) of the ballots service.
+
+It passes each submitted event to the rule that validates it. It also produces the events that the service
+derives itself, such as the closing of an expired ballot.
+"""
 
 from __future__ import annotations
 
@@ -94,13 +99,13 @@ _UNIT_DOSSIER_EVENTS: Final = b.DossierSubmitted | b.DossierCompleted
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse an event; every event gets a decision in every state."""
+    """Decide whether to record or refuse an event; a decision is returned for any event and any cycle state."""
     if refusal := check_remedy(event):
         return refusal
     frame = view.cycle(event.subject).frame
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": event.subject})
-    if frame.closed and not isinstance(_item(event), _ALLOWED_AFTER_CLOSE):
+    if frame.closed and not isinstance(_target_event_data(event), _ALLOWED_AFTER_CLOSE):
         facts = {"given": event.subject, "date": str(frame.closed_on)}
         return Refused(Code.CYCLE_CLOSED, facts)
     context, version = build_event_context(event, view, rx), view.version
@@ -116,14 +121,14 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
 
 
-def _item(event: Event) -> EventData | None:
-    """Return the item that a withdrawal names, or the data of any other event."""
+def _target_event_data(event: Event) -> EventData | None:
+    """Return the data of the event that a withdrawal refers to; for any other event, return its own data."""
     return withdrawn(event.data) if isinstance(event.data, b.BallotEventWithdrawn) else event.data
 
 
 def _apply_rule(context: EventContext, view: View[Cycle]) -> Judgement:
     def rule(state: EventContext) -> Judgement:
-        return _dispatch(state.event, state, state.cycle, view)
+        return _dispatch_to_rule(state.event, state, state.cycle, view)
 
     return rule(context) if context.event.correction is None else judge_correction(context, rule)
 
@@ -155,7 +160,7 @@ def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) ->
 
     The publisher need not still be a member of the cluster.
     """
-    data = _item(event)
+    data = _target_event_data(event)
     return isinstance(data, _UNIT_DOSSIER_EVENTS) and event.unit in heirs(registry, data.unit, day)
 
 
@@ -185,7 +190,7 @@ def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role])
     return frozenset(roles)
 
 
-def _dispatch(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
+def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
     event: Event, context: EventContext, cycle: Cycle, view: View[Cycle]
 ) -> Judgement:
     data = cast("b.BallotsEvent", event.data)
@@ -344,7 +349,7 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
 
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
-    """Return the next time at which a ballot closes or a secret count expires for lack of trustees."""
+    """Return the next time at which a ballot closes, or at which a secret ballot's decryption deadline passes."""
     cycle = view.cycle(subject)
     ends = (_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
     return min((moment for moment in ends if moment is not None), default=None)

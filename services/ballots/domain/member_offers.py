@@ -41,10 +41,10 @@ def _nomination_offers(
     context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
-    Yield a nomination for each title and vacant office, suggesting the first possible nominee (*unit* first).
+    Yield a nomination action for each title and each vacant office.
 
-    The first nomination for an office is a required task of the presiding unit, because nobody can be elected
-    without one.
+    The suggested nominee is *unit* itself if it qualifies, or else the first unit that does. The presiding
+    unit is required to make the first nomination for an office, because nobody can be elected without one.
     """
     subject, input_fields = context.frame.subject, frozenset({"nominee", "reason"})
     members = context.members

@@ -1,4 +1,8 @@
-"""Candidate actions of a publisher in the ballots service; only those that the judge would record are shown as available."""
+"""
+The actions that the ballots service can offer to a user.
+
+An action is shown only if the service's judge (decider) would accept its event.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,7 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterable[Offer]:
-    """Return the candidate actions of the publisher *source* in the cycle *subject*."""
+    """Return the actions that the unit or authority *source* might take in the cycle *subject*."""
     if "/" not in subject or not view.cycle(subject).frame.opened:
         return ()
     context = build_event_context(said(source, subject, rx, NOTHING), view, rx)

@@ -17,10 +17,11 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext) -> Judgement:
     """
-    Validate an officer whom the authority records without a ballot, which requires a vacancy in the office.
+    Validate a chair or deputy whom the authority records without a ballot; the office must be vacant.
 
-    From judge version 2, an office is also vacant if its holder has merged or left, or if recognition was
-    refused and there is no acting chair to call a new election.
+    From version 2 of the decision rules, an office also counts as vacant in two more cases. Either its holder
+    has merged or left, or the authority refused to recognise the holder and no acting chair can call a new
+    election.
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(

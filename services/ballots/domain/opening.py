@@ -1,4 +1,4 @@
-"""Rules for opening a ballot: its mode, round and nominees, and the values frozen at the opening."""
+"""Rules for opening a ballot: its voting mode, round and nominees, and the voter roll and quorum fixed at that time."""
 
 from __future__ import annotations
 
@@ -121,7 +121,11 @@ def _check_mode_and_publisher(
 def _check_round(
     data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Refused | None:
-    """Check that the question has no other ballot in progress and that a further round follows the ballot ordering it."""
+    """
+    Check that no other ballot on the question is in progress.
+
+    A second or later round must also follow the ballot that ordered it.
+    """
     question_key = (data.about, data.for_year if data.about in OFFICES else None)
     same_question = [
         ballot
@@ -209,7 +213,11 @@ def _check_nominees(
 def _check_free_place(
     data: b.BallotOpened, context: EventContext, question: Question
 ) -> Refused | None:
-    """From judge version 3, refuse a ballot on a title whose places under the quota or the rulebook are all taken."""
+    """
+    Refuse a ballot on a title if all the awards that the quota or the rulebook allows are already allocated.
+
+    This applies from version 3 of the decision rules.
+    """
     if not context.is_version_3 or data.about in OFFICES:
         return None
     if refusal := check_quota_has_room(data.about, 1, context, data.previous):
@@ -223,7 +231,11 @@ def _check_free_place(
 def check_nominees_are_members(
     data: b.BallotOpened | s.ElectionDrafted, context: EventContext, cycle: Cycle
 ) -> Refused | None:
-    """Refuse a nominee that is not a member, unless an earlier ballot ordered a further round that includes it."""
+    """
+    Refuse a nominee that is not a member of the cluster.
+
+    A nominee that an earlier ballot carried into a further round is exempt.
+    """
     ordered = next_round_nominees(cycle.ballots.get(data.previous or ""), context)
     carried_over = frozenset(ordered) if context.version > 1 else frozenset()
     refusals = (
@@ -268,11 +280,12 @@ def places_to_fill(
     seat: OfficeOccupancy,
 ) -> int:
     """
-    Return the number of places that a ballot fills.
+    Return the number of winners that a ballot can have.
 
-    A further round fills the places for which it was ordered. Otherwise the question's number applies,
-    limited by the title's quota or the office's vacant seats. From judge version 3, places that are already
-    taken are deducted, and the quota in force applies even if it is higher than the regulation's.
+    A further round fills the places that the previous round left open. A first round uses the number set for
+    the question, limited by the title's quota or the office's vacant seats. From version 3 of the decision
+    rules, places that are already taken are deducted, and the quota in force applies even if it is higher
+    than the regulation's.
     """
     previous = cycle.ballots.get(data.previous or "")
     ordered = previous.ordered if previous is not None else None

@@ -80,7 +80,11 @@ def opening_offers(
 
 
 def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
-    """Yield actions to propose eligible units for titles awarded by consensus; required until a unit is proposed."""
+    """
+    Yield the actions that propose eligible units for titles awarded by consensus instead of a ballot.
+
+    The action is a required task until a unit has been proposed for the title.
+    """
     if conference is None:
         return
     proposed = cycle.proposed
@@ -105,7 +109,11 @@ def _roll_call_offer(
     year: int | None = None,
     previous: Ballot | None = None,
 ) -> Offer:
-    """Return the action that opens a roll call, lasting a day outside a conference; a further round has fixed nominees."""
+    """
+    Return the action that opens a roll-call vote.
+
+    Outside a conference, the vote stays open for one day. In a further round, the nominees cannot be changed.
+    """
     opened = b.BallotOpened(
         ballot=free_name("phieu", {*cycle.ballots, *cycle.elections, *cycle.consents}),
         conference=conference,

@@ -235,7 +235,11 @@ def _final_tie_breaker(ballot: Ballot, cycle: Cycle) -> Literal["conference", "l
 def _number_winners(
     passed: Sequence[str], votes: Mapping[str, int], ranks: Ranks, version: int
 ) -> list[tuple[int, str]]:
-    """Return (position, unit) for each winner; from judge version 2, units equal in votes and rank share a position."""
+    """
+    Return (position, unit) for each winner of a ballot.
+
+    From version 2 of the decision rules, units with equal votes and equal rank share a position.
+    """
     if version == 1:
         return list(enumerate(passed, 1))
     places = [(votes[unit], ranks[unit]) for unit in passed]
@@ -321,7 +325,11 @@ def _count_answers(unit: str, votes: Sequence[b.Marks]) -> b.Answers:
 
 
 def _count_present(ballot: Ballot, cycle: Cycle) -> int:
-    """Count the units that could vote: attendees, voters who have since left, and senders of counted written opinions."""
+    """
+    Count the units that had the opportunity to vote.
+
+    These are the attendees, those that voted and then left, and those whose written opinion was counted.
+    """
     conference = cycle.conferences.get(ballot.conference or "")
     attending = ballot.roll if conference is None else ballot.roll & conference.attending
     voted = ballot.votes.keys() | ballot.written.keys() | (ballot.issued or frozenset())

@@ -1,4 +1,4 @@
-"""The places of a title that are still free, and the units that may be put to the vote for them."""
+"""Rules on how many awards of a title are still available, and on which units may be voted on for them."""
 
 from __future__ import annotations
 
@@ -15,10 +15,11 @@ from thidua.refusals.fact_steps import Fact
 
 def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[str, ...]:
     """
-    Return the nominees for the further round that *ballot* ordered.
+    Return the nominees for the further voting round that *ballot* ordered.
 
-    From judge version 2, this omits nominees for an office that have left the cluster, and nominees for a
-    title that are now ineligible or have ceased to exist without a successor to receive it.
+    From version 2 of the decision rules, some nominees drop out. For an office, these are units that have
+    left the cluster. For a title, they are units that are now ineligible or have ceased to exist without a
+    successor.
     """
     ordered = ballot.ordered if ballot is not None else None
     if ballot is None or ordered is None or context.version == 1:
@@ -36,9 +37,10 @@ def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[s
 
 def taken_places(title: str, context: EventContext, continued: str | None = None) -> int:
     """
-    Count the places of *title* that proposals hold or that an unfinished ballot is about to fill.
+    Count the awards of *title* that are already proposed or reserved by an unfinished ballot.
 
-    The places left by the ballot *continued* are not counted, because its next round or tie decision fills them.
+    *continued* names a ballot whose next round or tie decision is being validated. Its reserved awards are
+    not counted, because that step allocates them.
     """
     proposed = sum(code == title for _, code in context.standing_proposals)
     if not context.is_version_3:
@@ -70,10 +72,10 @@ def check_quota_has_room(
 
 def check_not_repeated(unit: str, title: str, context: EventContext) -> Refused | None:
     """
-    Refuse a unit that is already proposed for *title*, or whose candidacy was voted on under the same facts.
+    Refuse a nominee that is already proposed for *title*, or that was already voted on for it.
 
-    The facts change only with a new ranking or a decision of the authority on the title, so the cluster alone
-    cannot repeat a vote until the result suits it.
+    A new vote is allowed only after a new ranking or a decision of the authority on the title. This prevents
+    the cluster from repeating a vote until it likes the result.
     """
     cycle = context.cycle
     if (unit, title) in cycle.proposed:

@@ -1,4 +1,9 @@
-"""Rules for correcting and withdrawing items: whose item it is, what must be undone first, and what lapses with it."""
+"""
+Rules for correcting and withdrawing recorded events of the ballots service.
+
+They determine who may change an event, which later events must be undone first, and which results are
+cancelled with it.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +48,12 @@ _OFFICER_ROLES: Final = frozenset({Role.CHAIR, Role.DEPUTY, Role.PRESIDING, Role
 
 
 def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Judgement:
-    """Validate the withdrawal of an item, and derive the events that end a running ballot or an elected officer's term."""
+    """
+    Validate the withdrawal of a recorded event.
+
+    Withdrawing a ballot also derives the events that void it if it is running, or that remove the officers it
+    elected.
+    """
     item = cast("EventData", withdrawn(data))
     if not _is_inherited_dossier(item, context) and (
         refusal := check_withdrawer(context.event, item, context.roles)
@@ -55,18 +65,20 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
     if after is None:
         return unknown_item(item)
     refusal = (
-        _check_owner(item, context)
+        _check_responsible_publisher(item, context)
         or _check_changeable(item, context)
         or _check_no_later_step(item, context.cycle)
         or _check_place_is_free(item, context)
         or check_awards_keep_their_basis(context, replace(context, cycle=after))
     )
-    derived = (Own(event, context.frame.subject) for event in _lapsing(item, data, context.cycle))
+    derived = (
+        Own(event, context.frame.subject) for event in _annulment_events(item, data, context.cycle)
+    )
     return refusal or Recorded(tuple(derived))
 
 
 def judge_correction(context: EventContext, rule: Callable[[EventContext], Judgement]) -> Judgement:
-    """Validate a correction by the ordinary *rule* of its type, applied to the state without the corrected item."""
+    """Validate a correction like a new event, using *rule*, as if the event that it corrects had not been recorded."""
     item = context.event.data
     if isinstance(item, _OfficerStep):
         day = item.elected_on if isinstance(item, b.OfficerCarriedOver) else item.decided_on
@@ -75,7 +87,7 @@ def judge_correction(context: EventContext, rule: Callable[[EventContext], Judge
     before = cycle_without(context.cycle, item)
     if before is None:
         return unknown_item(item)
-    if refusal := _check_owner(item, context) or _check_changeable(item, context):
+    if refusal := _check_responsible_publisher(item, context) or _check_changeable(item, context):
         return refusal
     judgement = rule(replace(context, cycle=before))
     if isinstance(judgement, Refused):
@@ -93,7 +105,12 @@ def _is_inherited_dossier(item: EventData, context: EventContext) -> bool:
 def _check_officer_step(
     item: _OfficerStep, context: EventContext, *, withdrawing: bool
 ) -> Refused | None:
-    """Check that the step is in force and that withdrawing a refusal does not displace the unit's replacement."""
+    """
+    Check a correction or withdrawal of an officer's appointment, recognition or refused recognition.
+
+    The event must be in force. A refused recognition cannot be withdrawn once the office has been filled
+    again.
+    """
     steps = [officer for office, officer in context.frame.appointments if office == item.office]
     step = (item.unit, _OFFICER_STATUS[type(item)])
     matches = [index for index, held in enumerate(steps) if (held.unit, held.status) == step]
@@ -108,8 +125,12 @@ def _check_officer_step(
     return None
 
 
-def _check_owner(item: EventData, context: EventContext) -> Refused | None:
-    """Refuse a publisher that has a suitable role, but not for this item, such as another board member's signature."""
+def _check_responsible_publisher(item: EventData, context: EventContext) -> Refused | None:
+    """
+    Refuse a publisher that has the right role but is not responsible for this particular event.
+
+    For example, a counting board member cannot withdraw another member's signature.
+    """
     cycle = context.cycle
     ballot = cycle.ballots.get(getattr(item, "ballot", ""))
     is_officer = bool(context.roles & _OFFICER_ROLES)
@@ -133,7 +154,7 @@ def _check_owner(item: EventData, context: EventContext) -> Refused | None:
 
 
 def _board_units(item: _BoardStep, ballot: Ballot, cycle: Cycle) -> set[str]:
-    """Return the units of the board members who are responsible for *item*."""
+    """Return the units of the counting board members who are responsible for the recorded event *item*."""
     conference = cycle.conferences.get(ballot.conference or "")
     units = {member.member: member.unit for member in conference.board} if conference else {}
     if isinstance(item, b.CountRecorded):
@@ -144,14 +165,14 @@ def _board_units(item: _BoardStep, ballot: Ballot, cycle: Cycle) -> set[str]:
 
 
 def _presiding_unit(item: EventData, cycle: Cycle) -> str | None:
-    """Return the unit that presides over the conference of which *item* is a step."""
+    """Return the presiding unit of the conference that the recorded event *item* belongs to."""
     conference = cycle.conferences.get(getattr(item, "conference", None) or "")
     is_step = conference is not None and not isinstance(item, b.ConferenceConvened)
     return conference.presiding if conference is not None and is_step else None
 
 
 def _check_changeable(item: EventData, context: EventContext) -> Refused | None:
-    """Refuse to correct or withdraw an item whose content was already counted, appraised or decided on."""
+    """Refuse to correct or withdraw an event whose content was already counted, appraised or decided on."""
     decisions = context.decisions
     ballot = context.cycle.ballots.get(getattr(item, "ballot", ""))
     if ballot is not None:
@@ -193,14 +214,14 @@ def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
 
 
 def _check_place_is_free(item: EventData, context: EventContext) -> Refused | None:
-    """Refuse to revive a refused proposal whose place the cluster has filled again."""
+    """Refuse to reinstate a refused award proposal if the cluster has since proposed another unit in its place."""
     return (
         check_quota_has_room(item.title, 1, context) if isinstance(item, b.AwardRefused) else None
     )
 
 
 def _check_no_later_step(item: EventData, cycle: Cycle) -> Refused | None:
-    """Refuse to withdraw an item that a later step builds on."""
+    """Refuse to withdraw an event that a later event depends on."""
     blocking: type[EventData] | None = None
     if isinstance(item, b.RankingApproved):
         if cycle.decisions.reported == item.ranking:
@@ -295,7 +316,9 @@ def _later_dossier_step(item: EventData, dossier: Dossier) -> type[EventData] | 
             return None
 
 
-def _lapsing(item: EventData, data: b.BallotEventWithdrawn, cycle: Cycle) -> list[EventData]:
+def _annulment_events(
+    item: EventData, data: b.BallotEventWithdrawn, cycle: Cycle
+) -> list[EventData]:
     """Return the derived events of an annulment: a running ballot is voided, and elected officers lose their office."""
     if not isinstance(item, b.BallotOpened | b.TieDecided):
         return []

@@ -52,7 +52,12 @@ def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -
 
 
 def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:
-    """Return the suggested trustee groups: one of two offices of the authority, and two of three members."""
+    """
+    Return the two suggested groups of trustees (key holders) for a secret ballot.
+
+    The first has two offices of the authority, and decryption needs one of them. The second has three member
+    units, and decryption needs two of them.
+    """
     source = f"/authorities/{authority}"
     offices = tuple(s.Holder(source=source, office=f"khoa-{number}") for number in (1, 2))
     units = tuple(

@@ -31,7 +31,12 @@ from thidua.voting.rounds import proof_in
 def judge_credential_registered(
     data: s.CredentialRegistered, context: EventContext, cycle: Cycle
 ) -> Judgement:
-    """Validate a member's voting credential and proof of possession; registration ends at the opening (invariant I2)."""
+    """
+    Validate a member's voting credential and its proof that it holds the matching secret.
+
+    Registration ends when the ballot opens, because the voters must be fixed before the first vote (rule I2
+    in ``docs/rules.md``).
+    """
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -66,7 +71,7 @@ def open_election(
     *opened* is the result of the checks common to all voting modes. The ballot must match its draft, every
     trustee must have passed the decryption drill, and enough credentials must be registered to keep votes
     secret. If the voter roll, places or round differ from those in the election's fingerprint, a new draft is
-    required (invariant I2).
+    required (rule I2 in ``docs/rules.md``).
     """
     follows = () if isinstance(opened, Refused) else opened.follows
     frozen = next(
@@ -115,10 +120,10 @@ def judge_secret_vote_cast(
     data: s.SecretVoteCast, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
-    Validate an encrypted vote, including all its proofs and that it uses the member's own credential.
+    Validate an encrypted vote: its proofs must verify, and it must use the member's own credential.
 
-    Each member's votes are numbered consecutively (invariant I8). Depending on the rulebook, either the last
-    vote counts or only the first is accepted (invariant I1).
+    Each member's votes must be numbered consecutively. Depending on the rulebook, either the member's last
+    vote counts or only its first is accepted (rules I8 and I1 in ``docs/rules.md``).
     """
     ballot, election = cycle.ballots.get(data.ballot), cycle.elections.get(data.ballot)
     if ballot is None or (ballot.mode == "secret" and election is None):

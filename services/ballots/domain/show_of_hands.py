@@ -15,10 +15,10 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_hands_recorded(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
     """
-    Validate a recorded show of hands by the usual voting rules; it never replaces a vote that a member signed.
+    Validate a recorded show of hands by the usual voting rules.
 
-    The record does not close the ballot: until the closing time, each member may correct the vote recorded
-    for it.
+    It never replaces a vote that a member signed itself. It does not close the ballot either: until the
+    closing time, each member may correct the vote recorded for it.
     """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})

@@ -122,7 +122,11 @@ class Proposal:
 
 @dataclass(frozen=True)
 class Consent:
-    """A conference's agreement on a title without a ballot; it is kept once annulled, so that its name is not reused."""
+    """
+    A conference's agreement on a title by consensus, without a ballot.
+
+    An annulled agreement stays in the state, so that its name cannot be reused.
+    """
 
     conference: str
     title: str
@@ -132,7 +136,12 @@ class Consent:
 
 @dataclass(frozen=True)
 class Cycle:
-    """The ballots service's state of one cycle; ``approved`` is a ranking version, and ``approved_at`` the approving conference."""
+    """
+    The ballots service's state of one cluster's year.
+
+    ``approved`` is the version of the ranking that was approved, and ``approved_at`` the conference that
+    approved it.
+    """
 
     frame: Frame
     considered: EligibilityFacts = field(default_factory=EligibilityFacts)

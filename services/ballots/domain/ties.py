@@ -46,9 +46,10 @@ def judge_tie_decided(
 
 def _is_superseded(ballot: Ballot, context: EventContext) -> bool:
     """
-    Return whether a later ballot, not voided, was opened on the same question and so supersedes this one.
+    Return whether a later ballot on the same question has replaced *ballot*; voided ballots are ignored.
 
-    From judge version 3, a later ballot on a title fills other places.
+    From version 3 of the decision rules, this applies only to offices. A later ballot on a title allocates
+    additional awards instead.
     """
     if context.is_version_3 and ballot.about not in OFFICES:
         return False
@@ -95,7 +96,12 @@ def _check_may_resolve(
 
 
 def _check_quorum(data: b.TieDecided, ballot: Ballot, context: EventContext) -> Refused | None:
-    """From judge version 3, require a quorum, which a presiding unit that is itself in the tie never forms alone."""
+    """
+    Refuse a conference's decision on a tie if too few members attend.
+
+    A presiding unit that is itself in the tie cannot decide alone. This applies from version 3 of the
+    decision rules.
+    """
     if not context.is_version_3 or data.conference is None:
         return None
     roll = voter_roll(context, context.cycle)

@@ -126,7 +126,11 @@ def _peer_public_keys(place: Place, election: Election) -> list[Published]:
 
 
 def _judge_drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
-    """Validate a decryption drill, which proves that the trustee has its key share and has seen the fixed election."""
+    """
+    Validate a trustee's test decryption (drill) before the ballot opens.
+
+    It proves that the trustee has its key share and has seen the final election parameters.
+    """
     fixed = election.fixed
     if fixed is None:
         return state_fault(Fact.KEYS_INCOMPLETE, s.ElectionFixed.word())
@@ -148,10 +152,10 @@ def _judge_partial_decryption(
     seat: OfficeOccupancy,
 ) -> Judgement:
     """
-    Validate a trustee's single partial decryption, and derive the result once there are enough.
+    Validate a trustee's partial decryption of the tally, and derive the result once enough trustees have sent theirs.
 
-    Decryption is refused while the ballot is open (invariant I4) and after the result is published (invariant
-    I5).
+    Each trustee sends one. It is refused while the ballot is open and after the result is published, to keep
+    individual votes secret (rules I4 and I5 in ``docs/rules.md``).
     """
     fixed, encrypted = election.fixed, election.tally
     if fixed is None or encrypted is None:

@@ -42,11 +42,11 @@ def judge_ballot_extended(data: b.BallotExtended, context: EventContext, cycle: 
 
 def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycle) -> Judgement:
     """
-    Validate the voiding of an open ballot, or of a secret ballot without a result, by the presiding unit.
+    Validate the presiding unit's voiding of an open ballot, or of a secret ballot that has no result yet.
 
-    From judge version 2, a ballot opened by another officer cannot be voided once the votes are in, so that
-    an officer who takes over cannot discard an unfavourable count. From version 3, this also binds the
-    officer who opened it, unless the votes are secret.
+    An officer must not be able to discard an unfavourable count. From version 2 of the decision rules, an
+    officer therefore cannot void another officer's ballot once it has enough votes. From version 3, an
+    officer cannot void its own ballot then either, unless the votes are secret.
     """
     election = cycle.elections.get(data.ballot)
     if election is not None:
@@ -65,7 +65,11 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
 
 
 def _check_may_void(ballot: Ballot, context: EventContext, cycle: Cycle) -> Refused | None:
-    """Refuse to void a ballot that has enough votes to conclude, unless the publisher is free to."""
+    """
+    Refuse to void a ballot that already has enough votes to conclude.
+
+    The officer who opened a secret ballot may still void it. Older versions of the decision rules allow more.
+    """
     registry, day = context.registry, context.day
     votes_are_visible = context.is_version_3 and ballot.mode != "secret"
     is_own = ballot.by == context.event.unit or ballot.by not in context.members
@@ -170,7 +174,7 @@ def _close_if_all_voted(
     ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy, version: int
 ) -> tuple[Own, ...]:
     """
-    Return the events that close a first-vote-counts ballot early if every eligible voter has voted.
+    Return the events that close a ballot early because everyone has voted and votes cannot be changed.
 
     A ballot with a recorded show of hands stays open until its closing time, so that members can correct the
     record.

@@ -43,7 +43,7 @@ def authority_offers(context: CycleContext) -> Iterator[Offer]:
 
 
 def _extension_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield a one-day extension of each deadline; the user chooses the deadline and the day."""
+    """Yield the actions that extend a deadline, each prefilled with one more day; the user can change the date."""
     regulation = regulation_of(context.registry, context.frame)
     for name, deadline in regulation.deadlines if regulation is not None else ():
         if deadline is not None:

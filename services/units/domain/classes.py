@@ -28,11 +28,12 @@ if TYPE_CHECKING:
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
 
 
-def classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
+def judge_classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
     """
-    Validate the adoption of a year's performance classes.
+    Validate the adoption of a year's performance classes (the rating categories for units).
 
-    Only whoever decides on the current classes may replace them.
+    Existing classes can be replaced only by the role that decides on them, which is the cluster's officers or
+    the authority.
     """
     if refusal := check_publisher(context, data) or check_deciding_role(context):
         return refusal
@@ -49,10 +50,10 @@ def classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
 
 def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
     """
-    Refuse to change point thresholds once a unit has submitted a score sheet.
+    Refuse to change the point thresholds of performance classes once a unit has submitted a score sheet.
 
-    From judge version 3, the first thresholds can still be added, and a correction can change them while
-    scoring is open.
+    Version 3 of the decision rules allows two exceptions. Thresholds can be added if there were none, and a
+    correction can change them while scoring is open.
     """
     if not context.cycle.sheets:
         return None
@@ -66,7 +67,12 @@ def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
 
 
 def check_classes_withdrawable(context: CycleContext) -> Refused | None:
-    """Refuse to withdraw classes that a decision names, or whose thresholds apply to the published ranking."""
+    """
+    Refuse to withdraw the year's performance classes while they are in use.
+
+    They are in use if a unit was assigned to one, or if their point thresholds apply to the published
+    ranking.
+    """
     if refusal := check_deciding_role(context):
         return refusal
     if unit := min(context.cycle.classed, default=None):
@@ -74,7 +80,7 @@ def check_classes_withdrawable(context: CycleContext) -> Refused | None:
     return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
-def unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
+def judge_unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
     """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
         refusal := check_publisher(context, data, data.unit)
@@ -91,7 +97,11 @@ def unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
 
 
 def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
-    """Yield the actions that define performance classes or assign one; a ranked unit without a class is a task."""
+    """
+    Yield the actions that define the performance classes or assign a unit to one.
+
+    Assigning a class is a required task for each ranked unit that has none.
+    """
     subject, adopted, publisher = context.frame.subject, context.cycle.classes, context.event.unit
     initial = c.ClassesAdopted(basis=TEXT, classes=(c.UnitClass(name_vi=TEXT),))
     proposed = initial if adopted is None else adopted.model_copy(update={"basis": TEXT})

@@ -15,15 +15,15 @@ MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
 
 
-def cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
+def judge_cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
     """Validate a new cluster: its code must be unique under its authority."""
     if data.cluster in context.registry.clusters:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_NAMED(data.cluster)})
     return Recorded()
 
 
-def cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Judgement:
-    """Validate an existing cluster's organisation for a year; a later event for that year replaces it."""
+def judge_cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Judgement:
+    """Validate a cluster's organisational settings for a year; a later event for the same year replaces them."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
     if context.registry.organisations.get((data.cluster, data.year)) == data.organisation:
@@ -31,7 +31,7 @@ def cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Jud
     return Recorded()
 
 
-def membership_started(data: u.MembershipStarted, context: RegistryContext) -> Judgement:
+def judge_membership_started(data: u.MembershipStarted, context: RegistryContext) -> Judgement:
     """Validate a new membership: the unit must exist on the start date and not already belong to the cluster."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
@@ -52,7 +52,7 @@ def membership_started(data: u.MembershipStarted, context: RegistryContext) -> J
     return Recorded()
 
 
-def membership_ended(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
+def judge_membership_ended(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
     """Validate the end of an open-ended membership: it cannot end before it started."""
     open_ended = [
         membership

@@ -27,11 +27,12 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) -> Judgement:
+def judge_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) -> Judgement:
     """
-    Validate a cross-check plan: exactly one team checks each registered unit, and never the unit's own team.
+    Validate the plan that assigns teams to verify the units' self-assessed scores.
 
-    A later plan replaces an earlier one, but a unit that was already checked must keep the same team.
+    Each registered unit is checked by exactly one team, of which it is not a member. A later plan replaces an
+    earlier one, but a unit that was already checked must keep the same team.
     """
     if refusal := check_publisher(context, data):
         return refusal
@@ -77,7 +78,7 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     return None
 
 
-def cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
+def judge_cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
     """Validate cross-check findings: a member of the assigned team submits them once the check has started."""
     if (
         refusal := check_publisher(context, data, data.unit)

@@ -26,7 +26,7 @@ from thidua.refusals.fact_steps import Fact
 _FULL_PERCENT: Final = Decimal(100)
 
 
-def cycle_opened(context: CycleContext) -> Judgement:
+def judge_cycle_opened(context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
     if context.frame.opened and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.frame.subject)})
@@ -37,7 +37,7 @@ def cycle_opened(context: CycleContext) -> Judgement:
     return role_fault(context.event, publisher_roles(context), context.frame.year) or Recorded()
 
 
-def cycle_closed(context: CycleContext) -> Judgement:
+def judge_cycle_closed(context: CycleContext) -> Judgement:
     """Validate the closing of a cycle: the authority closes it once."""
     if context.frame.closed:
         return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.frame.subject)})
@@ -48,7 +48,9 @@ def cycle_closed(context: CycleContext) -> Judgement:
     )
 
 
-def participation_registered(data: u.ParticipationRegistered, context: CycleContext) -> Judgement:
+def judge_participation_registered(
+    data: u.ParticipationRegistered, context: CycleContext
+) -> Judgement:
     """Validate a member's registration for the year: once, and before the deadline unless it has an exception."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -89,7 +91,7 @@ def participation_registered(data: u.ParticipationRegistered, context: CycleCont
     return Recorded()
 
 
-def exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgement:
+def judge_exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgement:
     """Validate an exception that exempts one member from one rule; it can be granted only once."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -98,7 +100,7 @@ def exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
+def judge_unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
     """Validate a suspension: the unit must be a member and not already suspended."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -107,7 +109,7 @@ def unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
     return Recorded()
 
 
-def suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
+def judge_suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
     """Validate the lifting of a suspension: the unit must currently be suspended."""
     if refusal := check_publisher(context, data):
         return refusal
@@ -116,7 +118,7 @@ def suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
+def judge_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
     """Validate the mid-year review: recorded once, after the meeting, with attendees that were members on that day."""
     if refusal := check_publisher(context, data):
         return refusal

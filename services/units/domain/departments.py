@@ -12,14 +12,14 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
+def judge_unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
     """Validate a new unit: its code identifies a signer, so it must be unique in the whole log."""
     if any(data.unit in registry.units for registry in context.all):
         return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.unit)})
     return Recorded()
 
 
-def unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
+def judge_unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
     """Validate a unit's new name: the unit must exist on the date the name takes effect."""
     if refusal := check_unit_changeable(context.registry, data.unit, data.valid_from):
         return refusal
@@ -32,7 +32,7 @@ def unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
     return Recorded()
 
 
-def letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
+def judge_letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
     """Validate a letterhead: the unit must exist, and only the unit itself or the authority may set it."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -42,12 +42,12 @@ def letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement
     return Recorded()
 
 
-def unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
+def judge_unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
     """Validate a merger: the merged units end on the given date, and the receiving unit must exist then."""
     return _check_restructuring(context.registry, data.units, (data.into,), data.on) or Recorded()
 
 
-def unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
+def judge_unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
     """Validate a split: the resulting units must already be registered and exist on the given date."""
     ending = () if data.continues else (data.unit,)
     return (
@@ -56,7 +56,7 @@ def unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
     )
 
 
-def unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
+def judge_unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
     """Validate a dissolution: a unit that inherits the tasks must be a different one that exists on that date."""
     receiving = () if data.receiving is None else (data.receiving,)
     return _check_restructuring(context.registry, (data.unit,), receiving, data.on) or Recorded()

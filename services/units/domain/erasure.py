@@ -10,10 +10,14 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def personal_data_erased(
+def judge_personal_data_erased(
     data: u.PersonalDataErased, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate an erasure: the commitment's unit or the authority erases a recorded commitment once."""
+    """
+    Validate the erasure of the personal data behind a hash commitment in the log.
+
+    Only the unit that recorded the commitment or the authority may erase it, and only once.
+    """
     allowed_sources = (f"/authorities/{context.registry.authority}", f"/units/{data.unit}")
     if context.event.source not in allowed_sources:
         return Refused(

@@ -53,7 +53,7 @@ class CycleContext(NamedTuple):
 
     @property
     def has_remedies(self) -> bool:
-        """Whether the judge version in force accepts corrections and withdrawals."""
+        """Whether the version of the decision rules in force accepts corrections and withdrawals."""
         return self.version >= Withdrawal.SINCE
 
     @property
@@ -63,7 +63,7 @@ class CycleContext(NamedTuple):
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The codes of the members of the cycle's year, as seen on the day the event was received."""
+        """The codes of the cluster's members in the cycle's year, as known on the day the event was received."""
         return year_members(self.registry, self.frame, self.day, self.version)
 
     @property
@@ -140,7 +140,11 @@ def check_cycle_open(context: CycleContext) -> Refused | None:
 
 
 def check_scoring_open(context: CycleContext) -> Refused | None:
-    """Refuse the event if scoring is closed; from judge version 3, the refusal names the remedy."""
+    """
+    Refuse the event if scoring is closed.
+
+    From version 3 of the decision rules, the refusal explains how to proceed.
+    """
     if not context.cycle.scoring_closed:
         return None
     needed = Fact.SCORING_REOPENED_FIRST if context.has_remedies else Fact.SCORING_OPEN
@@ -181,14 +185,18 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
 
 
 def check_named_unit(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse a unit that does not exist, unless it is a member of the year that has merged or ended since."""
+    """
+    Refuse an event that refers to a unit that does not exist.
+
+    A member of the cycle's year is accepted even if it has since merged or been dissolved.
+    """
     if unit in context.members:
         return None
     return check_unit_exists(context.registry, unit, context.day)
 
 
 def publisher_roles(context: CycleContext) -> frozenset[Role]:
-    """Return the publisher's roles, including the team role if the cross-check plan lists it in a team."""
+    """Return the roles of the event's publisher, including the team role if it belongs to a cross-check team."""
     roles = roles_held(
         context.event.source,
         context.registry,
@@ -216,7 +224,7 @@ def check_membership(context: CycleContext, unit: str) -> Refused | None:
 
 
 def check_participation(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse a unit that has neither registered for the year nor been exempted from registering."""
+    """Refuse a unit that has not registered for the year, unless it was exempted from registering."""
     return (
         None if context.cycle.is_considered(unit) else Refused(Code.NOT_REGISTERED, {"unit": unit})
     )

@@ -60,7 +60,7 @@ if TYPE_CHECKING:
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse *event*; every event gets a result in every state."""
+    """Decide whether to record or refuse *event*; a decision is returned for any event and any state."""
     if refusal := check_remedy(event):
         return refusal
     data = cast("u.UnitsEvent", event.data)
@@ -89,10 +89,14 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
 def _judge_registry_change(
     data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
-    """Decide a registry event as a correction or by its ordinary rule; no amendment may contradict a ranking."""
+    """
+    Decide whether to record or refuse a registry event, which may be a correction of an earlier one.
+
+    An amended regulation or cluster organisation is refused if it would contradict a published ranking.
+    """
     if context.event.correction is not None:
         rule = partial(_judge_registry_event, data, view=view)
-        return registry_remedies.correction(data, context, view, rule)
+        return registry_remedies.judge_correction(data, context, view, rule)
     judgement = _judge_registry_event(data, context, view)
     is_amendment = type(data) in {u.RegulationIssuedV3, u.ClusterOrganised}
     if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
@@ -105,61 +109,61 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
 ) -> Judgement:
     match data:
         case u.LogOpened():
-            return log_administration.log_opened(data, context)
+            return log_administration.judge_log_opened(data, context)
         case u.LogRestored():
-            return log_administration.log_restored(data, context)
+            return log_administration.judge_log_restored(data, context)
         case u.JudgeActivatedV2():
-            return log_administration.judge_activated(data, context)
+            return log_administration.judge_version_activated(data, context)
         case u.ClockAdvanced():
-            return log_administration.clock_advanced(data, context)
+            return log_administration.judge_clock_advanced(data, context)
         case u.ClockCorrected():
-            return log_administration.clock_corrected(context)
+            return log_administration.judge_clock_corrected(context)
         case u.AuthorityEstablished():
-            return log_administration.authority_established(data, context)
+            return log_administration.judge_authority_established(data, context)
         case u.CalendarPublishedV2():
-            return regulation.calendar_published(data, context)
+            return regulation.judge_calendar_published(data, context)
         case u.BaseSalarySet():
-            return regulation.base_salary_set(data, context)
+            return regulation.judge_base_salary_set(data, context)
         case u.RegulationIssuedV3():
-            return regulation.regulation_issued(data, context, view)
+            return regulation.judge_regulation_issued(data, context, view)
         case u.DossierRequirementsSet():
-            return regulation.dossier_requirements_set(data, context)
+            return regulation.judge_dossier_requirements_set(data, context)
         case u.UnitRegisteredV2():
-            return departments.unit_registered(data, context)
+            return departments.judge_unit_registered(data, context)
         case u.UnitRenamedV2():
-            return departments.unit_renamed(data, context)
+            return departments.judge_unit_renamed(data, context)
         case u.LetterheadSet():
-            return departments.letterhead_set(data, context)
+            return departments.judge_letterhead_set(data, context)
         case u.UnitMerged():
-            return departments.unit_merged(data, context)
+            return departments.judge_unit_merged(data, context)
         case u.UnitSplit():
-            return departments.unit_split(data, context)
+            return departments.judge_unit_split(data, context)
         case u.UnitDissolved():
-            return departments.unit_dissolved(data, context)
+            return departments.judge_unit_dissolved(data, context)
         case u.KeyRegisteredV2():
-            return keys.key_registered(data, context)
+            return keys.judge_key_registered(data, context)
         case u.KeyRotated():
-            return keys.key_rotated(data, context)
+            return keys.judge_key_rotated(data, context)
         case u.KeyRevoked():
-            return keys.key_revoked(data, context)
+            return keys.judge_key_revoked(data, context)
         case u.DelegateAppointed():
-            return keys.delegate_appointed(data, context)
+            return keys.judge_delegate_appointed(data, context)
         case u.PersonalDataErased():
-            return erasure.personal_data_erased(data, context, view)
+            return erasure.judge_personal_data_erased(data, context, view)
         case u.AccessGranted():
-            return keys.access_granted(data, context)
+            return keys.judge_access_granted(data, context)
         case u.AccessRevoked():
-            return keys.access_revoked(data, context)
+            return keys.judge_access_revoked(data, context)
         case u.ClusterFormed():
-            return clusters.cluster_formed(data, context)
+            return clusters.judge_cluster_formed(data, context)
         case u.ClusterOrganised():
-            return clusters.cluster_organised(data, context)
+            return clusters.judge_cluster_organised(data, context)
         case u.MembershipStarted():
-            return clusters.membership_started(data, context)
+            return clusters.judge_membership_started(data, context)
         case u.MembershipEnded():
-            return clusters.membership_ended(data, context)
+            return clusters.judge_membership_ended(data, context)
         case u.RegistryEventWithdrawn():
-            return registry_remedies.withdrawal(data, context, view)
+            return registry_remedies.judge_withdrawal(data, context, view)
         case _:
             assert_never(data)
 
@@ -169,71 +173,76 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
 ) -> Judgement:
     match data:
         case u.CycleOpened():
-            return cycle_lifecycle.cycle_opened(context)
+            return cycle_lifecycle.judge_cycle_opened(context)
         case u.CycleClosed():
-            return cycle_lifecycle.cycle_closed(context)
+            return cycle_lifecycle.judge_cycle_closed(context)
         case u.RulebookAdoptedV3():
-            return rulebook.rulebook_adopted(data, context)
+            return rulebook.judge_rulebook_adopted(data, context)
         case u.DeadlineExtended():
-            return regulation.deadline_extended(data, context)
+            return regulation.judge_deadline_extended(data, context)
         case u.ExceptionGranted():
-            return cycle_lifecycle.exception_granted(data, context)
+            return cycle_lifecycle.judge_exception_granted(data, context)
         case u.UnitSuspended():
-            return cycle_lifecycle.unit_suspended(data, context)
+            return cycle_lifecycle.judge_unit_suspended(data, context)
         case u.SuspensionLifted():
-            return cycle_lifecycle.suspension_lifted(data, context)
+            return cycle_lifecycle.judge_suspension_lifted(data, context)
         case u.ParticipationRegistered():
-            return cycle_lifecycle.participation_registered(data, context)
+            return cycle_lifecycle.judge_participation_registered(data, context)
         case u.ReportSubmittedV3():
-            return reports.report_submitted(data, context)
+            return reports.judge_report_submitted(data, context)
         case u.ReportWithdrawn():
-            return reports.report_withdrawn(data, context)
+            return reports.judge_report_withdrawn(data, context)
         case u.PeriodReportedV2():
-            return periods.period_reported(data, context)
+            return periods.judge_period_reported(data, context)
         case u.EvidenceStoredV2():
-            return reports.evidence_stored(data, context)
+            return reports.judge_evidence_stored(data, context)
         case u.ScoreSheetSubmittedV3():
-            return score_sheets.score_sheet_submitted(data, context)
+            return score_sheets.judge_score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():
-            return crosscheck.cross_check_planned(data, context)
+            return crosscheck.judge_cross_check_planned(data, context)
         case u.CrossCheckRecordedV3():
-            return crosscheck.cross_check_recorded(data, context)
+            return crosscheck.judge_cross_check_recorded(data, context)
         case u.PointsAdjusted():
-            return score_sheets.points_adjusted(data, context)
+            return score_sheets.judge_points_adjusted(data, context)
         case u.ScoreProtestedV3():
-            return protests.score_protested(data, context)
+            return protests.judge_score_protested(data, context)
         case s.AdjustmentProtested():
-            return protests.adjustment_protested(data, context)
+            return protests.judge_adjustment_protested(data, context)
         case s.BonusApproved():
-            return reviews.bonus_approved(data, context)
+            return reviews.judge_bonus_approved(data, context)
         case s.ScoreReviewed():
-            return reviews.score_reviewed(data, context, view)
+            return reviews.judge_score_reviewed(data, context, view)
         case s.PointsDeducted():
-            return reviews.points_deducted(data, context, view)
+            return reviews.judge_points_deducted(data, context, view)
         case u.ProtestResolved():
-            return protests.protest_resolved(data, context)
+            return protests.judge_protest_resolved(data, context)
         case u.ScoringClosed():
-            return ranking.scoring_closed(data, context, view)
+            return ranking.judge_scoring_closed(data, context, view)
         case OwnEvent():
             return role_required(data.ROLES, frozenset())
         case u.ScoreCorrectedV3():
-            return ranking.score_corrected(data, context, view)
+            return ranking.judge_score_corrected(data, context, view)
         case u.MidYearReviewHeld():
-            return cycle_lifecycle.mid_year_review_held(data, context)
+            return cycle_lifecycle.judge_mid_year_review_held(data, context)
         case u.PaperAttached():
-            return signed_documents.paper_attached(data, context)
+            return signed_documents.judge_paper_attached(data, context)
         case c.ClassesAdopted():
-            return classes.classes_adopted(data, context)
+            return classes.judge_classes_adopted(data, context)
         case c.UnitClassed():
-            return classes.unit_classed(data, context)
+            return classes.judge_unit_classed(data, context)
         case u.CycleEventWithdrawn():
-            return remedies.event_withdrawn(data, context, view)
+            return remedies.judge_withdrawal(data, context, view)
         case _:
             assert_never(data)
 
 
 def due(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
-    """Return no derived events: deadlines only refuse late events, and the ranking is recorded when scoring closes."""
+    """
+    Return an empty tuple, because the units service never derives events on its own initiative.
+
+    Deadlines only cause late events to be refused, and the ranking is recorded together with the close of
+    scoring.
+    """
     return ()
 
 
@@ -242,11 +251,11 @@ def alarm(_view: View[Cycle], _subject: str) -> datetime | None:
     return None
 
 
-def over(cycle: Cycle) -> bool:
+def is_cycle_closed(cycle: Cycle) -> bool:
     """Return whether the authority has closed the cycle."""
     return cycle.frame.closed
 
 
 JUDGE: Final = Judge(
-    "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, over
+    "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, is_cycle_closed
 )

@@ -22,7 +22,7 @@ from thidua.signing.keys import VerifyingKey
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
 
 
-def key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
+def judge_key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
     """
     Validate a new key: its owner must exist, and the event must prove possession of the private key.
 
@@ -34,7 +34,7 @@ def key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgeme
     return _check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
+def judge_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
     """Validate a key rotation: the event must be signed with the active key that is being replaced."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -49,7 +49,7 @@ def key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
     return _check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
+def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
     """Validate a key revocation by the owner or the authority; an authority must keep one active signing key."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -77,7 +77,7 @@ def key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
     return Recorded()
 
 
-def delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> Judgement:
+def judge_delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> Judgement:
     """Validate a delegate's appointment: a unit appoints only its own delegates, each under a unique name."""
     if context.event.unit != data.unit:
         return Refused(
@@ -94,7 +94,7 @@ def delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> J
     return Recorded()
 
 
-def access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement:
+def judge_access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement:
     """Validate a grant of direct Redis access: the unit must exist and not have access yet."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -103,7 +103,7 @@ def access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement
     return Recorded()
 
 
-def access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
+def judge_access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
     """Validate the revocation of direct Redis access that was granted, even if the unit has since ended."""
     if data.unit not in context.registry.direct:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REDIS_ACCESS, "given": data.unit})

@@ -13,18 +13,18 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
-    """Refuse the event: a log is opened only once, by its genesis entry."""
+def judge_log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
+    """Refuse an event that opens the log again; only the log's first entry opens it."""
     return Refused(Code.ALREADY_DONE, {"what": Fact.LOG_NAMED(context.root.origin)})
 
 
-def log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
+def judge_log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
     """Record a log restore if the authority that initialised the log reports it."""
     return check_genesis_authority(context) or Recorded()
 
 
-def judge_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
-    """Validate the activation of a service's next judge version; versions cannot be skipped."""
+def judge_version_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
+    """Validate the activation of the next version of a service's decision rules; versions cannot be skipped."""
     if refusal := check_genesis_authority(context):
         return refusal
     if data.service not in SERVICES:
@@ -43,7 +43,7 @@ def judge_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judge
     return Recorded()
 
 
-def clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
+def judge_clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
     """Validate a move of the log's clock: only in a sandbox, and never backwards."""
     if not context.root.sandbox:
         return state_fault(Fact.REAL_LOG, Fact.SANDBOX)
@@ -57,7 +57,7 @@ def clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement
     return Recorded()
 
 
-def clock_corrected(context: RegistryContext) -> Judgement:
+def judge_clock_corrected(context: RegistryContext) -> Judgement:
     """
     Validate a correction of a production log's clock.
 
@@ -78,7 +78,9 @@ def clock_corrected(context: RegistryContext) -> Judgement:
     return Recorded()
 
 
-def authority_established(data: u.AuthorityEstablished, context: RegistryContext) -> Judgement:
+def judge_authority_established(
+    data: u.AuthorityEstablished, context: RegistryContext
+) -> Judgement:
     """Validate an additional authority: its code must be new, and only the log's first authority may add it."""
     if refusal := check_genesis_authority(context):
         return refusal

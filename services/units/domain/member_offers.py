@@ -55,10 +55,10 @@ def _registration_offer(context: CycleContext, unit: str) -> Offer:
 
 def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
-    Yield the actions that submit or withdraw a report.
+    Yield the actions that submit or withdraw a unit's report.
 
-    Once the year has begun, the yearly report is a task, and so is the half-year report if the regulation
-    sets a deadline for it.
+    The yearly report is a required task once the year has begun. So is the half-year report, if the
+    regulation sets a deadline for it.
     """
     for kind in _REPORT_KINDS:
         deadline = report_deadline(context.registry, context.frame, kind)
@@ -77,7 +77,11 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
 
 
 def _period_report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
-    """Yield a report action for each reporting period the cluster defines; each is a task once the year has begun."""
+    """
+    Yield an action to submit a report for each additional reporting period, such as a quarter.
+
+    The reports are required tasks once the year has begun.
+    """
     organised = context.registry.organised(context.frame.cluster, context.frame.year)
     for period in organised.periods:
         yield Offer(
@@ -116,7 +120,12 @@ def _year_has_begun(context: CycleContext) -> bool:
 
 
 def _initial_mark(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
-    """Return a criterion's initial mark: zero, or the lateness ladder's points for the current report."""
+    """
+    Return the prefilled self-score for a criterion.
+
+    It is zero, unless the criterion scores punctual reporting; the points then follow from the report's
+    submission date.
+    """
     points = ZERO if line.ladder is None else ladder_points(context, unit, line.ladder)
     return u.MarkV3(
         criterion=line.code,
@@ -143,7 +152,11 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
 
 
 def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV3]:
-    """Yield a finding for each criterion whose ladder or bands give different points than the self-score."""
+    """
+    Yield a suggested cross-check finding wherever a self-score differs from the points that the rules prescribe.
+
+    Points are prescribed by a report's lateness or by the range in which a measured value lies.
+    """
     rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     for code, line in () if rulebook is None else rulebook.scoring.lines.items():
         mark = sheet.get(code)
@@ -166,14 +179,18 @@ def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV
 
 
 def _value_in_band(band: Band) -> Decimal:
-    """Return an example value that lies within *band*."""
+    """Return an example of a measured value that lies within the scoring range *band*."""
     if band.low_belongs:
         return band.low
     return band.high if band.high_belongs else (band.low + band.high) / 2
 
 
 def _protest_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
-    """Yield a protest action for each cross-checked criterion, claiming the self-score, and for each adjustment."""
+    """
+    Yield the actions with which a unit can protest against its cross-checked points, bonuses and penalties.
+
+    A protest on a criterion is prefilled with the unit's self-assessed points.
+    """
     cycle, subject = context.cycle, context.frame.subject
     used_names = {name for owner, name in cycle.protests if owner == unit}
     name, sheet = free_name(f"kn-{unit.lower()}", used_names), cycle.sheets.get(unit, {})
@@ -196,7 +213,12 @@ def _protest_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
 
 
 def signed_document_offers(context: CycleContext, publisher: str | None) -> Iterator[Offer]:
-    """Yield actions that attach a signed document to the latest events of *publisher* (``None``: derived events)."""
+    """
+    Yield the actions that attach a signed document to the latest events of *publisher*.
+
+    If *publisher* is ``None``, the actions are for events that the service published itself, such as the
+    ranking.
+    """
     events = [
         event
         for event, published_by in context.cycle.signable().items()

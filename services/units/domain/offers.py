@@ -1,4 +1,8 @@
-"""Candidate actions for the units service; those that its judge (decider) would record are shown to the user."""
+"""
+The actions that the units service can offer to a user.
+
+An action is shown only if the service's judge (decider) would accept its event.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ if TYPE_CHECKING:
 
 
 def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
-    """Yield the candidate actions of the publisher *source* for *subject*."""
+    """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
     event = said(source, subject, rx, NOTHING)
     if "/" not in subject:
         yield from registry_offers(registry_context(event, view, rx))

@@ -54,7 +54,12 @@ _MINIMAL_RULEBOOK: Final = {
 
 
 def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
-    """Yield an officer's candidate actions; they are tasks for *chair*, except that the deputy resolves its protests."""
+    """
+    Yield the actions that a cluster's chair or deputy might take.
+
+    They are required tasks for the chair and optional for a deputy. The exception is a protest by the chair's
+    own unit, which the deputy must resolve.
+    """
     chair_offers = _chair_offers(context)
     yield from chair_offers if context.event.unit == chair else may_too(chair_offers)
     yield from _protest_resolution_offers(context, chair)
@@ -64,7 +69,11 @@ def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
 
 
 def _chair_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield the chair's actions for the year; a prerequisite of a step with a deadline gets the same deadline."""
+    """
+    Yield the chair's actions for the year.
+
+    An action that must precede a step with a deadline is given that step's deadline.
+    """
     regulation = regulation_of(context.registry, context.frame)
     pledge = None if regulation is None else regulation.deadlines.pledge_sent
     report = None if regulation is None else regulation.deadlines.cluster_report
@@ -127,7 +136,7 @@ def _cross_check_plan_offers(context: CycleContext) -> Iterator[Offer]:
 
 
 def _adjustment_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield a bonus and a penalty adjustment, each with a name that no unit uses yet."""
+    """Yield one action that gives bonus points and one that gives penalty points, each with an unused identifier."""
     rulebook = context.frame.rulebook
     if rulebook is None:
         return

@@ -22,7 +22,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
+def judge_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
     """Validate a protest: a cross-checked unit may have one open protest per criterion until scoring closes."""
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
@@ -30,7 +30,7 @@ def score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgemen
     if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
     return (
-        _check_name(context, data.unit, data.protest, Protest(criterion=data.criterion))
+        _check_protest_name(context, data.unit, data.protest, Protest(criterion=data.criterion))
         or check_criterion_points(rulebook.scoring, data.unit, data.criterion, data.claimed)
         or check_not_reviewed(context, data.unit, data.criterion)
         or _check_not_repeated(data, context, Protest(criterion=data.criterion))
@@ -38,21 +38,28 @@ def score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgemen
     )
 
 
-def adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
+def judge_adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
     """Validate a protest against bonus or penalty points: one open protest per adjustment until scoring closes."""
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     protest = Protest(adjustment=data.adjustment)
     return (
-        _check_name(context, data.unit, data.protest, protest)
+        _check_protest_name(context, data.unit, data.protest, protest)
         or _check_adjustment_points(context, data.unit, data.adjustment, data.claimed)
         or _check_not_repeated(data, context, protest)
         or Recorded()
     )
 
 
-def _check_name(context: CycleContext, unit: str, name: str, protest: Protest) -> Refused | None:
-    """Refuse a protest whose name is taken, or a correction that would move an answer to other points."""
+def _check_protest_name(
+    context: CycleContext, unit: str, name: str, protest: Protest
+) -> Refused | None:
+    """
+    Refuse a score protest whose identifier the unit has already used.
+
+    A correction reuses the identifier, but it cannot change which points an already answered protest is
+    about.
+    """
     earlier = context.cycle.protests.get((unit, name))
     if earlier is None:
         return None
@@ -95,14 +102,14 @@ def check_unanswered(context: CycleContext, unit: str, name: str) -> Refused | N
 
 
 def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) -> Refused | None:
-    """Refuse the event while a protest of *unit* against *adjustment* awaits its answer."""
+    """Refuse the event while *unit* has an unanswered protest against the bonus or penalty *adjustment*."""
     for (owner, name), protest in context.cycle.protests.items():
         if (owner, protest) == (unit, Protest(adjustment=adjustment)):
             return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)
     return None
 
 
-def protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgement:
+def judge_protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgement:
     """
     Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
 

@@ -32,7 +32,9 @@ _NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
 _SortKey = tuple[Decimal, ...]
 
 
-def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycle]) -> Judgement:
+def judge_scoring_closed(
+    data: u.ScoringClosed, context: CycleContext, view: View[Cycle]
+) -> Judgement:
     """
     Validate the close of scoring and publish the ranking as a derived event.
 
@@ -78,7 +80,12 @@ def scoring_closed(data: u.ScoringClosed, context: CycleContext, view: View[Cycl
 def _check_points_final(
     cycle: Cycle, rulebook: u.RulebookAdoptedV3, units: tuple[str, ...]
 ) -> Refused | None:
-    """Refuse to rank *units* while a bonus awaits its approval or a decision does not fit the scoring table."""
+    """
+    Refuse to rank *units* while their points are not final.
+
+    That is the case if a bonus awaits approval, or if points decided earlier do not fit the current scoring
+    table.
+    """
     for unit, name in cycle.unapproved_bonuses():
         if unit in units:
             return state_fault(Fact.BONUS_AWAITS_APPROVAL(name, unit), Fact.BONUS_APPROVED_FIRST)
@@ -108,14 +115,14 @@ def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
     return tuple(unit for unit in context.considered if unit not in without_sheet)
 
 
-def score_corrected(
+def judge_score_corrected(
     data: u.ScoreCorrectedV3, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """
-    Validate a correction of a ranked score; no unit corrects its own score.
+    Validate the correction of a score after the ranking was published; no unit may correct its own score.
 
-    From judge version 3, the authority must have reopened scoring, and the next ranking waits for its close.
-    Earlier versions publish the next ranking at once.
+    From version 3 of the decision rules, the authority must first reopen scoring, and the new ranking is
+    published when scoring closes again. Earlier versions publish the new ranking at once.
     """
     if refusal := check_publisher(context, data) or check_not_own_unit(context, data.unit):
         return refusal
@@ -140,7 +147,11 @@ def score_corrected(
 
 
 def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
-    """Record an event that changes points; if scoring is closed, rank the same units again in the next version."""
+    """
+    Return the decision to record an event that changes points.
+
+    If scoring is closed, the decision includes a new version of the ranking for the same units.
+    """
     ranking = context.cycle.ranking
     if ranking is None or not context.cycle.scoring_closed:
         return Recorded()

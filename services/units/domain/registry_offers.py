@@ -105,7 +105,11 @@ def _delegate_offer(context: RegistryContext, unit: str) -> Offer:
 
 
 def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
-    """Yield the actions that set calendar, regulation, dossier list and base salary; this year's missing rules are tasks."""
+    """
+    Yield the actions that set the holiday calendar, regulation, required dossier documents and base salary.
+
+    Those that the current year still lacks are required tasks.
+    """
     registry, today = context.registry, context.day
     for year in (today.year, today.year + 1):
         holidays = () if registry.calendars.get(year) else (date(year, 1, 1),)
@@ -131,7 +135,7 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
 
 
 def _lacks_regulation(registry: Registry, year: int) -> bool:
-    """Return whether *year* still needs a general regulation, because groups do not cover every cluster."""
+    """Return whether *year* needs a general regulation because some cluster is not covered by a group's regulation."""
     groups = [rules for rules in registry.group_regulations.values() if rules.year == year]
     covered = {cluster for rules in groups for cluster in rules.clusters}
     return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())

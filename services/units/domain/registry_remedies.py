@@ -1,4 +1,4 @@
-"""Rules for correcting and withdrawing registry events, and the protection of published rankings."""
+"""Rules for correcting and withdrawing registry events without invalidating a published ranking."""
 
 from __future__ import annotations
 
@@ -26,10 +26,14 @@ _FIRST_YEAR: Final = 1990
 """The earliest year that an event can name. A view cannot list cycles, so they are looked up by year."""
 
 
-def withdrawal(
+def judge_withdrawal(
     data: u.RegistryEventWithdrawn, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate a withdrawal: the item is in force, and nothing else in the registry or a cycle needs it."""
+    """
+    Validate the withdrawal of a registry event.
+
+    The event must be in force, and nothing else in the registry or in a cycle may depend on it.
+    """
     item, registry = cast("EventData", withdrawn(data)), context.registry
     roles = roles_held(context.event.source, registry, None, None, context.day)
     if refusal := check_withdrawer(context.event, item, roles):
@@ -39,19 +43,23 @@ def withdrawal(
         return unknown_item(item)
     if isinstance(item, u.UnitRenamedV2) and item.valid_from == after.units[item.unit].valid_from:
         return state_fault(Fact.RENAMED_ON_FIRST_DAY, Fact.CORRECTION_INSTEAD)
-    dependant = next(_dependants(item, after, context, view), None)
+    dependant = next(_describe_dependants(item, after, context, view), None)
     if dependant is not None:
         return state_fault(dependant, Fact.UNDONE_BY_AUTHORITY)
     return check_rankings_kept(item, context, view) or Recorded()
 
 
-def correction(
+def judge_correction(
     data: EventData,
     context: RegistryContext,
     view: View[Cycle],
     ordinary_rule: Callable[[RegistryContext], Judgement],
 ) -> Judgement:
-    """Validate a correction by the *ordinary_rule* of its type, against the registry without the original."""
+    """
+    Validate a registry correction like a new event, as if the event that it corrects had not been recorded.
+
+    *ordinary_rule* is the validation function for the event's type.
+    """
     registry = context.registry
     rest = without(registry, data)
     if rest is None:
@@ -68,18 +76,20 @@ def correction(
 def check_rankings_kept(
     item: EventData, context: RegistryContext, view: View[Cycle]
 ) -> Refused | None:
-    """Refuse the event about *item* if it changes the members or the rules of a ranking that is in force."""
+    """Refuse a registry change that would alter the members or the rules on which a published ranking is based."""
     before = context.registry
     after = evolve_registry(before, context.event)
     if isinstance(item, u.RegulationIssuedV3):
-        frames = (_frame(before, cluster, item.year) for cluster in sorted(before.clusters))
+        frames = (
+            _empty_cycle_frame(before, cluster, item.year) for cluster in sorted(before.clusters)
+        )
         changed = (frame for frame in frames if _rules_differ(before, after, frame))
         ranked = (frame for frame in changed if view.cycle(frame.subject).scoring_closed)
     else:
         frames = (
-            _frame(before, cluster, year)
+            _empty_cycle_frame(before, cluster, year)
             for cluster in _clusters_with_other_members(before, after)
-            for year in _years(context)
+            for year in _possible_cycle_years(context)
         )
         ranked = (frame for frame in frames if _contradicts_ranking(after, frame, context, view))
     frame = next(ranked, None)
@@ -123,10 +133,10 @@ def _clusters_with_other_members(before: Registry, after: Registry) -> list[str]
     return sorted(organised | {m.cluster for m in memberships})
 
 
-def _dependants(
+def _describe_dependants(
     item: EventData, after: Registry, context: RegistryContext, view: View[Cycle]
 ) -> Iterator[str]:
-    """Yield whatever would refer to nothing once *item* is withdrawn."""
+    """Yield a description of each record that depends on the registry event *item* and so prevents its withdrawal."""
     match item:
         case u.UnitRegisteredV2(unit=code):
             yield from _unit_dependants(code, context.registry)
@@ -141,13 +151,16 @@ def _dependants(
             yield from (
                 Fact.HAS_REGULATION(code, rules.year) for rules in groups if code in rules.clusters
             )
-            subjects = (_frame(after, code, year).subject for year in _years(context))
+            subjects = (
+                _empty_cycle_frame(after, code, year).subject
+                for year in _possible_cycle_years(context)
+            )
             yield from (
                 Fact.CYCLE_IS_OPENED(name) for name in subjects if view.cycle(name).frame.opened
             )
         case u.RegulationIssuedV3(year=year):
             for cluster in sorted(after.clusters):
-                frame = _frame(after, cluster, year)
+                frame = _empty_cycle_frame(after, cluster, year)
                 if regulation_of(after, frame) is None:
                     cycle = view.cycle(frame.subject)
                     if cycle.participations or cycle.frame.rulebook is not None:
@@ -172,7 +185,7 @@ def _unit_dependants(code: str, registry: Registry) -> Iterator[str]:
 
 
 def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
-    """Refuse a corrected start of a unit or a membership that is later than something recorded about it."""
+    """Refuse to move the start date of a unit or membership past an event recorded for it, such as a renaming."""
     match data:
         case u.UnitRegisteredV2(unit=code):
             days = [
@@ -191,9 +204,9 @@ def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
     return Refused(Code.DATE_INVALID, facts)
 
 
-def _frame(registry: Registry, cluster: str, year: int) -> Frame:
+def _empty_cycle_frame(registry: Registry, cluster: str, year: int) -> Frame:
     return Frame(f"{registry.authority}/{cluster}/{year}")
 
 
-def _years(context: RegistryContext) -> range:
+def _possible_cycle_years(context: RegistryContext) -> range:
     return range(_FIRST_YEAR, context.day.year + 2)

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-def calendar_published(data: u.CalendarPublishedV2, context: RegistryContext) -> Judgement:
+def judge_calendar_published(data: u.CalendarPublishedV2, context: RegistryContext) -> Judgement:
     """Validate a year's holidays and working weekend days; a later calendar replaces the earlier one."""
     registry = context.registry
     current = registry.calendars.get(data.year), registry.worked.get(data.year)
@@ -50,14 +50,14 @@ def _check_working_weekends(data: u.CalendarPublishedV2) -> Refused | None:
     return None
 
 
-def base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
+def judge_base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
     """Validate the base salary from a given date; a different amount for the same date is a correction."""
     if (data.valid_from, data.amount) in context.registry.salaries:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BASE_SALARY_FROM(data.valid_from)})
     return Recorded()
 
 
-def regulation_issued(
+def judge_regulation_issued(
     data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """Validate a year's regulation; once a ranking exists, the parts that it depends on cannot be amended."""
@@ -88,11 +88,12 @@ def regulation_issued(
     return Recorded()
 
 
-def deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
+def judge_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
     """
-    Validate the extension of one deadline for one cycle; it never ends before the regulation's own last day.
+    Validate the extension of one deadline for one cycle.
 
-    Lateness points depend on the deadlines of reports, so those are fixed while scoring is closed.
+    The new date cannot be earlier than the regulation's. Report deadlines cannot be extended once scoring is
+    closed, because points for punctuality depend on them.
     """
     if refusal := check_publisher(context, data):
         return refusal
@@ -113,11 +114,14 @@ def deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def dossier_requirements_set(data: u.DossierRequirementsSet, context: RegistryContext) -> Judgement:
+def judge_dossier_requirements_set(
+    data: u.DossierRequirementsSet, context: RegistryContext
+) -> Judgement:
     """
-    Validate the list of required dossier documents: each kind once, and only for titles in the year's regulation.
+    Validate the list of documents that an award dossier must contain.
 
-    The list is a basis for returning an incomplete dossier, never for refusing its event.
+    Each kind of document appears once, and only for titles in the year's regulation. The authority uses the
+    list to send back incomplete dossiers; submitting one is not refused.
     """
     if context.registry.papers.get(data.year) == data:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_PAPERS_OF_YEAR(data.year)})

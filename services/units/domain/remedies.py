@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 def correction_context(data: EventData, context: CycleContext) -> CycleContext | Refused:
-    """Return the context in which the ordinary rule validates a correction: the cycle without the corrected item."""
+    """Return the context for validating a correction: the cycle as if the corrected event had not been recorded."""
     own = (item_of(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
     if refusal := check_publisher(context, data, *own):
         return refusal
@@ -55,10 +55,10 @@ _REPLACING_EVENTS = (
 """The event types whose rule compares a correction with the item that it replaces."""
 
 
-def event_withdrawn(
+def judge_withdrawal(
     data: u.CycleEventWithdrawn, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate a withdrawal: the item must be in force, and nothing that is still in force may depend on it."""
+    """Validate the withdrawal of a cycle's event: it must be in force, and no other event in force may depend on it."""
     item, publisher = cast("EventData", withdrawn(data)), context.event.unit
     changes_ranking = isinstance(item, s.ScoreReviewed | s.PointsDeducted)
     reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened
@@ -73,7 +73,11 @@ def event_withdrawn(
 
 
 def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911, PLR0912 - one return per event
-    """Return whether *item*, of which only the key is read, was recorded and not withdrawn or superseded."""
+    """
+    Return whether the event *item* was recorded and has been neither withdrawn nor superseded.
+
+    Only the fields that identify *item* are read.
+    """
     match item:
         case u.CycleOpened():
             return cycle.frame.opened
@@ -132,7 +136,7 @@ def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911,
 
 
 def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:  # noqa: PLR0911 - one return per event
-    """Refuse a withdrawal that another item blocks, or that this holder of the role may not make."""
+    """Refuse a withdrawal if another event depends on the withdrawn one, or if the publisher is not responsible for it."""
     cycle = context.cycle
     match item:
         case u.CycleOpened():
@@ -184,7 +188,11 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
 
 
 def _check_team_or_officer(context: CycleContext, name: str) -> Refused | None:
-    """Refuse a member of any cross-check team but *name*, unless it is an officer."""
+    """
+    Check that the publisher is a cluster officer or belongs to the cross-check team called *name*.
+
+    Only members of other cross-check teams are refused here.
+    """
     roles, plan = publisher_roles(context), context.cycle.plan
     teams = () if plan is None else plan.teams
     if roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY} or any(

@@ -26,12 +26,12 @@ EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
 
 
-def report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
+def judge_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
     """
-    Validate a report; it replaces the previous one until the unit is cross-checked.
+    Validate a unit's report; it may replace the previous one until the unit is cross-checked.
 
-    A late report is accepted: the lateness ladder reduces its points. A correction keeps the date of the
-    report, so it changes no points and is accepted after the cross-check too.
+    A late report is accepted but earns fewer points. A correction keeps the report's original date, so it
+    changes no points and is accepted after the cross-check too.
     """
     if refusal := check_publisher(context, data, data.unit):
         return refusal
@@ -45,7 +45,7 @@ def report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
+def judge_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
     """Validate a report's withdrawal before the cross-check; the report that it had replaced becomes current again."""
     if refusal := check_publisher(context, data, data.unit) or check_reports_open(
         context, data.unit
@@ -58,7 +58,7 @@ def report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgemen
     return Recorded()
 
 
-def evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
+def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
     """
     Validate the record of a stored evidence file, once per file, owner and cycle.
 
@@ -82,7 +82,11 @@ def evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgemen
 
 
 def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
-    """Return the points that the lateness *ladder* gives the current report of *unit*; the minimum if there is none."""
+    """
+    Return the punctuality points for the current report of *unit*, or the minimum if it has not reported.
+
+    *ladder* maps the number of days late to points.
+    """
     arrived = context.cycle.reported(unit, ladder.report, context.version)
     if arrived is None:
         return ladder.beyond
@@ -100,13 +104,21 @@ def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | N
 
 
 def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse to change which report of *unit* is current once its points may depend on the report's date."""
+    """
+    Refuse to replace or withdraw a report of *unit* after its cross-check or the close of scoring.
+
+    By then, the unit's points may depend on the report's date.
+    """
     closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
     return (closed or checked) if context.has_remedies else (checked or closed)
 
 
 def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
-    """Refuse the event if *unit* is cross-checked; from judge version 3, the refusal names the remedy."""
+    """
+    Refuse the event if the scores of *unit* have already been cross-checked.
+
+    From version 3 of the decision rules, the refusal explains how to proceed.
+    """
     if unit not in context.cycle.checks:
         return None
     needed = Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.has_remedies else Fact.NOT_CROSS_CHECKED

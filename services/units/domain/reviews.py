@@ -1,4 +1,4 @@
-"""Rules for a second look at points: the authority's review and deductions, and the approval of an officer's own bonus."""
+"""Rules for the authority's review and deduction of points, and for approving a bonus that an officer gave itself."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-def bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
-    """Validate the second approval of an officer's own bonus, by another officer or the authority."""
+def judge_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
+    """Validate the approval of bonus points that an officer gave its own unit; another officer or the authority approves."""
     if (
         refusal := check_publisher(context, data, data.unit)
         or check_scorable(context, data.unit)
@@ -46,7 +46,9 @@ def bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
     return Recorded()
 
 
-def score_reviewed(data: s.ScoreReviewed, context: CycleContext, view: View[Cycle]) -> Judgement:
+def judge_score_reviewed(
+    data: s.ScoreReviewed, context: CycleContext, view: View[Cycle]
+) -> Judgement:
     """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
         context, data.unit
@@ -68,7 +70,9 @@ def score_reviewed(data: s.ScoreReviewed, context: CycleContext, view: View[Cycl
     )
 
 
-def points_deducted(data: s.PointsDeducted, context: CycleContext, view: View[Cycle]) -> Judgement:
+def judge_points_deducted(
+    data: s.PointsDeducted, context: CycleContext, view: View[Cycle]
+) -> Judgement:
     """Validate a deduction by the authority: a multiple of the scoring step, under a name that is new for the unit."""
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
         context, data.unit
@@ -98,7 +102,7 @@ def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
 
 
 def approval_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield an action to approve each bonus that needs it; it is a task for the other officers."""
+    """Yield an action to approve each bonus that an officer gave its own unit; it is required of the other officers."""
     for (unit, name), bonus in context.cycle.unapproved_bonuses().items():
         approved = s.BonusApproved(unit=unit, adjustment=name, points=bonus.points)
         yield Offer(

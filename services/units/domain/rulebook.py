@@ -43,8 +43,13 @@ MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
-def rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
-    """Validate a rulebook: the next version or a correction of the current one, consistent with the scores so far."""
+def judge_rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
+    """
+    Validate a cluster's rulebook.
+
+    It must be the next version or a correction of the current one, and be consistent with the scores already
+    submitted.
+    """
     if refusal := check_publisher(context, data):
         return refusal
     current = context.frame.rulebook.version if context.frame.rulebook else 0
@@ -85,7 +90,7 @@ def _check_scores_kept(data: u.RulebookAdoptedV3, context: CycleContext) -> Refu
     if current is None or not cycle.sheets:
         return None
     same_table = is_same(current.scoring, data.scoring)
-    if same_table and _tie_steps(current) == _tie_steps(data):
+    if same_table and _tie_break_criteria(current) == _tie_break_criteria(data):
         return None
     if (refusal := check_scoring_open(context)) or same_table:
         return refusal
@@ -93,16 +98,18 @@ def _check_scores_kept(data: u.RulebookAdoptedV3, context: CycleContext) -> Refu
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_TABLE_OR_CORRECTION)
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.APPROVAL_KEPT)
-    if misfits := [unit for unit in sorted(cycle.sheets) if not _fits(context, data.scoring, unit)]:
+    if misfits := [
+        unit for unit in sorted(cycle.sheets) if not _scores_fit_table(context, data.scoring, unit)
+    ]:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(", ".join(misfits)))
     return None
 
 
-def _tie_steps(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | None]]:
+def _tie_break_criteria(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | None]]:
     return [(rule.by, rule.group) for rule in rulebook.ties]
 
 
-def _fits(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
+def _scores_fit_table(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     checked = context.cycle.checks.get(unit)
     if check_marks(table, unit, context.cycle.sheets[unit].values()):
@@ -204,7 +211,11 @@ def _find_ladder_error(ladder: Ladder) -> str | None:
 
 
 def _find_bands_error(bands: tuple[Band, ...]) -> str | None:
-    """Describe the first gap or overlap in *bands*, if any: each value from 0 to 100 must lie in exactly one band."""
+    """
+    Describe the first gap or overlap in a criterion's scoring ranges (*bands*), or return ``None``.
+
+    Each value from 0 to 100 must lie in exactly one range.
+    """
     ordered = sorted(bands, key=lambda band: (band.low, band.high))
     for band in ordered:
         if band.low > band.high or (
@@ -253,7 +264,7 @@ def _find_tie_break_error(ties: tuple[TieRule, ...], table: ScoringTableV3) -> s
 
 def _find_voting_error(data: u.RulebookAdoptedV3, context: CycleContext) -> str | None:
     voting = data.voting
-    if not _is_reachable(voting.quorum):
+    if not _is_threshold_reachable(voting.quorum):
         return Fact.QUORUM_OUT_OF_RANGE
     if twice := first_duplicate(tuple(question.about for question in voting.questions)):
         return Fact.QUESTION_STANDS_TWICE(twice)
@@ -281,14 +292,14 @@ def _find_voting_error(data: u.RulebookAdoptedV3, context: CycleContext) -> str 
 
 
 def _find_question_error(question: Question) -> str | None:
-    if not _is_reachable(question.threshold):
+    if not _is_threshold_reachable(question.threshold):
         return Fact.THRESHOLD_OUT_OF_RANGE
     if question.form == "choose" and question.places is None:
         return Fact.CHOICES_MISSING
     return None
 
 
-def _is_reachable(share: Share) -> bool:
+def _is_threshold_reachable(share: Share) -> bool:
     if share.op == "more-than":
         return share.num < share.den
     return 0 < share.num <= share.den

@@ -1,4 +1,9 @@
-"""Checks on verified points against the scoring table, its lateness ladders and its value bands."""
+"""
+Checks that the points given to a unit are allowed by the scoring table.
+
+This includes points that the table prescribes for late reports (ladders) and for ranges of a measured value
+(bands).
+"""
 
 from __future__ import annotations
 
@@ -60,7 +65,11 @@ def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused |
 def check_decided_points(
     context: CycleContext, table: ScoringTableV3, unit: str, code: str, points: Decimal
 ) -> Refused | None:
-    """Refuse *points* that the cluster may not give *unit* on the criterion *code* after the cross-check."""
+    """
+    Validate *points* that the cluster gives *unit* for the criterion *code* after the cross-check.
+
+    The scoring table must allow them, and the authority must not have set that criterion's points itself.
+    """
     return (
         check_criterion_points(table, unit, code, points)
         or check_not_reviewed(context, unit, code)
@@ -71,7 +80,7 @@ def check_decided_points(
 def check_prescribed_points(
     context: CycleContext, unit: str, criterion: Criterion, points: Decimal
 ) -> Refused | None:
-    """Refuse *points* that match neither the criterion's ladder result for *unit* nor any of its bands."""
+    """Refuse *points* that differ from those that a criterion prescribes for a report's lateness or for ranges of values."""
     expected: tuple[Decimal, ...]
     if criterion.ladder is not None:
         expected = (ladder_points(context, unit, criterion.ladder),)
@@ -87,7 +96,7 @@ def check_prescribed_points(
 def check_measured_points(
     table: ScoringTableV3, criterion: CriterionV3, points: Decimal, value: Decimal | None
 ) -> Refused | None:
-    """Refuse *points* that differ from those that the criterion's target or bands give the measured *value*."""
+    """Refuse *points* that differ from those that the criterion prescribes for the measured *value*."""
     if not criterion.bands and criterion.target is None:
         return None
     if value is None:

@@ -26,7 +26,7 @@ from thidua.refusals.fact_steps import Fact
 _MAX_POINTS: Final = Decimal(10_000)
 
 
-def score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) -> Judgement:
+def judge_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a score sheet: it must score every criterion once and cite the required evidence.
 
@@ -45,7 +45,11 @@ def score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) 
 
 
 def _has_current_table(context: CycleContext, version: int) -> bool:
-    """Return whether rulebook *version* is current or, from judge version 3, has the current scoring table."""
+    """
+    Return whether a score sheet made for rulebook *version* uses the current scoring table.
+
+    Before version 3 of the decision rules, only the current rulebook version qualifies.
+    """
     current, named = context.frame.rulebook, context.frame.rulebooks.get(version)
     if current is None or named is None:
         return False
@@ -88,8 +92,12 @@ def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
     return Refused(Code.EVIDENCE_MISSING, {"criterion": criterion.code})
 
 
-def points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
-    """Validate bonus or penalty points; from judge version 3, they replace earlier ones of the same name."""
+def judge_points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
+    """
+    Validate bonus or penalty points for a unit.
+
+    From version 3 of the decision rules, they replace earlier points with the same identifier.
+    """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     rulebook = context.frame.rulebook
@@ -111,7 +119,11 @@ def points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
 
 
 def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> Refused | None:
-    """Refuse to change an adjustment that a protest has settled, or a penalty that another officer gave the publisher."""
+    """
+    Refuse to change bonus or penalty points that were settled by a protest.
+
+    Also refuse an officer's change to a penalty that another officer gave its unit.
+    """
     for (owner, ground, protest), (target, _) in context.cycle.changes.items():
         if (owner, ground, target) == (unit, "adjustment", name):
             return state_fault(
@@ -126,7 +138,11 @@ def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> 
 def check_adjusted_points(
     kind: str, points: Decimal, step: Decimal, *, least: Decimal = ZERO, others: Decimal = ZERO
 ) -> Refused | None:
-    """Refuse bonus or penalty *points* that are below *least*, off the *step*, or too many together with *others*."""
+    """
+    Refuse bonus or penalty *points* that are below *least* or not a multiple of *step*.
+
+    Together with the unit's *others*, they must not exceed the maximum.
+    """
     if not least <= points <= _MAX_POINTS - others:
         bounds = {"min": format_points(least), "max": format_points(_MAX_POINTS - others)}
         return Refused(

@@ -1,4 +1,4 @@
-"""Calculations on a scoring table: group sums, allowed points, lateness ladders and value bands."""
+"""Calculations on a scoring table: group sums, allowed points, and points for late reports and measured values."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ZERO: Final = Decimal(0)
 
 
 def is_same(first: Value, second: Value) -> bool:
-    """Return whether two parts of a rulebook have the same content, whichever event version carried them."""
+    """Return whether two parts of a rulebook have the same content, even if their event schema versions differ."""
     return first.model_dump(exclude_defaults=True) == second.model_dump(exclude_defaults=True)
 
 
@@ -42,12 +42,12 @@ def check_points_range(criterion: Criterion, points: Decimal, step: Decimal) -> 
 
 
 def points_for_delay(ladder: Ladder, days: int) -> Decimal:
-    """Return the points that *ladder* gives a report that is *days* days late."""
+    """Return the points for a report that is *days* days late, according to the lateness scale *ladder*."""
     return next((step.points for step in ladder.steps if days <= step.days), ladder.beyond)
 
 
 def find_band(bands: tuple[Band, ...], value: Decimal) -> Band | None:
-    """Return the band that contains the measured *value*, or ``None``."""
+    """Return the scoring range (band) that contains the measured *value*, or ``None``."""
     return next((band for band in bands if _band_contains(band, value)), None)
 
 

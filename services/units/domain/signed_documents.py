@@ -10,11 +10,12 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgement:
+def judge_paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgement:
     """
-    Validate a signed document: the event's publisher attaches each file once.
+    Validate the attachment of a signed document to the event from which it was generated.
 
-    The service itself publishes the ranking, so the chair or deputy attaches that document.
+    That event's publisher attaches each file once. The ranking is published by the service itself, so the
+    chair or deputy attaches its document.
     """
     if refusal := check_publisher(context, data) or check_attacher(context, data.event):
         return refusal

@@ -149,7 +149,12 @@ class Cycle:
     learned: frozenset[tuple[str, str]] = frozenset()
 
     def reported(self, unit: str, kind: str, version: int) -> datetime | None:
-        """Return when the current report of *kind* from *unit* arrived, as judge *version* sees it, or ``None``."""
+        """
+        Return when the current report of *kind* from *unit* arrived, or ``None`` if there is none.
+
+        *version* is the version of the decision rules; in version 1, a withdrawal does not restore the
+        previous report.
+        """
         if version == 1 and (unit, kind) in self.withdrawn:
             # In judge version 1, a withdrawal did not restore the earlier report.
             return None
@@ -209,7 +214,11 @@ class Cycle:
         return unit in self.participations or (unit, "registration") in self.exceptions
 
     def persons(self, version: int) -> frozenset[tuple[str, str]]:
-        """Return the cycle's (unit, commitment) pairs for personal names; judge version 1 counts only counting boards."""
+        """
+        Return (unit, hash commitment) for each personal name recorded in the cycle.
+
+        Version 1 of the decision rules includes only the members of counting boards.
+        """
         return self.committed if version == 1 else self.committed | self.signers
 
     def considered(self, members: tuple[str, ...]) -> tuple[str, ...]:
@@ -282,11 +291,11 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case u.RankingConsolidatedV2() as ranking:
             return replace(cycle, ranking=ranking)
         case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
-            return _with_change(cycle, (unit, "correction", criterion), criterion, points)
+            return _with_points_change(cycle, (unit, "correction", criterion), criterion, points)
         case s.BonusApproved(unit=unit, adjustment=name):
             return _with_approval(cycle, (unit, name), approved=True)
         case s.ScoreReviewed(unit=unit, criterion=criterion, points=points):
-            return _with_change(cycle, (unit, "review", criterion), criterion, points)
+            return _with_points_change(cycle, (unit, "review", criterion), criterion, points)
         case s.PointsDeducted(unit=unit, deduction=name, points=points):
             return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
         case u.CycleEventWithdrawn() as withdrawal:
@@ -321,7 +330,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
 
 
 def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
-    """Return *cycle* without the effect of *item*, of which only the key is read."""
+    """Return the state of *cycle* with the recorded event *item* undone; only the fields that identify it are read."""
     match item:
         case u.ExceptionGranted(unit=unit, rule=rule):
             return replace(cycle, exceptions=cycle.exceptions - {(unit, rule)})
@@ -346,7 +355,7 @@ def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR09
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
             return replace(cycle, protests=omit(cycle.protests, (item.unit, item.protest)))
         case u.ProtestResolved(unit=unit, protest=name):
-            return _without_answer(cycle, unit, name, is_open=True)
+            return _without_protest_answer(cycle, unit, name, is_open=True)
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=False)
         case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
@@ -406,34 +415,42 @@ def _apply_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
     protest = cycle.protests.get((unit, name))
     if protest is None:
         return cycle
-    cycle = _without_answer(cycle, unit, name, is_open=False)
+    cycle = _without_protest_answer(cycle, unit, name, is_open=False)
     if resolved.outcome == "rejected" or resolved.points is None:
         return cycle
     target = protest.criterion or protest.adjustment or ""
-    return _with_change(cycle, (unit, _ground(protest), name), target, resolved.points)
+    return _with_points_change(
+        cycle, (unit, _protest_change_kind(protest), name), target, resolved.points
+    )
 
 
-def _without_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
+def _without_protest_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
     """Return *cycle* without the points that an earlier answer to a protest set."""
     protest = cycle.protests[unit, name]
     return replace(
         cycle,
         protests={**cycle.protests, (unit, name): replace(protest, open=is_open)},
-        changes=omit(cycle.changes, (unit, _ground(protest), name)),
+        changes=omit(cycle.changes, (unit, _protest_change_kind(protest), name)),
     )
 
 
-def _ground(protest: Protest) -> Ground:
+def _protest_change_kind(protest: Protest) -> Ground:
     return "protest" if protest.adjustment is None else "adjustment"
 
 
-def _with_change(cycle: Cycle, key: tuple[str, Ground, str], target: str, points: Decimal) -> Cycle:
-    """Return *cycle* with *points* for *target* as the latest decision."""
+def _with_points_change(
+    cycle: Cycle, key: tuple[str, Ground, str], target: str, points: Decimal
+) -> Cycle:
+    """Return *cycle* with a new decision that sets the *points* of *target*, overriding earlier decisions."""
     return replace(cycle, changes={**omit(cycle.changes, key), key: (target, points)})
 
 
 def _without_example(cycle: Cycle, item: EventData | None) -> Cycle:
-    """Return *cycle* without a withdrawn example or adoption; commitments stay, so that names can still be erased."""
+    """
+    Return *cycle* with a good-practice example or its adoption removed.
+
+    The hash commitments to personal names stay, so that the names can still be erased.
+    """
     match item:
         case p.ExampleReported(example=name):
             return replace(cycle, examples=omit(cycle.examples, name))
