@@ -1,4 +1,4 @@
-"""The batch pages: one form for several tasks, and one review of all the events to sign."""
+"""The pages for submitting several tasks at once: one shared form, then one review of all the events to sign."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}$")]
 
 
 def batch_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """Return the routes of the batch pages."""
+    """Return the routes of the pages for submitting several tasks at once."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _Pages(moments, renderer, live, language)
@@ -177,7 +177,7 @@ class _Pages(DeskPages):
             events=json.dumps([{**item, **time} for item in envelopes], ensure_ascii=False),
             called=json.dumps({item: _event_title(item, self.language) for item in types}),
             labels=json.dumps(
-                {item: _labels(item, english=visit.speech.english) for item in types}
+                {item: _field_labels(item, english=visit.speech.english) for item in types}
             ),
             names=json.dumps(names, ensure_ascii=False),
             persons=tuple(persons),
@@ -197,7 +197,7 @@ def _event_title(wire_type: str, language: str) -> str:
     return f"{name[:1].upper()}{name[1:]}"
 
 
-def _labels(wire_type: str, *, english: bool) -> Mapping[str, str]:
+def _field_labels(wire_type: str, *, english: bool) -> Mapping[str, str]:
     shapes = field_specs(CONTRACTS[wire_type].data)
     return {shape.name: shape.words.en if english else shape.words.vi for shape in shapes}
 

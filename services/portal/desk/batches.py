@@ -57,7 +57,7 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
 
 
 def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
-    """Return the names of the tasks that the judge would accept if they were submitted in order."""
+    """Return the names of the tasks whose events would be accepted if they were submitted in the given order."""
     accepted = set()
     for task in group.tasks:
         tried = try_event(ledger, task.source, task.offer.subject, task.offer.data, at)
@@ -70,7 +70,11 @@ def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[st
 def validate_batch(
     ledger: Ledger, group: Batch, picked: Collection[str], typed: FormInput, at: datetime
 ) -> BatchResult:
-    """Validate each selected task with the shared input, dry-running each after the previous ones."""
+    """
+    Validate the selected tasks with the input that they share.
+
+    Each task's event is dry-run as if the events before it had been recorded.
+    """
     events = []
     for task in (candidate for candidate in group.tasks if candidate.name in picked):
         filled = validate_form(ledger, task, typed, at)

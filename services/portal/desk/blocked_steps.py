@@ -28,7 +28,11 @@ _EVENT_BY_STEP: Final = {
 def blocked_steps(
     read: ReadSnapshot, code: str, open_tasks: Collection[Task]
 ) -> Iterator[tuple[str, Cell]]:
-    """Yield the cycle and board cell of each step that a unit has not completed and has no task for."""
+    """
+    Yield the steps of the year that a unit has not completed and cannot work on now.
+
+    Each step is given as its cycle and its cell on the progress board.
+    """
     cycles = {task.offer.subject for task in open_tasks if "/" in task.offer.subject}
     available = {(task.offer.subject, task.event) for task in open_tasks}
     for cycle in sorted(cycles):
@@ -42,7 +46,7 @@ def blocked_steps(
 
 
 def unregistered_members(read: ReadSnapshot, open_tasks: Collection[Task]) -> dict[str, list[str]]:
-    """Return the members that missed the registration deadline, by cycle of the authority."""
+    """Return the members that missed the registration deadline, for each of the authority's cycles."""
     cycles = {task.offer.subject for task in open_tasks if task.event == "exception-granted"}
     missed = {
         cycle: [row.unit for row in board(read, cycle).rows if row.cells[0].state == "missed"]

@@ -103,6 +103,6 @@ def preview_closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> C
 
 
 def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
-    """Return the last ranking among the derived events, if there is one."""
+    """Return the last ranking among the events that a dry run produced, if there is one."""
     rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
     return rankings[-1] if rankings else None

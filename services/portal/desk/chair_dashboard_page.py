@@ -56,7 +56,7 @@ class _Page(DeskPages):
     """The dashboard's handler for one language."""
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """Render the dashboard from the judges' current state."""
+        """Render the chair's dashboard from the current state of the log."""
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             ledger, now = visit.ledger, visit.now

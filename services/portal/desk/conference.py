@@ -95,7 +95,7 @@ class ConferenceView:
     """
     A cycle's conference and everything that is decided at it.
 
-    ``quorum`` is the number of members that must attend. ``consent`` maps each title that needs no ballot to
+    ``quorum`` is the number of members that must attend. ``consent`` maps each title awarded by consensus to
     the units proposed for it. ``ahead`` is the next year's pledge.
     """
 
@@ -131,7 +131,11 @@ class ConferenceView:
         )
 
     def counting(self, full: BallotDetails) -> list[str]:
-        """Return the counting board's units that may count next; a second count excludes the first count's members."""
+        """
+        Return the units whose counting board members may perform the next count of a paper ballot.
+
+        The second count must be made by members who did not make the first.
+        """
         board = [] if self.conference is None else self.conference.board
         counted = {member for record in full.counts for member in record["counters"]}
         excluded = counted if len(full.counts) == 1 else frozenset()
@@ -243,7 +247,7 @@ def members_without_keys(registry: Registry, members: Iterable[str]) -> list[str
 
 
 def board_successors(registry: Registry, view: ConferenceView, day: date) -> dict[str, str]:
-    """Map each merged unit on the counting board to the successor that acts for it."""
+    """Map each counting board unit that has merged into another unit to that successor, which acts in its place."""
     board = () if view.conference is None else view.conference.board
     successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
     return {
@@ -272,7 +276,7 @@ def cycle_in_conference(read: ReadSnapshot, subject: str) -> str | None:
 
 
 def shorten_names(names: Mapping[str, str]) -> dict[str, str]:
-    """Strip the leading words that all names share, so that the names fit in large type."""
+    """Strip the leading words that all unit names share, so that the names fit on the screen in large type."""
     words = [name.split() for name in names.values()]
     shared = 0
     while len(words) > 1 and all(len(parts) > shared + 1 for parts in words):

@@ -50,7 +50,11 @@ class _Page(DeskPages):
         cycle: given.Cycle,
         if_none_match: Annotated[str | None, Header()] = None,
     ) -> Response:
-        """Render the conference, or return 304 if nothing changed, because every client polls every few seconds."""
+        """
+        Render the conference page, or respond with HTTP 304 if nothing has changed.
+
+        Every client polls this page every few seconds.
+        """
         with self.moments.reading() as read:
             tag = f'"{self.live.newest().position}-{read.position}"'
             headers = {"etag": tag, "cache-control": "no-cache"}

@@ -104,11 +104,11 @@ class Names:
                 return {}
 
     def own(self, ours: str) -> str:
-        """Rewrite a Vietnamese label in the cluster's own terminology."""
+        """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
         return self._speech.terms.say(ours)
 
     def word(self, kind: str, code: str) -> str:
-        """Return the label of a code of the given kind."""
+        """Return the display label of a *code*, such as a status or an option, of the given kind."""
         return self._speech.word(kind, code) if kind in WORDS else code
 
     @cached_property
@@ -159,7 +159,11 @@ class Names:
 
     @cached_property
     def idle(self) -> frozenset[str]:
-        """The fields hidden from this cycle's forms: the measured value, if no criterion is scored by one."""
+        """
+        The form fields that this cycle does not need and therefore hides.
+
+        The fields for a measured value are hidden if no scoring criterion uses one.
+        """
         rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
         lines = rulebook.scoring.criteria if rulebook is not None else ()
         return (
@@ -206,7 +210,7 @@ class Names:
 
     @cached_property
     def classes(self) -> Mapping[str, str]:
-        """The cycle's rating classes, which are identified by name only."""
+        """The names of the cycle's performance classes, which also serve as their codes."""
         known = classes_of(self._read, self.cycle) if self.cycle else None
         return {item["name_vi"]: item["name_vi"] for item in known.classes} if known else {}
 
@@ -228,7 +232,11 @@ class Names:
         }
 
     def called(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
-        """Return the display name of each code in an event's data; a code that the event creates is shown as "new"."""
+        """
+        Return the display name of each code in an event's data.
+
+        A code that the event itself introduces has no name yet and is shown as "new".
+        """
         known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
         if self.cycle is not None:
@@ -288,7 +296,12 @@ class Names:
         return {"most": self.most(task), "commendation": proposed, "titles": self.titles}
 
     def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
-        """Return :meth:`of` for a task's form, in which a commendation lists only the titles that it may have."""
+        """
+        Return the choices of a kind for a task's form.
+
+        They are the same as from :meth:`of`, except that a commendation's form lists only the titles
+        available to it.
+        """
         commendation = getattr(task.offer.data, "commendation", None)
         if commendation is None:
             return self.of
@@ -297,7 +310,7 @@ class Names:
         return lambda kind: titles if kind == "title" else self.of(kind)
 
     def most(self, task: Task) -> int | None:
-        """Return the maximum number of choices in a task's ballot; ``None`` if each nominee is voted on separately."""
+        """Return how many nominees a voter may choose in a task's ballot, or ``None`` if each is voted on separately."""
         name = getattr(task.offer.data, "ballot", None)
         opened = ballots_of(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
@@ -310,7 +323,7 @@ class Names:
 
 
 def task_title(task: Task, names: Names) -> str:
-    """Return a task's title: the action and its object."""
+    """Return a task's display title, which names the action and what it applies to."""
     if task.original is not None:
         kind, t = task.original.data, names._speech.t
         label = t(*remedy_label(task))
@@ -337,7 +350,7 @@ def task_title(task: Task, names: Names) -> str:
 
 
 def _title_detail(task: Task, names: Names, member: str) -> str | None:
-    """Return the part of a task's title that a field contributes; ``None`` if the field names the submitter."""
+    """Return the text that one event field adds to a task's title, or ``None`` if the field only names the submitter."""
     code = getattr(task.offer.data, member, None)
     if member in {"year", "for_year"} and code is not None:
         return str(code)

@@ -53,7 +53,7 @@ class ProposedUnit(NamedTuple):
 
     @property
     def now(self) -> DossierDeadline | None:
-        """The first deadline that has not been met."""
+        """The dossier's next processing deadline that has not been met."""
         limits = self.dossier.limits if self.dossier else ()
         return next((limit for limit in limits if limit.done is None), None)
 
@@ -88,7 +88,11 @@ def proposed_units(
 
 
 def _missing_usual_documents(file: ProposedUnit, files: Iterable[ProposedUnit]) -> tuple[str, ...]:
-    """Return the documents that *file* lacks but more than half of the other dossiers for its titles contain."""
+    """
+    Return the documents that the dossier *file* lacks although most comparable dossiers have them.
+
+    A document counts if more than half of the other dossiers for the same titles contain it.
+    """
     titles = {item.award for item in file.awards}
     others = [
         {paper.kind: paper.name for paper in item.papers}

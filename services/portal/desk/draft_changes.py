@@ -1,4 +1,4 @@
-"""The changes made to a prepared draft since its signer last saw it."""
+"""Detection of the fields that changed in a prepared event since the person who signs it last saw it."""
 
 from __future__ import annotations
 
@@ -38,10 +38,10 @@ def changed_fields(
     original: FormInput | None = None,
 ) -> tuple[Change, ...]:
     """
-    Return the fields of *shapes* that differ from the previous input submitted with the form.
+    Return the form fields whose values differ from the previous input that was submitted with the form.
 
-    *fields* supplies the labels, and *display_names* maps codes to names. A correction is compared with its
-    *original* instead.
+    A correction is compared with the *original* event instead. *shapes* specifies the fields, *fields*
+    supplies their labels, and *display_names* maps codes to names.
     """
     earlier: dict[str, tuple[str, ...]] = {}
     with suppress(ValidationError):
@@ -58,22 +58,22 @@ def changed_fields(
     names = {**display_names, **file_names(earlier), **file_names(typed)}
     return tuple(
         Change(
-            _label(name, field_labels),
-            _text(old.get(name, ()), names),
-            _text(new.get(name, ()), names),
+            _field_label(name, field_labels),
+            _display_text(old.get(name, ()), names),
+            _display_text(new.get(name, ()), names),
         )
         for name in dict.fromkeys((*new, *old))
         if old.get(name) != new.get(name)
     )
 
 
-def _label(name: str, field_labels: Mapping[str, str]) -> str:
+def _field_label(name: str, field_labels: Mapping[str, str]) -> str:
     """Return the label of a field, or of its table if the row was removed."""
     while name and name not in field_labels:
         name = name.rpartition("/")[0]
     return field_labels.get(name, "")
 
 
-def _text(texts: Iterable[str], names: Mapping[str, str]) -> str:
+def _display_text(texts: Iterable[str], names: Mapping[str, str]) -> str:
     codes = [*file_names({"": tuple(texts)})] or texts
     return ", ".join(names.get(code, code) for code in codes)

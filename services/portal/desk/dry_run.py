@@ -1,4 +1,8 @@
-"""Dry runs: the real judges decide an unsigned event on a copy of their state, and nothing is written."""
+"""
+Dry runs, which show whether an event would be accepted before it is signed.
+
+The services' real decision rules (judges) run on a copy of their state, and nothing is written.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +81,11 @@ def try_event(
 def _apply_due_events(
     ledger: Ledger, service: str, subject: str, at: datetime, seed: str
 ) -> list[Event]:
-    """Apply a service's due derived events for *subject* to *ledger*, which must be a copy, and return them."""
+    """
+    Apply the events that a service would derive by itself now, such as closing an expired ballot, and return them.
+
+    *ledger* is modified, so it must be a copy.
+    """
     fold = ledger.folds[service]
     applied: list[Event] = []
     while owed := fold.judge.due(fold.view(), subject, at):

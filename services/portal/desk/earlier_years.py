@@ -1,8 +1,8 @@
 """
-Lazy loading of the judges' states from a long log: registries are loaded at once, cycles on first use.
+Lazy loading of the services' decision state from a long log.
 
-The read models supply only the positions of a subject's entries. The entries are read from the sealed
-archive.
+Registries are loaded at once, and each cycle on first use. The read models supply only the log positions of a
+cycle's entries. The entries themselves are read from the archive.
 """
 
 from __future__ import annotations
@@ -27,14 +27,18 @@ if TYPE_CHECKING:
 
 
 class EarlierYears:
-    """A thread-safe, lazy view of the log up to the position of *index*; each cycle is read once for all judges."""
+    """
+    A thread-safe view of the log that loads each cycle's state on first use.
+
+    It covers the log up to the position of *index*. A cycle's entries are read once for all services.
+    """
 
     def __init__(
         self, judges: Sequence[Judge[Any]], files: TileFolder, index: SubjectIndex
     ) -> None:
         self._judges, self._files, self._index = judges, files, index
         self._from_elsewhere: dict[str, list[int]] = {}
-        for position, event in self._events(index.touching):
+        for position, event in self._read_events(index.touching):
             for subject in touched(event)[1:]:
                 self._from_elsewhere.setdefault(subject, []).append(position)
         subjects = {*index.under, *self._from_elsewhere}
@@ -44,9 +48,9 @@ class EarlierYears:
         self._lock = threading.Lock()
 
     def folds(self) -> dict[str, Folded[Any]]:
-        """Return each judge's state by service, ready for later entries to be applied."""
+        """Return the state of each service, to which later log entries can then be applied."""
         folds = [Folded(judge, earlier=_Cycles(self, judge.service)) for judge in self._judges]
-        self._fold(folds, self._registries)
+        self._replay_subjects(folds, self._registries)
         return {fold.judge.service: fold for fold in folds}
 
     def states(self, cycle: str) -> dict[str, Any]:
@@ -55,24 +59,24 @@ class EarlierYears:
             with self._lock:
                 if cycle not in self._loaded:
                     folds = [Folded(judge) for judge in self._judges]
-                    self._fold(folds, {cycle})
+                    self._replay_subjects(folds, {cycle})
                     self._loaded[cycle] = {fold.judge.service: fold.cycle(cycle) for fold in folds}
         return self._loaded[cycle]
 
-    def _fold(self, folds: Sequence[Folded[Any]], subjects: set[str]) -> None:
+    def _replay_subjects(self, folds: Sequence[Folded[Any]], subjects: set[str]) -> None:
         positions = {
             position
             for subject in subjects
             for places in (self._index.under, self._from_elsewhere)
             for position in places.get(subject, ())
         }
-        for _, event in self._events(positions):
+        for _, event in self._read_events(positions):
             name = event.data.TYPE.encode()
             for fold in folds:
                 if name in fold.wanted:
                     fold.apply(event, subjects)
 
-    def _events(self, positions: Iterable[int]) -> Iterator[tuple[int, Event]]:
+    def _read_events(self, positions: Iterable[int]) -> Iterator[tuple[int, Event]]:
         for number, bundle_positions in groupby(
             sorted(positions), lambda position: (position - 1) // WIDTH
         ):

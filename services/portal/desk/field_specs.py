@@ -1,4 +1,4 @@
-"""Form field specifications derived from event contracts, so that no form is written by hand."""
+"""Form field specifications generated from the event schemas (contracts), so that no form is written by hand."""
 
 from __future__ import annotations
 
@@ -68,17 +68,20 @@ class FieldSpec:
 
 @cache
 def field_specs(data: type[EventData]) -> tuple[FieldSpec, ...]:
-    """Return the specifications of an event's fields, in contract order."""
-    return _model_shapes(data, data.word(), ())
+    """Return the form specifications of an event's fields, in the order of the event's schema."""
+    return _model_field_specs(data, data.word(), ())
 
 
-def _model_shapes(
+def _model_field_specs(
     model: type[base.Value], event: str, path: tuple[str, ...]
 ) -> tuple[FieldSpec, ...]:
     hints = get_type_hints(model, include_extras=True)
     return tuple(
         _with_default(
-            _shape(name, hints[name], event, (*path, name), required=field.is_required()), field
+            _build_field_spec(
+                name, hints[name], event, (*path, name), required=field.is_required()
+            ),
+            field,
         )
         for name, field in model.model_fields.items()
     )
@@ -96,7 +99,9 @@ def _with_default(shape: FieldSpec, field: FieldInfo) -> FieldSpec:
     return replace(shape, blank_is_empty=may_be_empty and (shape.required or bool(default)))
 
 
-def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool) -> FieldSpec:
+def _build_field_spec(
+    name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool
+) -> FieldSpec:
     words = field_words(event, path)
     if get_origin(hint) in {Union, types.UnionType}:
         hint = next(argument for argument in get_args(hint) if argument is not types.NoneType)
@@ -111,11 +116,11 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
     if get_origin(hint) is Annotated:
         hint = get_args(hint)[0]
     if get_origin(hint) is tuple:
-        return _list_shape(name, get_args(hint)[0], event, path, required=required)
+        return _list_field_spec(name, get_args(hint)[0], event, path, required=required)
     if get_origin(hint) is dict:
         key, value = get_args(hint)
         keys = get_args(key) if get_origin(key) is Literal else ()
-        item = _shape(name, value, event, path, required=True)
+        item = _build_field_spec(name, value, event, path, required=True)
         return FieldSpec(name, "keyed", words, required=required, options=keys, item=item)
     if get_origin(hint) is Literal:
         return FieldSpec(name, "choice", words, required=required, options=get_args(hint))
@@ -123,22 +128,25 @@ def _shape(name: str, hint: Any, event: str, path: tuple[str, ...], *, required:
         return FieldSpec(name, "share", words, required=required)
     if isinstance(hint, type) and issubclass(hint, base.Evidence):
         return FieldSpec(
-            name, "file", words, required=required, parts=_model_shapes(hint, event, path)
+            name, "file", words, required=required, parts=_model_field_specs(hint, event, path)
         )
     if isinstance(hint, type) and issubclass(hint, base.Value):
         return FieldSpec(
-            name, "group", words, required=required, parts=_model_shapes(hint, event, path)
+            name, "group", words, required=required, parts=_model_field_specs(hint, event, path)
         )
     # A per-unit count stays a number: the unit names are its keys, not its choices.
     kind = "choice" if words.known and hint is str and not words.made else _KIND_BY_TYPE[hint]
     return FieldSpec(name, kind, words, required=required, is_internal=is_internal)
 
 
-def _list_shape(
+def _list_field_spec(
     name: str, hint: Any, event: str, path: tuple[str, ...], *, required: bool
 ) -> FieldSpec:
     """Return the specification of a list field: files, checkboxes, lines of text or table rows."""
-    words, item = field_words(event, path), _shape(name, hint, event, path, required=True)
+    words, item = (
+        field_words(event, path),
+        _build_field_spec(name, hint, event, path, required=True),
+    )
     if item.kind == "group":
         return FieldSpec(name, "rows", words, required=required, parts=item.parts)
     if item.kind == "file":

@@ -80,7 +80,7 @@ class ParsedForm(NamedTuple):
 
 
 def parse_form(shapes: Sequence[FieldSpec], typed: FormInput) -> ParsedForm:
-    """Parse the input for *shapes* into event data, omitting blank fields."""
+    """Parse form input into event data according to the field specifications *shapes*, omitting blank fields."""
     reader = _FormParser(typed)
     data = reader.members(shapes, "", "")
     return ParsedForm(data, reader.places, tuple(reader.faults))
@@ -111,7 +111,9 @@ class _FormParser:
                 return "yes" in answers if answers else None
             case "file" | "files":
                 items = shape.item or shape
-                files = [self._file(items, at, text) for text in self.typed.get(at, ()) if text]
+                files = [
+                    self._parse_file(items, at, text) for text in self.typed.get(at, ()) if text
+                ]
                 if shape.kind == "file":
                     return files[0] if files else None
                 return [file_value for file_value in files if file_value is not None] or None
@@ -119,21 +121,23 @@ class _FormParser:
                 members = self.members(shape.parts, f"{at}/", f"{to}/")
                 return None if _is_group_omitted(shape, members) else members or None
             case "rows":
-                return self._rows(shape, at, to) or None
+                return self._parse_rows(shape, at, to) or None
             case "keyed":
-                return self._keyed(shape, at, to) or None
+                return self._parse_keyed_values(shape, at, to) or None
             case "picks":
                 return [text for text in self.typed.get(at, ()) if text] or None
             case "share":
-                return self._share(at, " ".join(self.typed.get(at, ())))
+                return self._parse_threshold(at, " ".join(self.typed.get(at, ())))
             case "lines":
                 lines = [line for text in self.typed.get(at, ()) for line in text.splitlines()]
                 item = shape.item.kind if shape.item else "line"
-                return [self._scalar(item, at, line) for line in lines if line.strip()] or None
+                return [
+                    self._parse_scalar_field(item, at, line) for line in lines if line.strip()
+                ] or None
             case kind:
-                return self._scalar(kind, at, "\n".join(self.typed.get(at, ())))
+                return self._parse_scalar_field(kind, at, "\n".join(self.typed.get(at, ())))
 
-    def _rows(self, shape: FieldSpec, at: str, to: str) -> list[dict[str, Any]]:
+    def _parse_rows(self, shape: FieldSpec, at: str, to: str) -> list[dict[str, Any]]:
         rows: list[dict[str, Any]] = []
         for row in row_keys(at, self.typed):
             place, target = f"{at}/{row}", f"{to}/{len(rows)}"
@@ -144,7 +148,7 @@ class _FormParser:
             _assign_codes(rows, part.name, part.words.made)
         return rows
 
-    def _file(self, shape: FieldSpec, at: str, text: str) -> Any:
+    def _parse_file(self, shape: FieldSpec, at: str, text: str) -> Any:
         """Parse the reference to an uploaded file into its hash, with size and name if the event has those fields."""
         try:
             upload = FILE.validate_json(text)
@@ -157,13 +161,13 @@ class _FormParser:
             return upload.recorded.model_dump(exclude_none=True)
         return {"sha256": upload.sha256, "bytes": upload.bytes, "name": upload.anonymous_name}
 
-    def _share(self, at: str, text: str) -> dict[str, Any] | None:
+    def _parse_threshold(self, at: str, text: str) -> dict[str, Any] | None:
         share = parse_share(text)
         if share is None and text.strip():
             self.faults.append(FieldError(at, *INVALID_SHARE))
         return share
 
-    def _keyed(self, shape: FieldSpec, at: str, to: str) -> dict[str, Any]:
+    def _parse_keyed_values(self, shape: FieldSpec, at: str, to: str) -> dict[str, Any]:
         if shape.item is None:
             return {}
         values = {
@@ -172,7 +176,7 @@ class _FormParser:
         }
         return {key: value for key, value in values.items() if value is not None}
 
-    def _scalar(self, kind: str, at: str, text: str) -> Any:
+    def _parse_scalar_field(self, kind: str, at: str, text: str) -> Any:
         if not text.strip():
             return None
         try:
@@ -188,7 +192,11 @@ class _FormParser:
 
 
 def _is_group_omitted(group: FieldSpec, members: Mapping[str, Any]) -> bool:
-    """Return whether an optional group contains only choices and checkboxes, which always submit a value."""
+    """
+    Return whether the user left an optional group of fields empty.
+
+    Choices and checkboxes do not count as input, because they always submit a value.
+    """
     written = [
         part
         for part in group.parts
@@ -290,7 +298,11 @@ def file_names(typed: FormInput) -> dict[str, str]:
 
 
 def pending_files(typed: FormInput, field: str) -> tuple[str, ...]:
-    """Return the files named for a field but not yet attached, allowing for files that were renamed."""
+    """
+    Return the names of the files that are expected in a form field but not attached yet.
+
+    A file that was attached under a different name is taken into account.
+    """
     named = tuple(dict.fromkeys(typed.get(PENDING_FILE_PREFIX + field, ())))
     chosen = file_names({field: typed.get(field, ())}).values()
     return (

@@ -1,4 +1,4 @@
-"""Form validation: parse the input, check it against the event contract and dry-run it through the judge."""
+"""Form validation: parse the input, check it against the event's schema, and test the event with a dry run."""
 
 from __future__ import annotations
 
@@ -65,11 +65,11 @@ class UnsignedEvent(NamedTuple):
     correction: str | None = None
 
     def envelope(self) -> dict[str, Any]:
-        """Return the attributes that the browser signs."""
+        """Return the event's attributes as the browser signs them."""
         return {name: value for name, value in self._asdict().items() if value is not None}
 
     def parsed(self) -> EventData:
-        """Return the data as its contract's model."""
+        """Return the event's data as an instance of its pydantic model."""
         return CONTRACTS[self.type].parse(json.dumps({"data": self.data}).encode())
 
 
@@ -88,7 +88,7 @@ class FormResult:
 
     @property
     def refused(self) -> Refused | None:
-        """The refusal that the judge would issue, if any."""
+        """The refusal that the event would receive if it were submitted, or ``None``."""
         return self.tried.refused if self.tried else None
 
 
@@ -174,7 +174,11 @@ def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
 
 
 def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
-    """Yield an error at the first field of each blank row in a required table, because a blank count is not zero."""
+    """
+    Yield an error for each blank row of a required table, placed on the row's first field.
+
+    A number that was left blank must not be recorded as zero.
+    """
     offered = dict(task.offer.data)
     for shape in input_shapes(task):
         if shape.kind != "keyed" or not shape.required or shape.item is None:

@@ -60,28 +60,28 @@ class Field:
 
     @property
     def grows(self) -> bool:
-        """Whether rows can be added, which is not so for a table with one fixed row per item."""
+        """Whether the user can add rows to this table field; a table with one fixed row per item cannot grow."""
         return self.kind == "rows" and not (self.rows and self.rows[-1][0])
 
     @property
     def is_filled(self) -> bool:
         """Whether this field or a nested field has input."""
         return any(text.strip() for text in self.typed) or any(
-            child.is_filled for child in self._children
+            child.is_filled for child in self._nested_fields
         )
 
     @property
     def writes(self) -> bool:
         """Whether this field or a nested field accepts free text."""
-        return self.kind in _FREE_TEXT_KINDS or any(child.writes for child in self._children)
+        return self.kind in _FREE_TEXT_KINDS or any(child.writes for child in self._nested_fields)
 
     @property
     def is_wrong(self) -> bool:
         """Whether this field or a nested field has an error."""
-        return bool(self.fault) or any(child.is_wrong for child in self._children)
+        return bool(self.fault) or any(child.is_wrong for child in self._nested_fields)
 
     @property
-    def _children(self) -> tuple[Field, ...]:
+    def _nested_fields(self) -> tuple[Field, ...]:
         return (*self.parts, *(child for _, cells in self.rows for child in cells))
 
     @property
@@ -144,25 +144,25 @@ class FormBuilder:
                 is_ticked = "yes" in built.typed if any(built.typed) else shape.ticked
                 return replace(built, typed=("yes",) if is_ticked else ())
             case "choice" | "picks":
-                return replace(built, options=self._options(shape, built.typed))
+                return replace(built, options=self._build_options(shape, built.typed))
             case "group" if _is_table(shape):
                 return self._group_as_table(built, shape)
             case "group":
                 return replace(built, parts=self.fields(shape.parts, f"{at}/"))
             case "rows":
-                return self._table(built, shape)
+                return self._build_table_field(built, shape)
             case "keyed" if shape.item is not None:
-                return self._keyed_table(built, shape, shape.item)
+                return self._build_keyed_table(built, shape, shape.item)
             case _:
                 return built
 
-    def _table(self, built: Field, shape: FieldSpec) -> Field:
+    def _build_table_field(self, built: Field, shape: FieldSpec) -> Field:
         shown = [part for part in shape.parts if f"{shape.name}/{part.name}" not in self.idle]
         key_column = next((part for part in shown if part.words.given), None)
         places = row_keys(built.name, self.typed)
         if key_column is None or self._lacks_criteria(built.name, key_column, places):
             places = self._with_blank_rows(built.name, shape, places)
-        row_writer = self._row_writer(built.name, shape, places)
+        row_writer = self._row_builder(built.name, shape, places)
         # In a blank row, the user chooses the value that would otherwise be the heading.
         selectable = [replace(part, words=part.words._replace(given=False)) for part in shown]
         rows = []
@@ -194,14 +194,18 @@ class FormBuilder:
         )
 
     def _group_as_table(self, built: Field, shape: FieldSpec) -> Field:
-        """Render a group of identically structured subgroups as a table with one row each."""
+        """Return a group of fields as a table with one row per subgroup; all subgroups must have the same fields."""
         groups = self.fields(shape.parts, f"{built.name}/")
         heads = tuple(group.label for group in groups[0].parts)
         rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
         return replace(built, kind="keyed", heads=heads, rows=rows)
 
-    def _row_writer(self, at: str, shape: FieldSpec, places: list[str]) -> FormBuilder:
-        """Return a builder for a table's rows in which each filled row has a code that other rows can refer to."""
+    def _row_builder(self, at: str, shape: FieldSpec, places: list[str]) -> FormBuilder:
+        """
+        Return a form builder for a table's rows.
+
+        It gives each filled row a code, so that other rows can refer to it.
+        """
         name = next((row for row in shape.parts if row.words.made and row.words.known), None)
         if name is None:
             return self
@@ -231,7 +235,7 @@ class FormBuilder:
         first = max((int(place) + 1 for place in places if place.isdecimal()), default=0)
         return [*places, *(str(first + number) for number in range(spare))]
 
-    def _keyed_table(self, built: Field, shape: FieldSpec, item: FieldSpec) -> Field:
+    def _build_keyed_table(self, built: Field, shape: FieldSpec, item: FieldSpec) -> Field:
         names = dict(self.names(shape.words.known or "unit"))
         if shape.options:
             names = {code: self.word(shape.words.codes, code) for code in shape.options}
@@ -249,7 +253,7 @@ class FormBuilder:
         heads = tuple(part.words.en if self.english else part.words.vi for part in parts)
         return replace(built, heads=heads, rows=rows)
 
-    def _options(self, shape: FieldSpec, typed: tuple[str, ...]) -> tuple[Option, ...]:
+    def _build_options(self, shape: FieldSpec, typed: tuple[str, ...]) -> tuple[Option, ...]:
         words = shape.words
         if words.known:
             named = dict(self.names(words.known))

@@ -1,4 +1,9 @@
-"""Initial values for a new year's rules, taken from the previous year or else from the bundled legal data."""
+"""
+Initial form values for a new year's rules.
+
+They are copied from the previous year if possible, and otherwise from the legal data shipped with the
+software.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +52,7 @@ class InitialRules(NamedTuple):
     notes: Mapping[str, Word] = {}
 
     def untouched(self, typed: FormInput, faults: Iterable[str]) -> frozenset[str]:
-        """Return the copied fields that are unchanged and have no errors."""
+        """Return the fields copied from an earlier year that the user has not changed and that have no errors."""
         changed = {
             name
             for name in {*self.typed, *typed}
@@ -186,7 +191,7 @@ def _initial_regulation(
         limits = _DEADLINES_NOTE if today.year < year else _YEAR_STARTED_NOTE
         return _initial_state(task, data, notes={**_statutory_notes(year), "deadlines": limits})
     data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
-    changed = before != year and _regime(before) != _regime(year)
+    changed = before != year and _legal_regime_of_year(before) != _legal_regime_of_year(year)
     notes = dict(_statutory_notes(year)) if changed else {}
     if changed:
         # Clear the values set by the previous law, so that nobody signs outdated figures.
@@ -217,13 +222,13 @@ _YEAR_STARTED_NOTE: Final = Word(
 )
 
 
-def _regime(year: int) -> law.Regime | None:
+def _legal_regime_of_year(year: int) -> law.Regime | None:
     return law.regime(date(year, 1, 1))
 
 
 def _statutory_notes(year: int) -> Mapping[str, Word]:
     """Return notes on the figures that the law sets for a year, by form field."""
-    now, former = _regime(year), law.figures_before(date(year, 1, 1))
+    now, former = _legal_regime_of_year(year), law.figures_before(date(year, 1, 1))
     if now is None:
         return {}
     current_figures = {item.of: item for item in now.figures}

@@ -1,4 +1,9 @@
-"""The initial values of a form: recorded data and table rows, without the judge's placeholder values."""
+"""
+The initial values of a task's form.
+
+Each task comes with example event data. Recorded values and table rows are taken from it, but placeholders
+are not.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +45,7 @@ def initial_input(ledger: Ledger, task: Task) -> FormInput:
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
     shapes = input_shapes(task)
-    if any(_asks_for_papers(item) for item in shapes):
+    if any(_lists_dossier_documents(item) for item in shapes):
         asked = [item for item in data["documents"] if "name" in item]
         return to_form_input(
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
@@ -72,7 +77,7 @@ def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: s
 def _prefilled_parts(
     shape: FieldSpec, value: Any, at: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
-    """Return the parts of a placeholder value that should be prefilled, such as row headings and dates."""
+    """Return the form input for those parts of a task's example value that are prefilled, such as row headings and dates."""
     if value is None:
         return {}
     if shape.words.known == "tied":
@@ -101,7 +106,11 @@ def _prefilled_parts(
 def _prefilled_row(
     shape: FieldSpec, row: Mapping[str, Any], prefix: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
-    """Return a row's initial input: its heading and any computed points, or only a generated code for a new row."""
+    """
+    Return the initial input of a table row.
+
+    An existing row gets its heading and any computed points. A new row gets only a generated code.
+    """
     key_column = next((part.name for part in shape.parts if part.words.given), None)
     if key_column is None:
         known = [part for part in shape.parts if part.kind == "picks" or part.words.made]
@@ -114,7 +123,7 @@ def _prefilled_row(
     return typed
 
 
-def _asks_for_papers(shape: FieldSpec) -> bool:
+def _lists_dossier_documents(shape: FieldSpec) -> bool:
     return any(part.words.known == "document" for part in shape.parts)
 
 

@@ -19,9 +19,10 @@ def late_penalties(
     ledger: Ledger, task: Task, after: Iterable[Task]
 ) -> tuple[tuple[Criterion, Decimal], ...]:
     """
-    Return the criteria that a late report leaves below their maximum, each with the remaining points.
+    Return the scoring criteria on which a late report loses points, each with the points that remain.
 
-    The points come from the score sheet that the judge would propose among the tasks *after* the report.
+    The points are read from the prefilled score sheet in *after*, the tasks that follow once the report is
+    submitted.
     """
     data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:

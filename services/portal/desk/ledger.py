@@ -1,4 +1,8 @@
-"""The judges' state, rebuilt from the sealed archive without access to Redis or to any key."""
+"""
+An in-memory copy of the state from which the services' judges (deciders) accept or refuse events.
+
+It is rebuilt from the log archive, without access to Redis or to any key.
+"""
 
 from __future__ import annotations
 
@@ -48,10 +52,10 @@ SKIP_AHEAD_ENTRIES: Final = 20_000
 @dataclass(frozen=True, slots=True)
 class Ledger:
     """
-    An immutable snapshot of the judges' state after ``position`` entries.
+    An immutable snapshot of the services' decision state after ``position`` log entries.
 
-    ``clock`` is the latest receive time, which is a sandbox's current time. ``folds`` holds the states by
-    service.
+    ``clock`` is the arrival time of the latest entry; a sandbox uses it as the current time. ``folds`` holds
+    the state of each service.
     """
 
     position: int
@@ -80,12 +84,12 @@ class Ledger:
         return next((key.spki for key in keys), "")
 
     def frame(self, subject: str) -> Frame:
-        """Return the cycle state that all judges share."""
+        """Return the part of a cycle's state that all services share, such as its officers and rulebook."""
         frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
         return frame
 
     def members(self, subject: str, day: date) -> tuple[str, ...]:
-        """Return the members of a cycle's year as the units judge sees them on *day*."""
+        """Return the cluster's members in a cycle's year, as the units service determines them on *day*."""
         frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
         return year_members(self.registry(frame.authority), frame, day, version)
 
@@ -100,7 +104,7 @@ class Ledger:
         return units.cross_check_plan(state, subject), units.checking_teams(state, subject)
 
     def registry(self, authority: str) -> Registry:
-        """Return an authority's registry, which is the same for every judge."""
+        """Return an authority's registry of units, clusters, keys and yearly rules."""
         return next(iter(self.folds.values())).registry(authority)
 
     def authorities(self) -> tuple[str, ...]:
@@ -110,7 +114,7 @@ class Ledger:
         return tuple(codes) if founder else ()
 
     def cluster_of(self, unit: str | None) -> str | None:
-        """Return the cluster that a unit joined most recently, which determines its terminology, or ``None``."""
+        """Return the cluster that a unit joined most recently, or ``None``; the unit's pages use that cluster's terms."""
         registries = map(self.registry, self.authorities())
         joined = [
             membership.cluster
@@ -121,7 +125,7 @@ class Ledger:
         return joined[-1] if joined else None
 
     def now(self, real: datetime) -> datetime:
-        """Return the judges' current time: *real*, or the log's simulated time in a sandbox."""
+        """Return the time at which events are validated: the *real* time, or the simulated time in a sandbox."""
         if not self.is_sandbox:
             return real
         moved = (self.registry(value).clock for value in self.authorities())
@@ -143,7 +147,7 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
 
 
 def installed_judges() -> tuple[Judge[Any], ...]:
-    """Return the judges of the three deciding services."""
+    """Return the judges (deciders) of the units, pledges and ballots services."""
     return units.JUDGE, ballots.JUDGE, pledges.JUDGE
 
 
@@ -235,7 +239,11 @@ class LiveLedger:
         return self._snapshot
 
     def _skip_ahead(self, snapshot: Ledger, files: TileFolder) -> Ledger:
-        """Return a snapshot at the read models' position, if they are ahead of *snapshot* and belong to this log."""
+        """
+        Return a lazily loaded snapshot at the read models' log position, to avoid replaying the entries before it.
+
+        Return *snapshot* unchanged if the read models are not ahead of it or were built from a different log.
+        """
         if self._engine is None:
             return snapshot
         try:

@@ -43,7 +43,11 @@ class NextYearChecklist(NamedTuple):
 def next_year_checklist(
     ledger: Ledger, authority: str, open_tasks: Collection[Task], today: date
 ) -> NextYearChecklist | None:
-    """Return the authority's checklist for next year; ``None`` if it is complete or this year's reports are not yet due."""
+    """
+    Return the authority's checklist for setting up next year.
+
+    Return ``None`` if every step is done, or if it is too early because this year's reports are not due yet.
+    """
     registry, year = ledger.registry(authority), today.year + 1
     this_year = registry.regulations.get(today.year)
     due = None if this_year is None else this_year.deadlines.yearly_report

@@ -241,7 +241,7 @@ class _Pages(DeskPages):
             return self._render_form(visit, selected, typed)
 
     def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
-        """Render a new correction or withdrawal, headed by what would block it at present."""
+        """Render the form for correcting or withdrawing an event, with a notice if that would currently be refused."""
         refused = obstacle(visit, task)
         problem = (
             None
@@ -456,7 +456,11 @@ class _Pages(DeskPages):
 
 
 def _remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
-    """Return the template context on how the task's event can be put right, and on the work that it would end."""
+    """
+    Return the template variables that explain how the task's event can later be corrected or withdrawn.
+
+    They also list any unfinished work that the event would end.
+    """
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))
     note = mending(task.event, english=visit.speech.english)
@@ -505,7 +509,7 @@ def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
 
 
 def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[str, str]:
-    """Return display names for the event type and the codes that a remedy takes over from its *original*."""
+    """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
     data, speech = original.data, visit.speech
     values = data.model_dump(mode="json", exclude_none=True)
     same = f"{speech.t('như ở mục', 'as in entry')} {original.position}"
@@ -530,6 +534,6 @@ def _back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
 
 
 def cluster_of(task: Task) -> dict[str, str]:
-    """Return the template context that selects the terminology of the task's cluster."""
+    """Return the template variables that make a page use the terminology of the task's cluster."""
     subject = task.offer.subject
     return {"cluster": subject.split("/")[1]} if "/" in subject else {}

@@ -32,7 +32,7 @@ class ContestableScore(NamedTuple):
 def contestable_scores(
     read: ReadSnapshot, unit: str, tasks: Iterable[Task]
 ) -> list[ContestableScore]:
-    """Return the criteria that *unit* may protest against, in the order of *tasks*."""
+    """Return the scored criteria whose points *unit* may protest against, in the order of *tasks*."""
     result = []
     scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
     for task in tasks:
@@ -59,7 +59,7 @@ def unanswered_protests(
 def point_adjustments(
     read: ReadSnapshot, unit: str, points: Iterable[ContestableScore]
 ) -> list[dict[str, Any]]:
-    """Return the bonus and penalty points of *unit* in the cycles that *points* covers."""
+    """Return the bonus and penalty points of *unit* in the cycles where it can protest against the scores *points*."""
     cycles = sorted({item.task.offer.subject for item in points})
     scored = [scores(read, cycle, unit) for cycle in cycles]
     return [

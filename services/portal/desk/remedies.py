@@ -1,4 +1,8 @@
-"""Tasks that correct or withdraw a recorded event, derived from the table of remedies."""
+"""
+Tasks that correct or withdraw a recorded event.
+
+They are generated from the table that lists, for each event type, how a mistake can be fixed (its remedies).
+"""
 
 from __future__ import annotations
 
@@ -41,12 +45,12 @@ _WITHDRAWALS: Final = {
 
 
 def has_remedies(ledger: Ledger, kind: type[EventData]) -> bool:
-    """Return whether the judge in force for *kind* accepts corrections and withdrawals."""
+    """Return whether the active decision rules for events of type *kind* accept corrections and withdrawals."""
     return ledger.folds[service_of(kind.TYPE) or ""].view().version >= Withdrawal.SINCE
 
 
 def remedy_label(task: Task) -> Bilingual:
-    """Return the name of the action that a correcting or withdrawing task performs."""
+    """Return the display label of a task that corrects or withdraws an event."""
     data = task.offer.data
     return (
         FINAL_RESULTS.get(data.event, _WITHDRAWAL_LABEL)
@@ -72,7 +76,11 @@ def find_remedy_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | 
 
 
 def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
-    """Return the refusal that a remedy would get now, given any reason and otherwise unchanged values."""
+    """
+    Return the refusal that a correction or withdrawal would receive now, or ``None`` if it is possible.
+
+    The dry run uses a placeholder reason and the original event's values.
+    """
     offer, reason = task.offer, TEXT if task.is_correction else None
     refused = try_event(
         visit.ledger, task.source, offer.subject, offer.data, visit.now, correction=reason
@@ -84,7 +92,7 @@ def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """A remedy that the visitor's roles allow, and the refusal that currently blocks it."""
+    """A correction or withdrawal that the user's roles allow, with the refusal that currently blocks it, if any."""
 
     task: Task
     label: Bilingual
@@ -92,7 +100,7 @@ class Choice:
 
 
 def choices(visit: DeskRequest, position: int, event: Event) -> list[Choice]:
-    """Return the correction and the withdrawal of an event in force, as far as the visitor may publish them."""
+    """Return the options to correct and to withdraw a recorded event, limited to those that the user's roles allow."""
     found = (
         Choice(task, remedy_label(task), obstacle(visit, task))
         for task in _remedy_tasks(visit, position, event)
@@ -105,7 +113,7 @@ def choices(visit: DeskRequest, position: int, event: Event) -> list[Choice]:
 
 
 def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
-    """Return the visitor's ordinary tasks that put a mistake in *event* right."""
+    """Return the user's ordinary tasks that would replace *event* and so fix a mistake in it."""
     remedy = REMEDIES.get(type(event.data))
     if not isinstance(remedy, Remedy):
         return []

@@ -1,4 +1,4 @@
-"""The page that lists the submissions of one year, or of the registry, with the remedies for each."""
+"""The page that lists the events submitted in one year or to the registry, with options to correct or withdraw each."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _Position = Annotated[int | None, Query(ge=1, le=2**53)]
 
 
 def remedy_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """Return the routes of the list of submissions."""
+    """Return the routes of the page that lists submitted events for correction or withdrawal."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
@@ -50,7 +50,11 @@ def remedy_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedge
 
 @dataclass(frozen=True, slots=True)
 class _Submission:
-    """A recorded entry with the visitor's ways to put it right; ``needs_activation`` if the judge has none yet."""
+    """
+    A recorded log entry with the user's options for correcting or withdrawing it.
+
+    ``needs_activation`` is true if a newer version of the decision rules must be activated first.
+    """
 
     entry: TimelineEntry
     remedy: Remedy | None = None
@@ -61,7 +65,7 @@ class _Submission:
 
 
 class _Page(DeskPages):
-    """The list's handler for one language."""
+    """The handler, for one language, of the page that lists submitted events."""
 
     def show(
         self,
@@ -72,7 +76,13 @@ class _Page(DeskPages):
         truoc: _Position = None,
         muc: _Position = None,
     ) -> Response:
-        """Render the visitor's submissions in the subject *nam* before position *truoc*, those of others, or entry *muc*."""
+        """
+        Render the list of events that the user submitted.
+
+        The query parameters are Vietnamese. *nam* selects the cycle or registry, and *truoc* the log position
+        before which the list starts. *khac* lists other publishers' events instead, and *muc* shows a single
+        entry.
+        """
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             fold = next(iter(visit.ledger.folds.values()))
@@ -118,8 +128,8 @@ class _Page(DeskPages):
                 subjects=subjects,
                 is_single=single is not None,
                 of_others=khac,
-                submissions=self._submissions(visit, entries[:_PAGE_SIZE], latest),
-                finals=self._submissions(
+                submissions=self._list_submissions(visit, entries[:_PAGE_SIZE], latest),
+                finals=self._list_submissions(
                     visit,
                     timeline_entries_at(read, finals if shows_finals else ()).values(),
                     latest,
@@ -127,16 +137,16 @@ class _Page(DeskPages):
                 earlier=entries[_PAGE_SIZE - 1].position if len(entries) > _PAGE_SIZE else None,
             )
 
-    def _submissions(
+    def _list_submissions(
         self, visit: DeskRequest, entries: Iterable[TimelineEntry], latest: Collection[int]
     ) -> list[_Submission]:
         return [
-            self._submission(visit, entry, latest)
+            self._build_submission(visit, entry, latest)
             for entry in entries
             if entry.outcome == "recorded"
         ]
 
-    def _submission(
+    def _build_submission(
         self, visit: DeskRequest, entry: TimelineEntry, latest: Collection[int]
     ) -> _Submission:
         event = None if entry.replaced else self.live.recorded_event(entry.position)

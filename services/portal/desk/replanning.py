@@ -21,10 +21,10 @@ def with_replanning_offers(
     ledger: Ledger, source: str, offers: Sequence[Offer], at: datetime
 ) -> Iterator[Offer]:
     """
-    Yield *offers*, preceded by a required replanning task for each cycle in which a unit's team no longer exists.
+    Yield *offers*, preceded by a task to replan the cross-check wherever a merger has left a team without members.
 
-    The judge proposes either the existing plan, which it refuses after a merger, or two new teams, which it
-    refuses once an existing team has checked a unit.
+    The units service's own suggestions do not work in that case. Its existing plan is refused after a merger,
+    and its default plan of two new teams is refused once any unit has been checked.
     """
     revised = {}
     for subject in dict.fromkeys(offer.subject for offer in offers if "/" in offer.subject):
@@ -45,7 +45,9 @@ def _revised_plan(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPla
     members = tuple(
         unit for unit in ledger.members(subject, day) if registry.units[unit].exists(day)
     )
-    if plan is None or not any(_is_stuck(team, members, checked) for team in plan.teams):
+    if plan is None or not any(
+        _is_team_unable_to_finish(team, members, checked) for team in plan.teams
+    ):
         return None
     successors = {}
     for unit in {code for team in plan.teams for code in (*team.members, *team.checks)}:
@@ -57,7 +59,9 @@ def _revised_plan(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPla
     )
 
 
-def _is_stuck(team: u.Team, members: Collection[str], checked: Mapping[str, str]) -> bool:
+def _is_team_unable_to_finish(
+    team: u.Team, members: Collection[str], checked: Mapping[str, str]
+) -> bool:
     waiting = (unit for unit in team.checks if unit in members and unit not in checked)
     return not any(unit in members for unit in team.members) and any(waiting)
 
@@ -68,7 +72,12 @@ def _rebuild_teams(
     members: Collection[str],
     successors: Mapping[str, str],
 ) -> tuple[u.Team, ...]:
-    """Rebuild the teams: members stay, successors join their predecessor's team, and each unit keeps its team if possible."""
+    """
+    Return the cross-check teams adjusted for mergers.
+
+    Current members stay in their teams, and a successor joins its predecessor's team. Each unit is checked by
+    the same team as before if possible.
+    """
     crews = {team.team: [unit for unit in team.members if unit in members] for team in teams}
     placed = {unit for crew in crews.values() for unit in crew}
     for team in teams:

@@ -40,7 +40,11 @@ def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
 
 
 def previous_voters(read: ReadSnapshot, task: Task) -> FormInput:
-    """Return the voters of the show of hands that a task would replace, instead of the default of all eligible voters."""
+    """
+    Return the units listed in the show of hands that a task would replace.
+
+    The form is prefilled with them instead of with all eligible voters.
+    """
     data = task.offer.data
     if not isinstance(data, HandsRecorded):
         return {}

@@ -37,11 +37,11 @@ _CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
 
 def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     """
-    Yield *offer*, or for a secret ballot draft, one copy per voting question in the rulebook.
+    Yield *offer* unchanged, unless it drafts a secret ballot; then yield one copy per voting question in the rulebook.
 
-    The judge proposes a single draft with the question left open. Each question gets its own form, so that
-    saved nominees for a title are never restored into an officer election. A draft without a conference may
-    be assigned to a convened one.
+    The ballots service offers a single draft action for all questions. Separate forms ensure that nominees
+    saved for a title are never restored into an officer election. A draft without a conference may be
+    assigned to a convened one.
     """
     drafted = offer.data
     rulebook = ledger.frame(offer.subject).rulebook if "/" in offer.subject else None
@@ -97,10 +97,10 @@ def initial_draft_input(
     read: ReadSnapshot, task: Task, open_tasks: Iterable[Task], members: Iterable[str]
 ) -> FormInput:
     """
-    Return the initial input of a secret ballot draft.
+    Return the initial form input for drafting a secret ballot.
 
-    The nominees are those of the judge's proposal to open a ballot, if *open_tasks* contains one. Before the
-    conference, they are the eligible nominated units.
+    If *open_tasks* contains a task to open a ballot, its nominees are used. Before the conference, the
+    nominees are the eligible units that were nominated.
     """
     offered = task.offer.data
     data = offered.model_dump(mode="json", exclude_none=True)
@@ -140,7 +140,7 @@ def default_closing_time(task: Task, now: datetime) -> FormInput:
 
 
 def with_reused_keys(read: ReadSnapshot, task: Task, typed: FormInput) -> FormInput:
-    """Return the submitted input, with the selected trustees replaced by those whose keys are reused."""
+    """Return the submitted form input, with the trustees taken from the earlier ballot whose keys are reused."""
     kept = reusable_keys(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed

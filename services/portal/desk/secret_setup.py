@@ -18,7 +18,7 @@ _ROUNDS: Final = ("committed", "published", "sealed", "confirmed")
 
 
 class Trustee(NamedTuple):
-    """A holder of a key share; ``office`` distinguishes several trustees of the same source."""
+    """A holder of a share of a secret ballot's decryption key; ``office`` distinguishes holders in one organisation."""
 
     source: str
     office: str

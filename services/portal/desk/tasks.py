@@ -42,9 +42,10 @@ class Original(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Task:
     """
-    An event that a source may submit now, with a name that stays stable until it is submitted.
+    An event that a unit or authority may submit now.
 
-    ``until`` is the deadline, or ``None`` if there is none.
+    Its ``name`` stays the same until the event is submitted. ``until`` is the deadline, or ``None`` if there
+    is none.
     """
 
     name: str
@@ -56,7 +57,7 @@ class Task:
 
     @property
     def is_correction(self) -> bool:
-        """Whether the task publishes its original again with other values."""
+        """Whether the task corrects an earlier event by publishing it again with different values."""
         return self.original is not None and self.original.data.word() == self.event
 
     @property
@@ -79,7 +80,7 @@ class Task:
 
 
 def source_of(ledger: Ledger, code: str) -> str | None:
-    """Return the event source of a unit or authority code, or ``None`` if the code is unknown."""
+    """Return the event ``source`` (publisher identifier) for a unit or authority code, or ``None`` if it is unknown."""
     return duties.source_of(next(iter(ledger.folds.values())), code)
 
 

@@ -16,7 +16,11 @@ if TYPE_CHECKING:
 
 
 def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | None:
-    """Return the titles of the open steps by unit or authority if *task* closes a year, and otherwise ``None``."""
+    """
+    Return the titles of the steps that each unit or authority has not finished, for a task that closes a year.
+
+    Return ``None`` for any other task.
+    """
     if not isinstance(task.offer.data, CycleClosed):
         return None
     cycle, names = task.offer.subject, visit.names(task)

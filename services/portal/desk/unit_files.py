@@ -38,10 +38,10 @@ def unit_files(visit: DeskRequest, years: Iterable[str]) -> Iterator[UnitFiles]:
     """Yield the unit's files for *years* and for the last cycle in which it was proposed, newest first."""
     read, code = visit.read, visit.code
     proposed = {row["cycle"] for row in read.rows(proposals, unit=code)}
-    last = max(proposed, key=_year, default=None)
-    for cycle in sorted({*years, *([last] if last else [])}, key=_year, reverse=True):
+    last = max(proposed, key=_year_of_cycle, default=None)
+    for cycle in sorted({*years, *([last] if last else [])}, key=_year_of_cycle, reverse=True):
         authority = cycle.partition("/")[0]
-        required = visit.ledger.registry(authority).papers.get(int(_year(cycle)))
+        required = visit.ledger.registry(authority).papers.get(int(_year_of_cycle(cycle)))
         files = proposed_units(read, cycle, visit.now, required) if cycle in proposed else ()
         dossier = next((item for item in files if item.unit == code), None)
         signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
@@ -51,5 +51,5 @@ def unit_files(visit: DeskRequest, years: Iterable[str]) -> Iterator[UnitFiles]:
             yield UnitFiles(cycle, required is not None, dossier, sent, signed, signatures)
 
 
-def _year(cycle: str) -> str:
+def _year_of_cycle(cycle: str) -> str:
     return cycle.rpartition("/")[2]

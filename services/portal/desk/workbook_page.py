@@ -81,7 +81,7 @@ class _Pages(DeskPages):
     def upload_form(self, code: given.Code, task: TaskName) -> Response:
         """Render the page for downloading the template and uploading a workbook."""
         with self.moments.reading() as read:
-            return self._page(self._task_context(read, code, task))
+            return self._render_upload_page(self._task_context(read, code, task))
 
     def template(self, code: given.Code, task: TaskName) -> Response:
         """Return the unit's blank workbook as a download."""
@@ -96,7 +96,7 @@ class _Pages(DeskPages):
     async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
         """Handle an uploaded workbook: show its events or all its errors."""
         files = _FileNameCollector()
-        rules, unit = await asyncio.to_thread(self._rules, code, task)
+        rules, unit = await asyncio.to_thread(self._load_workbook_rules, code, task)
         reading = partial(check, rules=rules, unit=unit, files=files)
         try:
             report = await self.reader.read(request, reading)
@@ -106,7 +106,7 @@ class _Pages(DeskPages):
             status = HTTP_STATUS_BY_ERROR.get(error.fault.code, 408)
         return await asyncio.to_thread(self._render_report, code, task, report, files, status)
 
-    def _rules(self, code: str, name: str) -> tuple[Rules, str | None]:
+    def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:
         with self.moments.reading() as read:
             context = self._task_context(read, code, name)
         return context.rules, code if context.visit.source.startswith("/units/") else None
@@ -116,13 +116,13 @@ class _Pages(DeskPages):
     ) -> Response:
         marked = annotated_workbook_url(report) if report.faults else None
         with self.moments.reading() as read:
-            response = self._page(
+            response = self._render_upload_page(
                 self._task_context(read, code, name), report, tuple(files.names), marked
             )
         response.status_code = status
         return response
 
-    def _page(
+    def _render_upload_page(
         self,
         context: _TaskContext,
         report: Report | None = None,

@@ -37,7 +37,7 @@ def form_for(task: Task) -> Form | None:
 
 
 def rules_for(read: ReadSnapshot, task: Task, code: str) -> Rules | None:
-    """Return the rules for a unit's workbook, restricted to that unit's rows."""
+    """Return the validation rules for a unit's Excel workbook, which allow only that unit's rows."""
     form = form_for(task)
     rules = form_rules(read, form.kind, task.offer.subject) if form else None
     if rules is None or form is None or all(item.key != "unit" for item in form.columns):

@@ -278,7 +278,7 @@ def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: Ro
 def lapsing_proposals(
     entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: Rows
 ) -> list[Row]:
-    """Return the proposals that lapse when the ballot, tie decision or consent *item* is annulled."""
+    """Return the award proposals that are cancelled by annulling *item*: a ballot, a tie decision or a consensus."""
     resulting = rows.where(proposals, cycle=entry.subject, ballot=item.ballot)
     ballot = rows.get(ballots, entry.subject, item.ballot)
     kept = ballot["passed"] if ballot is not None and isinstance(item, b.TieDecided) else ()

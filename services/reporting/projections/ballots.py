@@ -402,7 +402,11 @@ def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: Ro
 
 @BALLOTS.on_withdrawn(b.CountRecorded)
 def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Rows) -> None:
-    """Delete the count and those that it replaced, which would otherwise appear to be in force again."""
+    """
+    Delete a withdrawn paper ballot count and the earlier counts that it replaced.
+
+    The earlier counts would otherwise appear to be in force again.
+    """
     number = item.count
     while row := rows.get(counts, entry.subject, item.ballot, number):
         rows.delete(counts, entry.subject, item.ballot, number)
@@ -424,7 +428,7 @@ def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: Ro
 
 
 def withdrawal_reason(entry: ProjectedEntry) -> str | None:
-    """Return the reason given in *entry* if it is a withdrawal."""
+    """Return the reason that the log entry gives for a withdrawal, or ``None`` if it is not a withdrawal."""
     return entry.data.reason if isinstance(entry.data, b.BallotEventWithdrawn) else None
 
 

@@ -199,9 +199,9 @@ def _build_cell(step: str, row: Row | None, deadline: Deadline | None, today: da
 
 def _waive_unneeded_dossier(cell: Cell, unit: str, proposed: set[str]) -> Cell:
     """
-    Return *cell* adjusted so that only units proposed for an award owe a dossier.
+    Return a unit's dossier cell on the progress board, marked as not needed if the unit is not proposed for an award.
 
-    No dossier is late before the first proposal is made.
+    No dossier counts as late before the cluster has made its first proposal.
     """
     if cell.step != "dossier" or cell.rx is not None or unit in proposed:
         return cell

@@ -1,4 +1,8 @@
-"""The read model of a year's performance classes (*xếp loại*), which units reach by points or by decision."""
+"""
+The read model of a year's performance classes (*xếp loại*), the rating categories for units.
+
+A unit's class follows from its points or from an explicit decision.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,9 @@
 """
-The read model of items: which event is in force for each, and which were corrected, withdrawn or superseded.
+The read model that records which events were corrected, withdrawn or superseded, and which are in force.
 
-The table is append-only and the history of an item is worked out in the query, so projecting reads no rows.
+An *item* is one recorded fact, such as a unit's suspension, together with all the events that changed it. The
+table is append-only. Queries reconstruct each item's history, so that applying an event needs no database
+reads.
 """
 
 from __future__ import annotations
@@ -60,7 +62,7 @@ CORRECTIONS = Projection(
 
 
 def is_self_superseding(kind: type[EventData]) -> bool:
-    """Return whether a later event of type *kind* replaces an earlier one with the same key."""
+    """Return whether a new event of type *kind* replaces an earlier event of that type about the same thing."""
     remedy = REMEDIES.get(kind)
     return isinstance(remedy, Remedy) and kind in remedy.superseded_by
 
@@ -75,7 +77,7 @@ TRACKED: Final = frozenset(
 
 
 def item_name(data: EventData) -> str:
-    """Return the text that identifies an item within its subject, such as ``unit-suspended unit=LCA``."""
+    """Return the key that identifies a recorded fact within its cycle or registry, such as ``unit-suspended unit=LCA``."""
     return " ".join((data.word(), *(f"{name}={value}" for name, value in item_of(data).items())))
 
 
@@ -101,9 +103,10 @@ def _on_item_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
 @dataclass(frozen=True, slots=True)
 class Replacement:
     """
-    The end of an event's validity: the entry at ``position`` corrected, withdrew or superseded ``original``.
+    A record that the log entry at ``position`` corrected, withdrew or superseded the entry ``original``.
 
-    ``source`` and ``rx`` are that entry's publisher and arrival time. A supersession has no ``reason``.
+    ``source`` and ``rx`` are the publisher and arrival time of the replacing entry. ``reason`` is given only
+    for corrections and withdrawals.
     """
 
     change: Change
@@ -115,35 +118,42 @@ class Replacement:
 
 
 def replacements_at(read: ReadSnapshot, positions: Collection[int]) -> list[Replacement]:
-    """Return all replacements in the histories of the items that the entries at *positions* concern."""
+    """Return every correction, withdrawal and supersession of the facts recorded by the log entries at *positions*."""
     columns = read.table(item_events).alias().c
     items = select(columns.subject, columns.item).where(columns.position.in_(positions))
     outer = read.table(item_events).c
-    rows = _histories(read, tuple_(outer.subject, outer.item).in_(items))
-    return [replacement for history in rows for replacement in _replacements(history)]
+    rows = _read_item_histories(read, tuple_(outer.subject, outer.item).in_(items))
+    return [replacement for history in rows for replacement in _find_replacements(history)]
 
 
 def corrections_of(read: ReadSnapshot, subject: str) -> list[Replacement]:
     """Return the corrections and withdrawals in a cycle or registry, in log order."""
-    rows = _histories(read, read.table(item_events).c.subject == subject)
-    found = (replacement for history in rows for replacement in _replacements(history))
+    rows = _read_item_histories(read, read.table(item_events).c.subject == subject)
+    found = (replacement for history in rows for replacement in _find_replacements(history))
     return sorted(
         (item for item in found if item.change != "superseded"), key=lambda item: item.position
     )
 
 
 def latest_items(read: ReadSnapshot, subject: str) -> list[Row]:
-    """Return the latest event of each item of a cycle or registry that is not withdrawn, newest first."""
+    """
+    Return the latest event about each recorded fact of a cycle or registry, newest first.
+
+    Withdrawn facts are omitted.
+    """
     latest = (
-        history[-1] for history in _histories(read, read.table(item_events).c.subject == subject)
+        history[-1]
+        for history in _read_item_histories(read, read.table(item_events).c.subject == subject)
     )
     return sorted(
         (row for row in latest if row["action"] != "withdrawn"), key=lambda row: -row["position"]
     )
 
 
-def _histories(read: ReadSnapshot, condition: ColumnElement[bool]) -> Iterator[Sequence[Row]]:
-    """Yield the matching rows of each item, in log order."""
+def _read_item_histories(
+    read: ReadSnapshot, condition: ColumnElement[bool]
+) -> Iterator[Sequence[Row]]:
+    """Yield the rows that match *condition*, grouped by the recorded fact that they concern and sorted in log order."""
     # A generation built by an older release lacks the table.
     if not read.has_table(item_events):
         return
@@ -155,8 +165,12 @@ def _histories(read: ReadSnapshot, condition: ColumnElement[bool]) -> Iterator[S
         yield list(history)
 
 
-def _replacements(history: Iterable[Row]) -> Iterator[Replacement]:
-    """Yield the replacements in one item's history; each ends the item's latest event that is still in force."""
+def _find_replacements(history: Iterable[Row]) -> Iterator[Replacement]:
+    """
+    Yield the corrections, withdrawals and supersessions in the history of one recorded fact.
+
+    Each replaces the latest event that was still in force at that point.
+    """
     in_force: list[int] = []
     for row in history:
         action = row["action"]

@@ -251,7 +251,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
 
 @CYCLES.on(p.PledgeDraftedV2, fills=False)
 def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) -> None:
-    """Clear the answers and milestones of an opened pledge that the draft replaces."""
+    """Clear the signatures and milestones of a pledge that was open for signing when a new draft replaces it."""
     for row in rows.where(steps, cycle=entry.subject, step="pledge"):
         rows.delete(steps, entry.subject, row["unit"], "pledge")
     for kind in (p.PledgeOpened, p.PledgeContinued, p.PledgeConcluded):

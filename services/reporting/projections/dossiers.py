@@ -78,7 +78,11 @@ def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
 
 
 def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
-    """Return the state and time that *step* sets; a correction keeps those of the original."""
+    """
+    Return the column values that record a dossier's processing *step*.
+
+    A correction leaves the dossier's state and the step's time unchanged.
+    """
     reached = {"state": step, step: entry.rx} if entry.correction is None else {}
     return {**reached, "last_at": entry.position}
 

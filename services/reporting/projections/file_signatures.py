@@ -1,7 +1,8 @@
 """
 The read model of the digital signatures in stored files, as verified by the evidence store.
 
-This is separate from the scores read model so that the published fingerprints of the score tables stay valid.
+It is separate from the scores read model because the hashes (fingerprints) of the score tables are published,
+and adding data to those tables would change them.
 """
 
 from __future__ import annotations

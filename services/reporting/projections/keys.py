@@ -128,7 +128,7 @@ def _put_key(
 
 @dataclass(frozen=True, slots=True)
 class RegisteredKey:
-    """A registered signing key with the head of its event chain in each service (service, seq, hash, rx, position)."""
+    """A registered signing key, with the latest event that it signed for each service (service, seq, hash, rx, position)."""
 
     kid: str
     owner: str

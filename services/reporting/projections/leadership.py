@@ -1,4 +1,8 @@
-"""The read model of who currently leads a cluster and presides over its conferences, using the judges' rules."""
+"""
+The read model of who currently leads a cluster and presides over its conferences.
+
+It applies the same rules as the services that validate events.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The officers read model: when each chair and deputy was carried over, elected, recognised or refused."""
+"""The read model of each year's chair and deputies: when they were elected or appointed, and recognised or refused."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.RecognitionRefused, row
 
 
 def _steps_since(rows: Rows, cycle: str, office: str, unit: str, status: str) -> list[int]:
-    """Return the log positions of the unit's latest step with *status* and of its later steps in the office."""
+    """Return the log positions of an officer's status changes, starting with the latest change to *status*."""
     steps = rows.where(officer_steps, cycle=cycle, office=office, unit=unit)
     first = max((step["position"] for step in steps if step["status"] == status), default=None)
     return (
@@ -205,7 +205,7 @@ def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
 
 
 def officer_frame(read: ReadSnapshot, cycle: str) -> Frame:
-    """Return a cycle's officers as the :class:`Frame` that the judges use."""
+    """Return a cycle's officers as a :class:`Frame`, the cycle state that the event validation rules use."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
         status: Any = step.status  # this read model uses the same status codes as the judges

@@ -1,4 +1,4 @@
-"""Results that rest on an earlier version of the ranking or on an annulled ballot; see :func:`outdated_results`."""
+"""The read model of outdated results: those based on a superseded ranking or on an annulled ballot."""
 
 from __future__ import annotations
 
@@ -74,11 +74,11 @@ def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
 @dataclass(frozen=True, slots=True)
 class OutdatedResult:
     """
-    A result whose basis was replaced or annulled, and which has not been repeated or decided since.
+    A result, such as a ballot or an award proposal, that is based on a superseded ranking or an annulled ballot.
 
     ``name`` is the code of the ballot, the title of a proposal or an award, or the conference of minutes.
-    ``cause`` is ``ranking`` if the result rests on an earlier version of the ranking, or ``annulment``.
-    ``position`` is the log position of the result, and ``since`` that of the new ranking or the annulment.
+    ``cause`` is ``ranking`` or ``annulment``. ``position`` is the log position of the result, and ``since``
+    that of the new ranking or the annulment.
     """
 
     kind: Literal["ballot", "proposal", "approval", "minutes", "cluster-report", "award"]
@@ -107,9 +107,9 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
         read.one(cluster_reports, cycle=cycle),
     )
-    found = list(_after_new_ranking(results, versions)) if len(versions) > 1 else []
+    found = list(_outdated_by_new_ranking(results, versions)) if len(versions) > 1 else []
     for annulment in sorted(annulled, key=lambda row: row["position"]):
-        found.extend(_after_annulment(results, annulment))
+        found.extend(_outdated_by_annulment(results, annulment))
     latest = {(result.kind, result.name, result.unit): result for result in found}
     return sorted(latest.values(), key=lambda result: (result.position, result.unit or ""))
 
@@ -123,17 +123,26 @@ class _CycleResults:
     report: Row | None
 
     def basis_position(self, proposal: Row) -> int:
-        """Return the log position at which the proposal's ballot was opened, or its consent recorded."""
+        """Return the log position at which the vote behind an award proposal began, or its consensus was recorded."""
         ballot = next((row for row in self.ballots if row["ballot"] == proposal["ballot"]), None)
         return int((ballot or proposal)["position"])
 
     def proposals_behind(self, award: Row) -> list[Row]:
-        """Return the unit's proposal for the awarded title or, if the authority chose another title, all its proposals."""
+        """
+        Return the proposals that led to an award.
+
+        This is the unit's proposal for the awarded title. If the authority conferred a different title, it is
+        all the unit's proposals.
+        """
         own = [row for row in self.proposals if row["unit"] == award["unit"]]
         return [row for row in own if row["title"] == award["award"]] or own
 
     def is_settled(self, proposal: Row, since: int) -> bool:
-        """Return whether the authority has ended the proposal, or decided on it after the log position *since*."""
+        """
+        Return whether the authority has dealt with an award proposal.
+
+        It has if it ended the proposal, or decided on it after the log position *since*.
+        """
         return any(
             proposal in self.proposals_behind(award)
             and (award["state"] != "decided" or award["position"] > since)
@@ -145,11 +154,13 @@ class _CycleResults:
         return [row for row in self.awards if row["state"] == "decided" and row["position"] < since]
 
     def minutes_before(self, since: int) -> list[Row]:
-        """Return all minutes, unless any were issued after the log position *since* and so supersede them."""
+        """Return the cycle's conference minutes, or an empty list if newer minutes were issued after log position *since*."""
         return [] if any(row["minutes_at"] > since for row in self.minutes) else self.minutes
 
 
-def _after_new_ranking(results: _CycleResults, versions: list[Row]) -> Iterator[OutdatedResult]:
+def _outdated_by_new_ranking(
+    results: _CycleResults, versions: list[Row]
+) -> Iterator[OutdatedResult]:
     since = versions[-1]["position"]
     stale = [row for row in results.proposals if results.basis_position(row) < since]
     unsettled = [row for row in stale if not results.is_settled(row, since)]
@@ -188,7 +199,7 @@ def _after_new_ranking(results: _CycleResults, versions: list[Row]) -> Iterator[
             )
 
 
-def _after_annulment(results: _CycleResults, annulment: Row) -> Iterator[OutdatedResult]:
+def _outdated_by_annulment(results: _CycleResults, annulment: Row) -> Iterator[OutdatedResult]:
     since, decided_at, about = annulment["position"], annulment["decided_at"], annulment["about"]
     proposed = {(row["unit"], row["title"]) for row in results.proposals}
     repeated = any(

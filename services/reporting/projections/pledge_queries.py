@@ -60,8 +60,8 @@ class PledgeTarget:
     """
     A pledge target with its original and current values, its revisions, and the units' results.
 
-    ``years`` specifies how the results of a multi-year pledge are combined. ``ahead`` is true while years
-    remain in which a result below the target can still reach it.
+    ``years`` specifies how the yearly results of a multi-year pledge are combined. ``ahead`` is true if the
+    pledge has further years in which a unit can still reach the target.
     """
 
     target: str

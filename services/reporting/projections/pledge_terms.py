@@ -1,8 +1,8 @@
 """
 The read model of multi-year pledges: the year in which each was signed and the last year that it covers.
 
-This is separate from the pledges read model so that the published fingerprints of the pledge tables stay
-valid.
+It is separate from the pledges read model because the hashes (fingerprints) of the pledge tables are
+published, and adding data to those tables would change them.
 """
 
 from __future__ import annotations

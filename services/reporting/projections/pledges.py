@@ -168,7 +168,11 @@ def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -
 
 
 def _serialise_target(target: p.TargetV2) -> dict[str, Any]:
-    """Serialise a target in the first release's format, which omits ``years`` when it has the default value ``each``."""
+    """
+    Serialise a pledge target, omitting ``years`` when it has the default value ``each``.
+
+    This keeps the format of the first release, which had no such field.
+    """
     fields = target.model_dump(mode="json")
     return {name: value for name, value in fields.items() if (name, value) != ("years", "each")}
 

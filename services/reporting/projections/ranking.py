@@ -103,23 +103,25 @@ def _on_ranking_consolidated(
 
 @RANKING.on_withdrawn(u.ScoringClosed)
 def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Rows) -> None:
-    _note_change(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.rx)
+    _store_change_reason(
+        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.rx
+    )
 
 
 @RANKING.on(*_DECISIONS, fills=False)
 def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: Rows) -> None:
-    _note_change(entry, rows, entry.correction or data.reason)
+    _store_change_reason(entry, rows, entry.correction or data.reason)
 
 
 @RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
 def _on_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: Rows) -> None:
-    _note_change(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
+    _store_change_reason(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
 
 
-def _note_change(
+def _store_change_reason(
     entry: ProjectedEntry, rows: Rows, reason: str, reopened: str | None = None
 ) -> None:
-    """Store why the latest ranking is being replaced, unless an earlier entry gave the reason."""
+    """Store the reason that the latest ranking is being replaced, unless an earlier log entry already gave one."""
     published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
     latest = max(published, key=lambda row: row["version"], default=None)
     if latest is not None and latest["changed_at"] is None:

@@ -1,4 +1,4 @@
-"""The read model of refused events: position, publisher, reason and remedy, but never the event's data."""
+"""The read model of refused events: log position, publisher, reason and suggested fix, but never the event's data."""
 
 from __future__ import annotations
 

@@ -290,7 +290,11 @@ def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIss
 
 
 def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | None:
-    """Return the regulation in force for *cycle* as the judges see it: its group's or the general one, with extensions."""
+    """
+    Return the regulation that applies to *cycle*, with any deadline extensions.
+
+    A regulation issued for the cluster's group takes precedence over the authority's general one.
+    """
     extended = {
         row["deadline"]: date.fromisoformat(row["last_day"])
         for row in read.rows(extensions, cycle=cycle)
@@ -350,7 +354,7 @@ def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
 
 
 def conferring_bodies(read: ReadSnapshot, cycle: str) -> dict[str, str]:
-    """Return the conferring body by title code, for titles that the cluster's own authority does not confer."""
+    """Return the body that confers each title, by title code; titles that the cluster's authority confers are omitted."""
     rules = cycle_regulation(read, cycle)
     titles = rules.titles if rules else ()
     return {title.code: title.authority_vi for title in titles if title.authority_vi}

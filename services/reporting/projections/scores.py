@@ -196,7 +196,7 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows:
 
 
 def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str) -> bool:
-    """Store the latest report that *unit* has not withdrawn, and return whether there is one."""
+    """Store the latest report that *unit* has not withdrawn as its current report; return whether there is one."""
     report = latest_active_report(rows, entry.subject, unit, kind)
     if report is not None:
         rows.put(reports, **report, state="submitted")
@@ -307,11 +307,11 @@ def _on_cross_check_recorded(
     entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
     if entry.correction:
-        _delete_changes(entry, rows, data.unit, ground="cross-check")
+        _delete_points_changes(entry, rows, data.unit, ground="cross-check")
     for finding in data.findings:
         key = (data.unit, "cross-check", finding.criterion)
         value = _format_optional_points(finding.value)
-        _put_change(
+        _put_points_change(
             entry, rows, key, finding.criterion, finding.points, reason=finding.reason, value=value
         )
 
@@ -320,7 +320,7 @@ def _on_cross_check_recorded(
 def _on_cross_check_withdrawn(
     entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: Rows
 ) -> None:
-    _delete_changes(entry, rows, item.unit, ground="cross-check")
+    _delete_points_changes(entry, rows, item.unit, ground="cross-check")
 
 
 @SCORES.on(u.PointsAdjusted)
@@ -370,14 +370,14 @@ def _on_deduction_withdrawn(entry: ProjectedEntry, item: s.PointsDeducted, rows:
 @SCORES.on(s.ScoreReviewed)
 def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: Rows) -> None:
     key = (data.unit, "review", data.criterion)
-    _put_change(
+    _put_points_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.basis
     )
 
 
 @SCORES.on_withdrawn(s.ScoreReviewed)
 def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: Rows) -> None:
-    _delete_changes(entry, rows, item.unit, ground="review", name=item.criterion)
+    _delete_points_changes(entry, rows, item.unit, ground="review", name=item.criterion)
 
 
 @SCORES.on(*_PROTESTS)
@@ -423,7 +423,7 @@ def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: R
     if data.outcome == "upheld" and protest["criterion"] is not None:
         upheld = Decimal(protest["claimed"]) if data.points is None else data.points
         key = (data.unit, "protest", data.protest)
-        _put_change(entry, rows, key, protest["criterion"], upheld, reason=data.reason)
+        _put_points_change(entry, rows, key, protest["criterion"], upheld, reason=data.reason)
 
 
 @SCORES.on_withdrawn(u.ProtestResolved)
@@ -435,10 +435,15 @@ def _on_answer_withdrawn(entry: ProjectedEntry, item: u.ProtestResolved, rows: R
 
 
 def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> None:
-    """Remove the points of the earlier answer in *protest*; an adjustment gets those of its latest upheld protest."""
+    """
+    Undo the change of points made by the earlier answer to a score *protest*.
+
+    A protested bonus or penalty reverts to the points of its latest upheld protest, or else to its original
+    points.
+    """
     unit, name = protest["unit"], protest["adjustment"]
     if name is None:
-        _delete_changes(entry, rows, unit, ground="protest", name=protest["protest"])
+        _delete_points_changes(entry, rows, unit, ground="protest", name=protest["protest"])
     elif adjustment := rows.get(adjustments, entry.subject, unit, name):
         upheld = rows.where(
             protests, cycle=entry.subject, unit=unit, adjustment=name, outcome="upheld"
@@ -453,7 +458,7 @@ def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> 
 @SCORES.on(u.ScoreCorrectedV3)
 def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: Rows) -> None:
     key = (data.unit, "correction", data.criterion)
-    _put_change(
+    _put_points_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.reference
     )
 
@@ -462,10 +467,10 @@ def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: R
 def _on_score_correction_withdrawn(
     entry: ProjectedEntry, item: u.ScoreCorrectedV3, rows: Rows
 ) -> None:
-    _delete_changes(entry, rows, item.unit, ground="correction", name=item.criterion)
+    _delete_points_changes(entry, rows, item.unit, ground="correction", name=item.criterion)
 
 
-def _put_change(
+def _put_points_change(
     entry: ProjectedEntry,
     rows: Rows,
     key: tuple[str, str, str],
@@ -473,7 +478,11 @@ def _put_change(
     points: Decimal,
     **details: str | None,
 ) -> None:
-    """Store a finding or decision under *key* (unit, ground, name), and make it current unless another overrides it."""
+    """
+    Store a change to a unit's points for one criterion, under *key* (unit, kind of change, name).
+
+    The change sets the current points unless an existing change takes precedence.
+    """
     unit, ground, name = key
     change = {
         "cycle": entry.subject,
@@ -487,17 +496,17 @@ def _put_change(
     }
     rows.put(point_changes, **change, name=name)
     current = rows.get(findings, entry.subject, unit, criterion)
-    if current is None or _precedence(change) >= _precedence(current):
+    if current is None or _change_precedence(change) >= _change_precedence(current):
         rows.put(findings, **change)
 
 
-def _delete_changes(entry: ProjectedEntry, rows: Rows, unit: str, **matching: str) -> None:
-    """Delete the matching findings or decisions of *unit*, and make the ones that they overrode current again."""
+def _delete_points_changes(entry: ProjectedEntry, rows: Rows, unit: str, **matching: str) -> None:
+    """Delete the matching changes to the points of *unit*, and restore the points that they had overridden."""
     for change in rows.where(point_changes, cycle=entry.subject, unit=unit, **matching):
         criterion = change["criterion"]
         rows.delete(point_changes, entry.subject, unit, change["ground"], change["name"])
         rest = rows.where(point_changes, cycle=entry.subject, unit=unit, criterion=criterion)
-        if current := max(rest, key=_precedence, default=None):
+        if current := max(rest, key=_change_precedence, default=None):
             rows.put(
                 findings, **{column: current[column] for column in current if column != "name"}
             )
@@ -505,6 +514,10 @@ def _delete_changes(entry: ProjectedEntry, rows: Rows, unit: str, **matching: st
             rows.delete(findings, entry.subject, unit, criterion)
 
 
-def _precedence(change: Row) -> tuple[bool, int]:
-    """Return the sort key by which a decision overrides the cross-check, and a later decision an earlier one."""
+def _change_precedence(change: Row) -> tuple[bool, int]:
+    """
+    Return the sort key that determines which change to a criterion's points is current.
+
+    Any decision overrides the cross-check's finding, and a later decision overrides an earlier one.
+    """
     return change["ground"] != "cross-check", change["position"]

@@ -80,10 +80,10 @@ class TrackedVote:
 @dataclass(frozen=True, slots=True)
 class CheckedTrackers:
     """
-    The number of counted votes whose voters confirmed finding their tracker, without naming the voters.
+    The number of counted secret votes that their voters confirmed finding in the ballot box; no voter is named.
 
-    A voter confirms by publishing a signed ``tracker-checked`` event. A check without that event is not
-    counted.
+    A voter looks up the vote by its tracker (fingerprint) and confirms by publishing a signed
+    ``tracker-checked`` event. A lookup without that event is not counted.
     """
 
     checked: int
@@ -182,7 +182,7 @@ def trackers_of(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote
 
 
 def checked_trackers(read: ReadSnapshot, cycle: str, ballot: str) -> CheckedTrackers | None:
-    """Return how many counted votes their voters have checked, or ``None`` if there is no such secret ballot."""
+    """Return how many voters confirmed that their counted vote is in the ballot box; ``None`` for an unknown ballot."""
     votes = trackers_of(read, cycle, ballot)
     if votes is None:
         return None
@@ -256,7 +256,11 @@ def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeS
 
 
 def _trustees_text(read: ReadSnapshot, row: Row) -> str:
-    """Return the exact trustees text, built from the ballot for which the keys were generated."""
+    """
+    Return the trustees' key data exactly as the election archive contains it.
+
+    It is built from the ballot for which the keys were generated.
+    """
     while row["keys_of"] is not None:
         earlier = read.one(elections, cycle=row["cycle"], ballot=row["keys_of"])
         if earlier is None:

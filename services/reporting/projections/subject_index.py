@@ -1,4 +1,8 @@
-"""An index of the log positions of each subject's recorded entries, built from the timeline read model."""
+"""
+An index from each cycle or registry (an event's *subject*) to the log positions of its recorded entries.
+
+It is built from the timeline read model.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,11 @@ class SubjectIndex(NamedTuple):
 
 
 def subject_index(read: ReadSnapshot, until: int) -> SubjectIndex | None:
-    """Return the index up to position *until* or the end of the read models, or ``None`` if they lack an entry."""
+    """
+    Return the index of log positions by subject, up to position *until* or as far as the read models have advanced.
+
+    Return ``None`` if a log entry is missing from the read models.
+    """
     last = read.one(timeline, position=min(read.position, until))
     if last is None or read.count(parked):
         return None

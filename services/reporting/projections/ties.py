@@ -1,4 +1,4 @@
-"""The read model of ties that neither votes nor ranking resolved: the units, the places at stake, and the decision."""
+"""The read model of ballot ties that the ranking did not break: the tied units, the open places and the decision."""
 
 from __future__ import annotations
 

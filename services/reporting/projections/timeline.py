@@ -151,7 +151,11 @@ def _to_json_value(fact: object) -> str | int | bool | list[str] | None:
 
 @dataclass(frozen=True, slots=True)
 class TimelineEntry:
-    """A log entry with its Vietnamese and English descriptions, the ``facts`` in them, and the fields that pages link to."""
+    """
+    A log entry as shown on the timeline, with a description in Vietnamese and English.
+
+    ``facts`` holds the values quoted in the descriptions. The other fields identify what the pages link to.
+    """
 
     position: int
     rx: str

@@ -1,4 +1,4 @@
-"""Tracker lookup in a secret ballot: whether a vote is in the ballot box, and whether it still counts."""
+"""Lookup of an encrypted vote by its tracker (fingerprint): whether it is in the ballot box and still counts."""
 
 from __future__ import annotations
 

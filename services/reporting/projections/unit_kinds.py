@@ -1,7 +1,8 @@
 """
-The read model of each unit's kind as displayed (*Xã, Trường tiểu học*), with the date from which it applies.
+The read model of each unit's kind, such as commune (*Xã*) or primary school, with the date from which it applies.
 
-This is separate from the units read model so that the published fingerprints of the unit tables stay valid.
+It is separate from the units read model because the hashes (fingerprints) of the unit tables are published,
+and adding data to those tables would change them.
 """
 
 from __future__ import annotations

@@ -286,7 +286,7 @@ def _delete_renaming(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: Rows) 
 
 
 def _delete_name(rows: Rows, change: Row) -> None:
-    """Delete a registration or renaming from a unit's history, together with the name that it gave."""
+    """Delete a registration or renaming from a unit's history, together with the name that it introduced."""
     rows.delete(unit_changes, change["unit"], change["position"])
     name = rows.get(unit_names, change["unit"], change["on"])
     if name is not None and name["position"] == change["position"]:
@@ -308,7 +308,7 @@ def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows)
 
 
 def _restore_lineage(rows: Rows, undone: Row) -> None:
-    """Compute a unit's end, successors and predecessors from the changes that remain after *undone*."""
+    """Recompute a unit's end date, successors and predecessors after the restructuring *undone* was withdrawn."""
     unit = undone["unit"]
     if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
         units, unit=unit, ended=undone["on"]
