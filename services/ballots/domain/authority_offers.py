@@ -77,7 +77,7 @@ def _title_offers(context: EventContext) -> Iterator[Offer]:
                 proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
                 yield Offer(proposed, subject, frozenset({"unit", "basis"}))
         else:
-            awarded = context.awarded(title.code)
+            awarded = context.count_awards(title.code)
             quota = b.QuotaSet(title=title.code, quota=awarded, basis=TEXT)
             yield Offer(quota, subject, frozenset({"quota", "basis"}))
 
@@ -88,7 +88,7 @@ def _dossier_offers(context: EventContext) -> Iterator[Offer]:
     for unit, dossier in context.decisions.dossiers.items():
         received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
         yield Offer(received, subject, frozenset({"postmark", "received_on"}), owed=True)
-        required_papers = context.papers(dossier.titles)
+        required_papers = context.required_documents(dossier.titles)
         missing = tuple(
             paper.name_vi for paper in required_papers if paper.kind not in dossier.kinds
         )

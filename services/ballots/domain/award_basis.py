@@ -41,6 +41,6 @@ def _violations(context: EventContext) -> Iterator[tuple[tuple[str, ...], Refuse
         if title and (refusal := check_exclusive_titles(context, unit, title, others)):
             yield ("exclusive", unit), refusal
     for code in context.titles:
-        quota, awarded = context.quota(code), context.awarded(code)
+        quota, awarded = context.quota(code), context.count_awards(code)
         if quota is not None and awarded > quota:
             yield ("quota", code), quota_exceeded_refusal(code, quota, awarded)

@@ -184,7 +184,7 @@ def check_exclusive_titles(
 
 def check_quota(context: EventContext, title: Title) -> Refused | None:
     """Refuse a further award of *title* if its yearly quota is used up."""
-    quota, award_count = context.quota(title.code), context.awarded(title.code) + 1
+    quota, award_count = context.quota(title.code), context.count_awards(title.code) + 1
     if quota is None or award_count <= quota:
         return None
     return quota_exceeded_refusal(title.code, quota, award_count)
@@ -197,13 +197,13 @@ def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
     This applies from version 3 of the decision rules, unless the regulation or an exception allows the award.
     The correction of an earlier decision is not a new award.
     """
-    suspension, regulation = context.considered.suspended.get(unit), context.regulation
+    suspension, regulation = context.eligibility_facts.suspended.get(unit), context.regulation
     if (
         not context.is_version_3
         or suspension is None
         or context.event.correction is not None
         or (regulation is not None and regulation.suspended != "not-considered")
-        or (unit, "not-suspended") in context.considered.exceptions
+        or (unit, "not-suspended") in context.eligibility_facts.exceptions
     ):
         return None
     facts = {"nominee": unit, "rule": "not-suspended", "fact": Fact.SUSPENDED(unit)}

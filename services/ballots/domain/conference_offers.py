@@ -24,7 +24,7 @@ def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.cluster_report
-    ranking = context.considered.ranking
+    ranking = context.eligibility_facts.ranking
     convened = b.ConferenceConvened(
         conference=free_name("hoi-nghi", cycle.conferences), starts=context.event.rx, place=TEXT
     )
@@ -72,7 +72,11 @@ def _presiding_offers(conference: Conference, context: EventContext) -> Iterator
 
 def _agenda_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield the presiding unit's actions during a conference, in agenda order."""
-    name, subject, ranking = conference.name, context.frame.subject, context.considered.ranking
+    name, subject, ranking = (
+        conference.name,
+        context.frame.subject,
+        context.eligibility_facts.ranking,
+    )
     members = context.members
     attending = b.AttendanceRecorded(conference=name, present=members)
     lists = frozenset({"present", "remote", "absent"})

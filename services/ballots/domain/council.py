@@ -36,7 +36,7 @@ def judge_quota_set(data: b.QuotaSet, context: EventContext) -> Judgement:
     title = find_title(context, data.title)
     if isinstance(title, Refused):
         return title
-    awarded = context.awarded(data.title)
+    awarded = context.count_awards(data.title)
     if awarded > data.quota:
         return quota_exceeded_refusal(data.title, data.quota, awarded)
     return Recorded()

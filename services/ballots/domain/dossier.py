@@ -129,7 +129,7 @@ def judge_cluster_report_submitted(
     """
     if refusal := check_scoring_closed(context.cycle):
         return refusal
-    current = context.considered.ranking_version
+    current = context.eligibility_facts.ranking_version
     if current is None or context.cycle.approved is None:
         open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
         state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)

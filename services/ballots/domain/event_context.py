@@ -65,7 +65,7 @@ class EventContext:
         return self.cycle.frame
 
     @property
-    def considered(self) -> EligibilityFacts:
+    def eligibility_facts(self) -> EligibilityFacts:
         """The facts that determine the units' eligibility for titles."""
         return self.cycle.considered
 
@@ -127,7 +127,7 @@ class EventContext:
         proposed = {unit for unit, code in self.standing_proposals if code == title}
         return self.cycle.competing_for(title) | proposed
 
-    def papers(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
+    def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
         """Return the documents that the authority requires in a dossier for *titles*; empty if it has set no list."""
         requirements = self.registry.papers.get(self.frame.year)
         papers = requirements.papers if requirements is not None else ()
@@ -150,11 +150,13 @@ class EventContext:
         """Return whether the council must approve each award of *title*."""
         return title not in self.titles or self.titles[title].council
 
-    def awarded(self, title: str) -> int:
+    def count_awards(self, title: str) -> int:
         """Return the number of awards and commendations in force that count towards the quota of *title*."""
-        return sum(held == title for _, held in self.decisions.awards) + self.commended(title)
+        return sum(held == title for _, held in self.decisions.awards) + self.count_commendations(
+            title
+        )
 
-    def commended(self, title: str) -> int:
+    def count_commendations(self, title: str) -> int:
         """
         Return the number of ad hoc commendations with *title* that count towards its quota.
 
@@ -225,7 +227,7 @@ class OfficeOccupancy:
         """The number of vacant seats in the office."""
         return self.seats - len(self.held)
 
-    def taken(self, places: int = 1) -> str | None:
+    def blocking_holder(self, places: int = 1) -> str | None:
         """Return one of the office's holders if fewer than *places* seats are vacant, or ``None`` if there is room."""
         return self.held[0] if self.held and self.free < places else None
 

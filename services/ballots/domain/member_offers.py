@@ -50,7 +50,7 @@ def _nomination_offers(
     members = context.members
     nominations = context.decisions.nominations
     units = sorted(members, key=lambda code: (code != unit, code))
-    determined = context.considered.determined
+    determined = context.eligibility_facts.determined
     rows = () if determined is None else determined.rows
     eligible = {(row.unit, row.title) for row in rows if row.eligible}
     year = context.frame.year
@@ -67,7 +67,7 @@ def _nomination_offers(
     for frame in years:
         for office in OFFICES:
             seat = office_occupancy(office, frame, context.registry, context.day, context.version)
-            if seat.taken() is not None:
+            if seat.blocking_holder() is not None:
                 continue
             # A unit cannot be elected to both offices.
             nominated_elsewhere = {
@@ -135,7 +135,7 @@ def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
             continue
         papers = tuple(
             b.Document(kind=paper.kind, name=paper.name_vi, sha256=HASH)
-            for paper in context.papers(proposed)
+            for paper in context.required_documents(proposed)
         )
         sent = b.DossierSubmitted(
             unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS

@@ -34,7 +34,7 @@ def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContex
 
 def check_eligibility(nominee: str, title: str, context: EventContext) -> Refused | None:
     """Refuse a nominee that is ineligible for *title*, citing the failed rule and the reason."""
-    obstacle = context.considered.obstacle(nominee, title)
+    obstacle = context.eligibility_facts.obstacle(nominee, title)
     if obstacle is None:
         return None
     rule, fact = obstacle

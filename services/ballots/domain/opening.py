@@ -167,7 +167,7 @@ def _check_office_vacant(
         return _invalid_year_refusal(
             data, Fact.YEAR_AND_NEXT(context.frame.year, context.frame.year + 1)
         )
-    holder = seat.taken()
+    holder = seat.blocking_holder()
     if holder is None:
         return None
     return Refused(
@@ -293,7 +293,7 @@ def places_to_fill(
         quota, taken = context.quota(data.about), taken_places(data.about, context, data.previous)
         free = [len(data.nominees) if ordered is None else ordered.places]
         if quota is not None:
-            free.append(quota - taken - context.commended(data.about))
+            free.append(quota - taken - context.count_commendations(data.about))
         if question.places is not None:
             free.append(question.places - taken)
         return max(0, min(free))

@@ -70,7 +70,7 @@ def opening_offers(
             nominees = _office_nominees(
                 question.about, frame.year, seat.barred | {*seat.held}, context
             )
-            if seat.taken() is None and nominees:
+            if seat.blocking_holder() is None and nominees:
                 opened = _roll_call_offer(
                     context, cycle, conference, question.about, nominees, frame.year
                 )
@@ -137,7 +137,7 @@ def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
     others = (other for other in context.titles.values() if title in other.excludes)
     codes = {*definition.excludes, *(other.code for other in others)}
     excluded = {unit for code in codes for unit in context.standing_for(code)}
-    determined = context.considered.determined
+    determined = context.eligibility_facts.determined
     rows = () if determined is None else determined.rows
     eligible = [row.unit for row in rows if row.title == title and row.eligible]
     eligible = [

@@ -151,7 +151,7 @@ def outcome_events(
     if participant_count < ballot.quorum:
         no_quorum_reason = f"Không đủ túc số khi kết thúc: {participant_count} đơn vị tham gia, cần {ballot.quorum}"
         return [b.BallotVoided(ballot=ballot.name, reason=no_quorum_reason)]
-    if (holder := seat.taken(ballot.places)) is not None:
+    if (holder := seat.blocking_holder(ballot.places)) is not None:
         filled_reason = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
         return [b.BallotVoided(ballot=ballot.name, reason=filled_reason)]
     return _build_outcome_events(

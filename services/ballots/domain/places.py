@@ -31,7 +31,7 @@ def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[s
         unit
         for unit in ordered.among
         if heirs(context.registry, unit, context.day)
-        and context.considered.obstacle(unit, ballot.about) is None
+        and context.eligibility_facts.obstacle(unit, ballot.about) is None
     )
 
 
@@ -57,7 +57,9 @@ def _pending_places(ballot: Ballot, context: EventContext) -> int:
         return ballot.places
     if ballot.ordered is not None and next_round_nominees(ballot, context):
         return ballot.ordered.places
-    is_eligible = any(context.considered.eligible(unit, ballot.about) for unit in ballot.equal)
+    is_eligible = any(
+        context.eligibility_facts.eligible(unit, ballot.about) for unit in ballot.equal
+    )
     return ballot.tied.places if ballot.tied and ballot.tied.left_to and is_eligible else 0
 
 
@@ -66,7 +68,7 @@ def check_quota_has_room(
 ) -> Refused | None:
     """Refuse *wanted* more proposals for *title* if they would exceed the quota in force."""
     quota = context.quota(title)
-    total = wanted + taken_places(title, context, continued) + context.commended(title)
+    total = wanted + taken_places(title, context, continued) + context.count_commendations(title)
     return None if quota is None or total <= quota else quota_exceeded_refusal(title, quota, total)
 
 
@@ -81,7 +83,7 @@ def check_not_repeated(unit: str, title: str, context: EventContext) -> Refused 
     if (unit, title) in cycle.proposed:
         what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
         return Refused(Code.ALREADY_DONE, {"what": what})
-    facts = (context.considered.ranking_version, context.decisions.revisions.get(title, 0))
+    facts = (context.eligibility_facts.ranking_version, context.decisions.revisions.get(title, 0))
     if context.is_version_3 and any(
         ballot.about == title
         and ballot.outcome is not None

@@ -145,7 +145,7 @@ def _check_office_available(
     data: b.TieDecided, ballot: Ballot, seat: OfficeOccupancy
 ) -> Refused | None:
     """Check that the office is still vacant and that no chosen unit has since taken the other office."""
-    if (holder := seat.taken(len(data.chosen))) is not None:
+    if (holder := seat.blocking_holder(len(data.chosen))) is not None:
         what = Fact.OFFICE_OF_YEAR(ballot.about, ballot.for_year, holder)
         return Refused(Code.ALREADY_DONE, {"what": what})
     both = next((unit for unit in data.chosen if unit in seat.barred), None)

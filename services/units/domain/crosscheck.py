@@ -58,7 +58,7 @@ def _check_coverage(data: u.CrossCheckPlanned, context: CycleContext) -> Refused
     for unit, checked in sorted(context.cycle.checks.items()):
         if unit in context.members and checked_by.get(unit) != checked.team:
             return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_BY(unit, checked.team)})
-    missing = [unit for unit in context.considered if unit not in checked_by]
+    missing = [unit for unit in context.scored_members if unit not in checked_by]
     return Refused(Code.SCORES_INCOMPLETE, {"missing": missing}) if missing else None
 
 

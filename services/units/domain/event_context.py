@@ -67,9 +67,9 @@ class CycleContext(NamedTuple):
         return year_members(self.registry, self.frame, self.day, self.version)
 
     @property
-    def considered(self) -> tuple[str, ...]:
+    def scored_members(self) -> tuple[str, ...]:
         """The codes of the cluster members that take part in scoring."""
-        return self.cycle.considered(self.members)
+        return self.cycle.scored_members(self.members)
 
 
 def registry_context(event: Event, view: View[Cycle], rx: datetime) -> RegistryContext:

@@ -62,7 +62,7 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     for kind in _REPORT_KINDS:
         deadline = report_deadline(context.registry, context.frame, kind)
-        submitted = context.cycle.reported(unit, kind, context.version) is not None
+        submitted = context.cycle.report_arrival_time(unit, kind, context.version) is not None
         yield Offer(
             u.ReportSubmittedV3(unit=unit, kind=kind),
             context.frame.subject,
@@ -221,7 +221,7 @@ def signed_document_offers(context: CycleContext, publisher: str | None) -> Iter
     """
     events = [
         event
-        for event, published_by in context.cycle.signable().items()
+        for event, published_by in context.cycle.signable_events().items()
         if published_by == publisher
     ]
     for event in events[-MAX_DOCUMENT_OFFERS:]:

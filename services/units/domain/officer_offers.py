@@ -103,7 +103,8 @@ def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[
 def _review_offers(context: CycleContext) -> Iterator[Offer]:
     if context.members:
         reported = (
-            context.cycle.reported(unit, "half-year", context.version) for unit in context.members
+            context.cycle.report_arrival_time(unit, "half-year", context.version)
+            for unit in context.members
         )
         review = u.MidYearReviewHeld(
             held_on=context.day,
@@ -142,7 +143,7 @@ def _adjustment_offers(context: CycleContext) -> Iterator[Offer]:
         return
     used_names = {name for _, name in context.cycle.adjustments}
     input_fields = frozenset({"unit", "points", "reason", "evidence"})
-    for unit in context.considered[:1]:
+    for unit in context.scored_members[:1]:
         for kind, stem in (("bonus", "thuong"), ("minus", "tru")):
             fields = {"unit": unit, "adjustment": free_name(stem, used_names), "kind": kind}
             adjusted = u.PointsAdjusted.model_validate(

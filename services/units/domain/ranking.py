@@ -108,11 +108,11 @@ def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
     """
     plan = context.cycle.plan
     if context.version == 1 or plan is None or context.day <= plan.ends:
-        return context.considered
+        return context.scored_members
     without_sheet = {
         unit for team in plan.teams for unit in team.checks
     } - context.cycle.sheets.keys()
-    return tuple(unit for unit in context.considered if unit not in without_sheet)
+    return tuple(unit for unit in context.scored_members if unit not in without_sheet)
 
 
 def judge_score_corrected(
@@ -270,7 +270,7 @@ def _tie_break_key(  # noqa: PLR0911 - one return per step
             women = participation.women if participation is not None else None
             return Decimal(0 if women is not None and women >= WOMEN_SHARE else 1)
         case "report-date":
-            arrived = cycle.reported(line.unit, "yearly", judge)
+            arrived = cycle.report_arrival_time(line.unit, "yearly", judge)
             if arrived is None:
                 return Decimal("Infinity")
             # Only the date counts. Judge version 1 ordered reports of the same day by millisecond.

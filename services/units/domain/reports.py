@@ -51,7 +51,7 @@ def judge_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Ju
         context, data.unit
     ):
         return refusal
-    if context.cycle.reported(data.unit, data.kind, context.version) is None:
+    if context.cycle.report_arrival_time(data.unit, data.kind, context.version) is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_OF_KIND(data.kind), "given": data.unit}
         )
@@ -87,7 +87,7 @@ def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
 
     *ladder* maps the number of days late to points.
     """
-    arrived = context.cycle.reported(unit, ladder.report, context.version)
+    arrived = context.cycle.report_arrival_time(unit, ladder.report, context.version)
     if arrived is None:
         return ladder.beyond
     deadline = report_deadline(context.registry, context.frame, ladder.report)

@@ -117,7 +117,7 @@ def review_offers(context: CycleContext) -> Iterator[Offer]:
         return
     unreviewed = (
         s.ScoreReviewed(unit=unit, criterion=code, points=points, reason=TEXT, basis=TEXT)
-        for unit in context.considered
+        for unit in context.scored_members
         for code, points in cycle.verified_points(unit).items()
         if (unit, "review", code) not in cycle.changes
     )
@@ -125,7 +125,7 @@ def review_offers(context: CycleContext) -> Iterator[Offer]:
         yield Offer(reviewed, subject, frozenset(s.ScoreReviewed.model_fields))
     name = free_name("tham-dinh", {name for _, name in cycle.deductions})
     if unit := next(
-        (unit for unit in context.considered if not _check_scored_unit(context, unit)), None
+        (unit for unit in context.scored_members if not _check_scored_unit(context, unit)), None
     ):
         deducted = s.PointsDeducted(
             unit=unit, deduction=name, points=rulebook.scoring.step, reason=TEXT, basis=TEXT

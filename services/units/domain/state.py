@@ -148,7 +148,7 @@ class Cycle:
     examples: Mapping[str, str] = field(default_factory=dict)
     learned: frozenset[tuple[str, str]] = frozenset()
 
-    def reported(self, unit: str, kind: str, version: int) -> datetime | None:
+    def report_arrival_time(self, unit: str, kind: str, version: int) -> datetime | None:
         """
         Return when the current report of *kind* from *unit* arrived, or ``None`` if there is none.
 
@@ -201,7 +201,7 @@ class Cycle:
             if adjustment.kind == "bonus" and adjustment.by == unit and not adjustment.approved
         }
 
-    def signable(self) -> Mapping[str, str | None]:
+    def signable_events(self) -> Mapping[str, str | None]:
         """Return the events that have a document to sign, oldest first, as a map from event hash to publishing unit."""
         events, node = list[tuple[str, str | None]](), self.last_signable
         while node is not None:
@@ -221,7 +221,7 @@ class Cycle:
         """
         return self.committed if version == 1 else self.committed | self.signers
 
-    def considered(self, members: tuple[str, ...]) -> tuple[str, ...]:
+    def scored_members(self, members: tuple[str, ...]) -> tuple[str, ...]:
         """Return those of *members* that take part in scoring."""
         return tuple(unit for unit in members if self.is_considered(unit))
 
