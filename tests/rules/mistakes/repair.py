@@ -225,7 +225,9 @@ class Repair:
             case b.BallotOpened() | b.TitleAgreed():
                 self._ballot_names[data.ballot] = f"{data.ballot}-{len(self.log.events)}"
                 self._lapse(index, object, ballot=data.ballot)
-                self._lapse(index, b.OfficerRecognised, office=_question(data))
+                self._lapse(
+                    index, b.OfficerRecognised, b.RecognitionRefused, office=_question(data)
+                )
                 self._lapse(index, b.AwardRefused, title=_question(data))
             case b.ConferenceOpened():
                 self._lapse(

@@ -39,6 +39,7 @@ _IN_USE: Final = "It cannot be withdrawn once the year is in use; it is correcte
 _OTHERS_LATE: Final = (
     "Some reports of 2020 were late, and extending the deadline would give them their points too."
 )
+_CONTINUED: Final = "A pledge that has continued into the next year is redrafted there, so this year keeps its text."
 # fmt: off
 EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.KeyRegisteredV2,): _KEYS,
@@ -56,6 +57,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.CycleOpened, "early"): _IN_USE,
     (u.DeadlineExtended, "text"): "A later extension must name another day, so a typing error in the reason stays.",
     (p.MovementApproved, "number"): "It cannot be withdrawn, so a movement entered for the wrong year stays in that year.",
+    **{(p.PledgeDraftedV2, kind, "cum-tinh"): _CONTINUED for kind in ("number", "unit", "duplicate", "text")},
     (u.ReportSubmittedV3, "omission", "border-2020"): _OTHERS_LATE,
     (u.ReportSubmittedV3, "choice", "border-2020"): _OTHERS_LATE,
 }
