@@ -112,7 +112,7 @@ def test_figures_that_the_former_law_set_are_asked_anew_when_the_law_changed(
     assert "Nghị định 368/2026/NĐ-CP" in start.notes["titles"].vi
     assert "Đến hết 30/09/2026" in start.notes["reward_step"].vi
     assert "05/12/2027 (Chủ nhật)" in start.notes["deadlines"].vi
-    assert start.kept == {"working_days", "council", "acting", "suspended", "late", "clusters"}
+    assert start.kept == {"working_days", "council", "acting", "suspended"}
 
 
 def test_lines_without_a_figure_are_to_be_mended_and_their_table_is_not_called_empty(
@@ -167,12 +167,7 @@ def test_what_somebody_changed_or_got_wrong_is_folded_away_no_more(ledger: Ledge
     start = start_of(said(ledger, regulation(2026)), u.RegulationIssued, year=2027)
     assert start.untouched(start.typed, ()) == start.kept
     changed = {**start.typed, "council/members": ("21",)}
-    assert start.untouched(changed, ["working_days/decide_within"]) == {
-        "acting",
-        "suspended",
-        "late",
-        "clusters",
-    }
+    assert start.untouched(changed, ["working_days/decide_within"]) == {"acting", "suspended"}
 
 
 def test_a_first_rulebook_names_what_is_voted_and_leaves_points_and_shares_to_the_cluster(

@@ -165,6 +165,6 @@ def test_a_dossier_that_is_too_large_for_one_file_is_not_written(
 ) -> None:
     for name, content in SENT.items():
         (tmp_path / name).write_bytes(content)
-    monkeypatch.setattr(dossiers, "MOST_BYTES", 20)
+    monkeypatch.setattr(dossiers, "MAX_DOSSIER_BYTES", 20)
     with pytest.raises(DossierIncompleteError, match="32 byte, nhiều nhất 20"):
         EvidenceFolder(tmp_path).read_files("HGI", dossier.attached)
