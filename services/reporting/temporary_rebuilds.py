@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.reporting.rebuild import PageReader
+    from thidua.audit.workers import Rebuild
     from thidua.deciding.log_index import Opened
     from thidua.log import Entry
 
@@ -43,7 +44,7 @@ BATCH_SIZE: Final = 500
 
 
 @contextmanager
-def temporary_rebuild() -> Iterator[TemporaryRebuild]:
+def temporary_rebuild() -> Iterator[Rebuild]:
     """Yield a :class:`TemporaryRebuild` backed by a temporary SQLite file, which is deleted on exit."""
     with TemporaryDirectory(prefix="thidua-") as folder:
         engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
@@ -84,7 +85,7 @@ class TemporaryRebuild:
         if len(self._batch) >= BATCH_SIZE:
             self._flush_batch()
 
-    def compute_fingerprints(self) -> dict[str, str]:
+    def prints(self) -> dict[str, str]:
         """Return the fingerprint of each read model for the entries added so far."""
         self._flush_batch()
         with read_snapshot(self._engine) as read:
@@ -131,7 +132,7 @@ def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
             for after, raw in page:
                 entry = read_entry(after, raw)
                 rebuild.take(entry)
-        return rebuild.compute_fingerprints()
+        return rebuild.prints()
 
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
@@ -139,4 +140,4 @@ def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
     with temporary_rebuild() as rebuild:
         for entry in entries:
             rebuild.take(entry)
-        return rebuild.compute_fingerprints()
+        return rebuild.prints()

@@ -44,7 +44,7 @@ def rebuilt(log: Entries, *, by_us: bool) -> dict[str, str]:
         for position, raw in log.raw:
             entry = read_entry(position, raw)
             rebuild.take(entry, opened(entry) if by_us else None)
-        return rebuild.compute_fingerprints()
+        return rebuild.prints()
 
 
 def test_the_rebuilt_read_models_equal_the_served_ones(told: Engine, year: Entries) -> None:
