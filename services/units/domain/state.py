@@ -400,6 +400,8 @@ def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV3) -> Cycle:
 
 
 def _with_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cycle:
+    if key not in cycle.adjustments:
+        return cycle
     adjustment = replace(cycle.adjustments[key], approved=approved)
     return replace(cycle, adjustments={**cycle.adjustments, key: adjustment})
 
@@ -426,7 +428,9 @@ def _apply_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
 
 def _without_protest_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
     """Return *cycle* without the points that an earlier answer to a protest set."""
-    protest = cycle.protests[unit, name]
+    protest = cycle.protests.get((unit, name))
+    if protest is None:
+        return cycle
     return replace(
         cycle,
         protests={**cycle.protests, (unit, name): replace(protest, open=is_open)},
