@@ -107,7 +107,9 @@ def test_a_units_rank_names_only_the_remedies_that_concern_it(rescored):
 def test_a_proposal_under_the_earlier_ranking_is_complete_but_outdated(rescored):
     chain = explain(rescored, ["award", CYCLE, "LCA", "co-bo"])
     assert chain.findings == []
-    assert any("bảng xếp hạng đã có bản mới" in item["vi"] for item in chain.to_json_dict()["outdated"])
+    assert any(
+        "bảng xếp hạng đã có bản mới" in item["vi"] for item in chain.to_json_dict()["outdated"]
+    )
 
 
 def test_the_conference_minutes_list_remedies_and_outdated_results(rescored):

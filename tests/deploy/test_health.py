@@ -115,7 +115,7 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
         ),
         (
             replace(WELL, ways=(EntryPointStatus("proxy", leads=True, days=3.2),)),
-            "holds for 3 more days",
+            "expires in 3 days",
         ),
         (replace(WELL, backup_asked=True), "no backup was found"),
         (replace(WELL, backup_asked=True, backup_hours=27.0), "27 hours old"),

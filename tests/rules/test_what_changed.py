@@ -31,6 +31,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
+from thidua.contracts.registry import taken_by
 from thidua.contracts.rulebook import CriterionV2, Question, ScoringTableV2, TieRuleV2
 from thidua.deciding import Recorded
 from thidua.deciding.judge_versions import CHANGES
@@ -322,7 +323,7 @@ def another_kind_of_unit(version: int) -> str:
 
 
 def tie_by_bonus(version: int) -> str:
-    book = upcast(year.rulebook(ties=(TieRuleV2(by="bonus"),)))
+    book = taken_by(upcast(year.rulebook(ties=(TieRuleV2(by="bonus"),))), 2)
     return says(scores.opened(), version, "2020-03-20 09:00", CHAIR, book)
 
 

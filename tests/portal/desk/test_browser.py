@@ -152,6 +152,7 @@ def stores(desks: Desks, page: Page, size: int) -> None:
         page.evaluate(f"window.{name} = {value!r}; 0")
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_a_file_reaches_the_store_over_a_line_that_is_cut_and_its_name_stays_here(
     desks: Desks, page: Page
 ) -> None:
@@ -181,6 +182,7 @@ WAITING: Final = """(async () => {
 })()"""
 
 
+@pytest.mark.usefixtures("allow_errors")
 def test_drafts_that_wait_are_asked_for_again_when_the_line_is_back(
     desks: Desks, page: Page
 ) -> None:
@@ -329,6 +331,7 @@ ANSWERED_ONCE: Final = """(() => {
 
 
 @pytest.mark.parametrize(("status", "ends"), [(500, False), (400, False), (413, True)])
+@pytest.mark.usefixtures("allow_errors")
 def test_an_upload_goes_on_after_a_cut_connections_answer_and_ends_with_a_proxys(
     desks: Desks, page: Page, status: int, ends: bool
 ) -> None:
