@@ -27,9 +27,9 @@ _DECISION_FIELDS: Final = frozenset({"decision", "decided_on"})
 
 
 def authority_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
-    """Yield the authority's candidate actions in the order of its decision process."""
+    """Yield the actions that the supervising authority might take, in the order in which it decides on awards."""
     yield from _officer_offers(context)
-    yield from _title_offers(context)
+    yield from _quota_and_state_title_offers(context)
     yield from _dossier_offers(context)
     yield from _council_vote_offers(context)
     yield from _award_offers(context, cycle)
@@ -39,7 +39,11 @@ def authority_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
 
 
 def _officer_offers(context: EventContext) -> Iterator[Offer]:
-    """Yield actions to recognise or refuse elected officers, or to appoint one (required if there is no acting chair)."""
+    """
+    Yield the actions that recognise, reject or appoint a cluster's officers.
+
+    Appointing an officer is a required task while no unit acts as chair.
+    """
     subject, today = context.frame.subject, context.day
     by_vote = context.organisation.leadership == "vote"
     further = {holder.unit: holder for holder in context.frame.further}
@@ -68,7 +72,7 @@ def _officer_offers(context: EventContext) -> Iterator[Offer]:
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
 
 
-def _title_offers(context: EventContext) -> Iterator[Offer]:
+def _quota_and_state_title_offers(context: EventContext) -> Iterator[Offer]:
     subject = context.frame.subject
     members = context.members
     for title in context.titles.values():
@@ -124,7 +128,11 @@ def _working_day_deadline(context: EventContext, clock: str, since: date | None)
 
 
 def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
-    """Yield a council vote for each title, on the proposed units whose dossiers are qualified."""
+    """
+    Yield, for each award title, the action that records the awards council's vote.
+
+    The vote covers the proposed units whose dossiers passed the appraisal.
+    """
     regulation, decisions = context.regulation, context.decisions
     if regulation is None:
         return
@@ -172,7 +180,11 @@ def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
 
 
 def _reward_today(context: EventContext, title: Title) -> int | None:
-    """Return the reward in đồng for *title* if awarded today, or ``None`` without a base salary or regulation."""
+    """
+    Return the reward in đồng for an award of *title* made today.
+
+    Return ``None`` if the authority has not set the base salary or issued the year's regulation.
+    """
     salary, regulation = context.registry.salary(context.day), context.regulation
     if salary is None or regulation is None:
         return None

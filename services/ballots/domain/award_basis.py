@@ -1,4 +1,8 @@
-"""The check that a correction or withdrawal leaves every award with its prerequisites and within its quota."""
+"""
+The check that correcting or withdrawing an event does not invalidate an award.
+
+Every award must still have its prerequisites and fit within its quota.
+"""
 
 from __future__ import annotations
 
@@ -21,13 +25,20 @@ def check_awards_keep_their_basis(before: EventContext, after: EventContext) -> 
     """
     if before.decisions is after.decisions:
         return None
-    known = dict(_violations(before))
+    known = dict(_find_award_rule_violations(before))
     with_proposals = after.with_proposals(before.cycle.proposals)
-    return next((refusal for key, refusal in _violations(with_proposals) if key not in known), None)
+    return next(
+        (
+            refusal
+            for key, refusal in _find_award_rule_violations(with_proposals)
+            if key not in known
+        ),
+        None,
+    )
 
 
-def _violations(context: EventContext) -> Iterator[tuple[tuple[str, ...], Refused]]:
-    """Yield a key and a refusal for each rule that the dossiers, proposals and awards in force violate."""
+def _find_award_rule_violations(context: EventContext) -> Iterator[tuple[tuple[str, ...], Refused]]:
+    """Yield each rule violation among the current dossiers, proposals and awards, as an identifying key and a refusal."""
     decisions = context.decisions
     for unit, dossier in decisions.dossiers.items():
         if dossier.result == "qualified" and check_submitted_in_time(dossier, context):

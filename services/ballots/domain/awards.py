@@ -41,7 +41,11 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
 
 
 def judge_state_title_proposed(data: b.StateTitleProposed, context: EventContext) -> Judgement:
-    """Validate a unit's proposal for a State-level title, which bars the unit from mutually exclusive titles."""
+    """
+    Validate the proposal of a unit for a national (State-level) title.
+
+    Once proposed, the unit cannot receive any title that is incompatible with that one.
+    """
     title = find_title(context, data.title, state_level=True)
     if isinstance(title, Refused):
         return title
@@ -146,7 +150,12 @@ def judge_result_notified(data: b.ResultNotified, context: EventContext) -> Judg
 def check_prerequisites(
     context: EventContext, award: UnitTitle, decided_on: date
 ) -> Refused | None:
-    """Refuse an award that lacks a proposal, a qualified dossier or council approval, or that predates the vote."""
+    """
+    Refuse an award whose prerequisites are not met.
+
+    An award needs a proposal, a qualified dossier and the council's approval. It cannot be dated before the
+    vote.
+    """
     unit, title = award
     missing = []
     if all(code != unit for code, _ in context.cycle.proposed):

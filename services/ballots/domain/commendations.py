@@ -51,11 +51,13 @@ def judge_commendation_proposed(data: c.CommendationProposed, context: EventCont
 
 def judge_commendation_decided(data: c.CommendationDecided, context: EventContext) -> Judgement:
     """
-    Validate the granting of a commendation: only once, not dated in the future, with the exact reward.
+    Validate the authority's decision to grant a commendation.
 
-    From judge version 3, the decision may predate the proposal's entry in the log.
+    A commendation is granted only once, the decision cannot be dated in the future, and the reward must be
+    exact. From version 3 of the decision rules, the decision may be dated before the proposal was entered in
+    the log.
     """
-    commendation = _find_undecided(data, context)
+    commendation = _find_ungranted_commendation(data, context)
     if isinstance(commendation, Refused):
         return commendation
     if data.name_vi != commendation.proposed.name_vi:
@@ -81,7 +83,7 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
 
 def judge_commendation_refused(data: c.CommendationRefused, context: EventContext) -> Judgement:
     """Validate the rejection of a commendation that the authority has not yet answered."""
-    commendation = _find_undecided(data, context)
+    commendation = _find_ungranted_commendation(data, context)
     if isinstance(commendation, Refused):
         return commendation
     if commendation.answer == "refused":
@@ -90,7 +92,11 @@ def judge_commendation_refused(data: c.CommendationRefused, context: EventContex
 
 
 def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContext) -> Judgement:
-    """Validate the revocation of a granted commendation: only once, dated between the grant and today."""
+    """
+    Validate the revocation of a granted commendation.
+
+    A commendation is revoked only once. The revocation must be dated between the grant and today.
+    """
     commendation = context.decisions.commendations.get(data.commendation)
     if (
         commendation is None
@@ -109,7 +115,7 @@ def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContex
 
 def available_titles(context: EventContext, commendation: str) -> frozenset[str]:
     """
-    Return the titles whose quota is not used up and that a commendation can therefore be given with.
+    Return the award titles that are still available for a commendation, because their quota is not used up.
 
     If *commendation* is already proposed, only titles allowed for its kind of recipient are returned.
     """
@@ -136,7 +142,7 @@ def _check_quota(context: EventContext, title: Title) -> Refused | None:
     return check_quota(context, title) if context.is_version_3 else None
 
 
-def _find_undecided(
+def _find_ungranted_commendation(
     data: c.CommendationDecided | c.CommendationRefused, context: EventContext
 ) -> Commendation | Refused:
     """Return the unit's proposed commendation, or a refusal if it is unknown or already granted."""

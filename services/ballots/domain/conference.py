@@ -38,9 +38,9 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
     if isinstance(data, b.ConferenceOpened):
-        return _judge_opening(data, context, conference)
+        return _judge_conference_opening(data, context, conference)
     if isinstance(data, b.ConferenceTakenOver):
-        return _judge_takeover(data, context, conference)
+        return _judge_presiding_unit_change(data, context, conference)
     if context.event.unit != conference.presiding:
         return Refused(
             Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
@@ -55,7 +55,7 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
         case b.AttendanceRecorded():
             return _judge_attendance(data, context)
         case b.CountingBoardElected():
-            return _judge_board_election(data, context, cycle, conference)
+            return _judge_counting_board_election(data, context, cycle, conference)
         case b.ScoresAccepted():
             return check_current_ranking(data.ranking, cycle) or Recorded()
         case b.ConferenceClosed():
@@ -103,10 +103,9 @@ def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
 
 def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     """
-    Return the award proposals that pass over a better-ranked nominee.
+    Return the award proposals in which a unit was preferred to a better-ranked nominee.
 
-    Each item is (title, proposed unit, passed-over unit). Units in an unresolved tie do not count as passed
-    over.
+    Each item is (title, proposed unit, better-ranked unit). Nominees in an unresolved tie are ignored.
     """
     ranking = cycle.considered.ranking
     ranks = ranking.ranks if ranking is not None else {}
@@ -125,7 +124,7 @@ def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     )
 
 
-def _judge_opening(
+def _judge_conference_opening(
     data: b.ConferenceOpened, context: EventContext, conference: Conference
 ) -> Judgement:
     """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
@@ -136,7 +135,7 @@ def _judge_opening(
     return Recorded()
 
 
-def _judge_takeover(
+def _judge_presiding_unit_change(
     data: b.ConferenceTakenOver, context: EventContext, conference: Conference
 ) -> Judgement:
     """
@@ -168,16 +167,18 @@ def _judge_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judg
     return Recorded()
 
 
-def _judge_board_election(
+def _judge_counting_board_election(
     data: b.CountingBoardElected, context: EventContext, cycle: Cycle, conference: Conference
 ) -> Judgement:
     rulebook = cycle.frame.rulebook
     size = rulebook.voting.board_size if rulebook is not None else 3
     members = data.members
     if len(members) != size or not size % 2:
-        return _invalid_board_refusal(Fact.ODD_NUMBER(size), str(len(members)))
+        return _invalid_counting_board_refusal(Fact.ODD_NUMBER(size), str(len(members)))
     if sum(member.head for member in members) != 1:
-        return _invalid_board_refusal(Fact.ONE_HEAD, str(sum(member.head for member in members)))
+        return _invalid_counting_board_refusal(
+            Fact.ONE_HEAD, str(sum(member.head for member in members))
+        )
     if len({member.member for member in members}) != len(members):
         return Refused(Code.OVERLAP, {"what": Fact.BOARD_MEMBERS})
     for member in members:
@@ -187,7 +188,7 @@ def _judge_board_election(
             about in OFFICES and nominee == member.unit
             for about, nominee, _ in context.decisions.nominations
         ):
-            return _invalid_board_refusal(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
+            return _invalid_counting_board_refusal(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
     if any(
         ballot.conference == conference.name and ballot.running for ballot in cycle.ballots.values()
     ):
@@ -196,7 +197,11 @@ def _judge_board_election(
 
 
 def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
-    """Validate the conference minutes: they must list exactly the award proposals that pass over a better-ranked unit."""
+    """
+    Validate the minutes of a conference.
+
+    The minutes must list exactly those award proposals in which a unit was preferred to a better-ranked one.
+    """
     if conference.state not in ("open", "closed"):
         return _wrong_state_refusal(conference, "open")
     if refusal := _check_no_running_ballot(cycle, conference):
@@ -222,5 +227,5 @@ def _wrong_state_refusal(conference: Conference, needed: str) -> Refused:
     return state_fault(Fact[f"CONFERENCE_{conference.state.upper()}"], needed)
 
 
-def _invalid_board_refusal(expected: str, given: str) -> Refused:
+def _invalid_counting_board_refusal(expected: str, given: str) -> Refused:
     return Refused(Code.BOARD_INVALID, {"fault": expected, "given": given})

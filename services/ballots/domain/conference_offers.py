@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
-    Yield an officer's candidate actions for conferences, ranking approval and the cluster's report.
+    Yield the actions with which an officer runs a conference, approves the ranking and submits the cluster's report.
 
-    Steps that the report depends on are due by the report's deadline.
+    The actions that must precede the report have the same deadline as the report.
     """
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.cluster_report
@@ -31,7 +31,7 @@ def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     owed = ranking is not None and not cycle.conferences
     yield Offer(convened, subject, frozenset({"starts", "place", "agenda"}), until, owed=owed)
     for conference in cycle.conferences.values():
-        yield from _presiding_offers(conference, context)
+        yield from _open_or_take_over_offers(conference, context)
         if context.event.unit == conference.presiding:
             yield from _agenda_offers(conference, context)
     if ranking is None:
@@ -59,7 +59,7 @@ def presided_conference(context: EventContext, cycle: Cycle) -> str | None:
     )
 
 
-def _presiding_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
+def _open_or_take_over_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
     is_chair = context.event.unit == context.acting
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
@@ -123,9 +123,10 @@ def _counting_board_offers(
     conference: Conference, context: EventContext, members: tuple[str, ...]
 ) -> Iterator[Offer]:
     """
-    Yield the action that elects a counting board of the size that the rulebook sets.
+    Yield the action that elects the board that counts paper ballots.
 
-    The suggested members are attending units not nominated for an office, with the presiding unit last.
+    The rulebook sets the board's size. The suggested members are the attending units that are not nominated
+    for an office, with the presiding unit last.
     """
     size = 3 if context.frame.rulebook is None else context.frame.rulebook.voting.board_size
     office_nominees = {unit for about, unit, _ in context.decisions.nominations if about in OFFICES}

@@ -23,10 +23,10 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
     """
-    Validate a consensus on a title and derive a proposal for each unit, in ranking order.
+    Validate a conference's agreement, without a ballot, to propose units for an award title.
 
-    Every attending voter counts as agreeing. The units do not compete, so no proposal departs from the
-    ranking.
+    The result includes one proposal event per unit, in ranking order. Every attending voter counts as
+    agreeing. The units do not compete, so no proposal departs from the ranking.
     """
     conference = cycle.conferences.get(data.conference)
     if conference is None:
@@ -35,9 +35,9 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
     if isinstance(title, Refused):
         return title
     roll = voter_roll(context, cycle)
-    refusal = _check_conference(data, context, cycle, conference, roll) or _check_agreed_units(
-        data, title, context
-    )
+    refusal = _check_conference_may_agree(
+        data, context, cycle, conference, roll
+    ) or _check_agreed_units(data, title, context)
     if refusal is not None:
         return refusal
     ranks = current_ranks(cycle)
@@ -58,7 +58,7 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
     return Recorded(tuple(Own(recorded, cycle.frame.subject) for recorded in proposals))
 
 
-def _check_conference(
+def _check_conference_may_agree(
     data: b.TitleAgreed,
     context: EventContext,
     cycle: Cycle,

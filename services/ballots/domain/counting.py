@@ -20,7 +20,11 @@ BoardEvent = (
 def judge_board_event(
     data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
-    """Validate a counting board's event for an open paper ballot; a board member's unit must publish it."""
+    """
+    Validate an event of the board that counts a paper ballot.
+
+    The ballot must be open, and the publisher must be the unit of one of the board's members.
+    """
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
@@ -47,11 +51,13 @@ def judge_board_event(
                 ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word()
             )
         case b.CountRecorded():
-            return _judge_count(data, event, ballot, conference)
+            return _judge_paper_ballot_count(data, event, ballot, conference)
         case b.CountSigned():
             return _judge_count_signed(data, context, ballot, cycle, seat)
         case b.CountDisputed():
-            return _check_member_and_count(data, event, ballot, conference) or Recorded()
+            return (
+                _check_board_member_and_count_exist(data, event, ballot, conference) or Recorded()
+            )
 
 
 def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judgement:
@@ -79,7 +85,7 @@ def _judge_box_sealed_or_opened(ballot: Ballot, *, ready: bool, needed: str) -> 
     return Recorded() if ready else state_fault(Fact[f"BOX_{ballot.box.upper()}"], needed)
 
 
-def _judge_count(
+def _judge_paper_ballot_count(
     data: b.CountRecorded, event: Event, ballot: Ballot, conference: Conference
 ) -> Judgement:
     if ballot.box != "opened":
@@ -101,10 +107,10 @@ def _judge_count(
 
 def _check_count_totals(data: b.CountRecorded, ballot: Ballot) -> Refused | None:
     """
-    Return a refusal for the first total of a paper ballot count that does not add up, or ``None``.
+    Check that the totals of a paper ballot count add up.
 
-    For example, the returned slips must equal the valid plus the invalid ones (rules P1 to P3 in
-    ``docs/rules.md``).
+    Return a refusal for the first wrong total, or ``None`` if all are right. For example, the returned slips
+    must equal the valid plus the invalid ones (rules P1 to P3 in ``docs/rules.md``).
     """
     issued = len(ballot.issued or ())
     invalid = sum(data.invalid.values())
@@ -129,10 +135,14 @@ def _check_count_totals(data: b.CountRecorded, ballot: Ballot) -> Refused | None
     return None
 
 
-def _check_member_and_count(
+def _check_board_member_and_count_exist(
     data: b.CountSigned | b.CountDisputed, event: Event, ballot: Ballot, conference: Conference
 ) -> Refused | None:
-    """Check that the publisher is the named board member's unit and that the count exists and was not replaced."""
+    """
+    Check the counting board member and the paper ballot count that an event refers to.
+
+    The publisher must be that member's unit. The count must exist and must not have been replaced.
+    """
     units = {member.member: member.unit for member in conference.board}
     if units.get(data.member) != event.unit:
         return Refused(Code.ROLE_REQUIRED, {"required": [data.member], "held": []})
@@ -151,7 +161,7 @@ def _judge_count_signed(
     majority of the board, including its head, has signed (rules P4 and P5 in ``docs/rules.md``).
     """
     conference = cycle.conferences[ballot.conference or ""]
-    if refusal := _check_member_and_count(data, context.event, ballot, conference):
+    if refusal := _check_board_member_and_count_exist(data, context.event, ballot, conference):
         return refusal
     signed = ballot.signed.get(data.count, frozenset())
     if data.member in signed:

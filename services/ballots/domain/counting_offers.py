@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def counting_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """Yield the candidate actions of the counting board members from *unit*, for every open paper ballot."""
+    """Yield the actions that *unit* might take in each open paper ballot, if it has a member on the counting board."""
     for ballot in cycle.ballots.values():
         conference = cycle.conferences.get(ballot.conference or "")
         if ballot.state != "open" or ballot.mode != "paper" or conference is None:
@@ -65,9 +65,9 @@ def _confirmed_counts(ballot: Ballot) -> list[int]:
 
 def _next_count_offer(ballot: Ballot, counter: str, subject: str, *, owed: bool) -> Offer:
     """
-    Return the action that records the next count, with all results preset to zero.
+    Return the action that records another count of the paper ballots, with all figures preset to zero.
 
-    The action is not required of a counter who has already counted.
+    The action is optional for a board member who has already counted.
     """
     counted = {member for count in ballot.counts.values() for member in count.counters}
     recorded = b.CountRecorded(

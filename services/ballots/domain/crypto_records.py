@@ -19,7 +19,7 @@ GROUP: Group = BELENIOS_2048
 
 @lru_cache(maxsize=32)
 def parse_election(election: str) -> text.Election:
-    """Parse an election's logged text and prepare it for verifying many votes."""
+    """Parse the definition of an encrypted election, as stored in the log, and prepare it for verifying many votes."""
     return text.read_election(election).prepared()
 
 
@@ -53,6 +53,10 @@ def _parse_trustees(trustees: str) -> Trustees:
 
 
 def invalid_ballot_refusal(error: BallotFaultError) -> Refused:
-    """Convert a verification error to a refusal with the path and expected value, never a voter's choice."""
+    """
+    Convert the error from verifying a secret ballot's record into a refusal.
+
+    The refusal names the invalid field and its expected value. It never contains a voter's choice.
+    """
     facts = {"path": error.path, "expected": error.expected, "given": error.given}
     return Refused(Code.BALLOT_INVALID, facts)

@@ -1,4 +1,4 @@
-"""Functions that undo one step of the award process in its state: a nomination, dossier step, vote or decision."""
+"""Functions that remove one recorded step, such as a nomination or a council vote, from the award process state."""
 
 from __future__ import annotations
 
@@ -40,19 +40,19 @@ def decisions_without(decisions: Decisions, item: EventData, year: int) -> Decis
             notified = decisions.notified - decisions.notices[day]
             return replace(decisions, notices=omit(decisions.notices, day), notified=notified)
         case b.AwardDecided() | b.AwardRefused() | b.AwardRevoked() | b.AwardDowngraded():
-            return _without_award_decision(decisions, item)
+            return _undo_award_decision(decisions, item)
         case (
             c.CommendationProposed()
             | c.CommendationDecided()
             | c.CommendationRefused()
             | c.CommendationRevoked()
         ):
-            return _without_commendation_step(decisions, item)
+            return _undo_commendation_event(decisions, item)
         case _:
-            return _without_dossier_step(decisions, item)
+            return _undo_dossier_event(decisions, item)
 
 
-def _without_dossier_step(decisions: Decisions, item: EventData) -> Decisions | None:
+def _undo_dossier_event(decisions: Decisions, item: EventData) -> Decisions | None:
     unit = getattr(item, "unit", "")
     match item, decisions.dossiers.get(unit):
         case b.DossierSubmitted(), Dossier():
@@ -76,7 +76,7 @@ def _without_dossier_step(decisions: Decisions, item: EventData) -> Decisions | 
     return replace(decisions, dossiers={**decisions.dossiers, unit: earlier})
 
 
-def _without_award_decision(
+def _undo_award_decision(
     decisions: Decisions, item: b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded
 ) -> Decisions | None:
     unit = item.unit
@@ -100,9 +100,7 @@ def _without_award_decision(
     return replace(earlier, decided=earlier.decided - {unit})
 
 
-def _without_commendation_step(
-    decisions: Decisions, item: c.CommendationsEvent
-) -> Decisions | None:
+def _undo_commendation_event(decisions: Decisions, item: c.CommendationsEvent) -> Decisions | None:
     commendation = decisions.commendations.get(item.commendation)
     if commendation is None or commendation.proposed.unit != item.unit:
         return None

@@ -123,7 +123,7 @@ class Decisions:
         return award, decided_on
 
     def held(self, unit: str) -> tuple[str, ...]:
-        """Return the titles awarded to *unit* and the State-level titles for which it is proposed."""
+        """Return the titles that *unit* has been awarded, plus the national (State-level) titles it is proposed for."""
         pairs = sorted({*self.awards, *self.state_titles})
         return tuple(title for code, title in pairs if code == unit)
 
@@ -176,7 +176,9 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return _with_award(decisions, (unit, award), day)
         case b.AwardRefused(unit=unit, title=title):
             refused = decisions.refused | {(unit, title)}
-            return with_revision(_mark_decided(replace(decisions, refused=refused), unit), title)
+            return with_revision(
+                _mark_unit_awaiting_notification(replace(decisions, refused=refused), unit), title
+            )
         case b.AwardRevoked(unit=unit, award=award):
             return _end_award(decisions, (unit, award), None)
         case b.AwardDowngraded(unit=unit, award=award, to=to, decided_on=day):
@@ -213,10 +215,10 @@ def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, in
 
 def with_revision(decisions: Decisions, title: str) -> Decisions:
     """
-    Return *decisions* with one more revision counted for *title*.
+    Return a copy of *decisions* in which the revision counter of *title* is increased by one.
 
-    A revision is a decision of the authority that may change how many awards are available, so the cluster
-    may vote on the title again.
+    A revision is a decision of the authority that may change how many awards are available. After a revision,
+    the cluster may vote on the title again.
     """
     revisions = {**decisions.revisions, title: decisions.revisions.get(title, 0) + 1}
     return replace(decisions, revisions=revisions)
@@ -233,7 +235,11 @@ def _with_commendation(decisions: Decisions, name: str, commendation: Commendati
 def with_council_sessions(
     decisions: Decisions, title: str, sessions: tuple[b.CouncilVoted, ...]
 ) -> Decisions:
-    """Replace the council's sessions on *title*; for each unit, the latest session that voted on it counts."""
+    """
+    Return the award process state with a new list of the council's voting sessions on *title*.
+
+    If several sessions voted on the same unit, the latest vote counts.
+    """
     others = {award: vote for award, vote in decisions.council.items() if award[1] != title}
     voted = {
         (unit, title): CouncilVote(session.held_on, votes, unit in session.chair_agrees)
@@ -250,11 +256,13 @@ def with_council_sessions(
 def _with_award(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
     awards, refused = {**decisions.awards, award: day}, decisions.refused - {award}
     ended = omit(decisions.ended, award)
-    return _mark_decided(replace(decisions, awards=awards, refused=refused, ended=ended), award[0])
+    return _mark_unit_awaiting_notification(
+        replace(decisions, awards=awards, refused=refused, ended=ended), award[0]
+    )
 
 
-def _mark_decided(decisions: Decisions, unit: str) -> Decisions:
-    """Mark *unit* as having a new decision of which it has not been notified."""
+def _mark_unit_awaiting_notification(decisions: Decisions, unit: str) -> Decisions:
+    """Record that the authority has made a decision about *unit* and has not yet notified the unit."""
     decided, notified = decisions.decided | {unit}, decisions.notified - {unit}
     return replace(decisions, decided=decided, notified=notified)
 

@@ -35,7 +35,11 @@ def judge_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> 
 
 
 def judge_dossier_received(data: b.DossierReceived, context: EventContext) -> Judgement:
-    """Validate the authority's one-time record of a dossier's postmark and receipt date, even for a late dossier."""
+    """
+    Validate the authority's record of when a dossier was posted and received.
+
+    The receipt is recorded only once. It is accepted even if the dossier is late.
+    """
     dossier = _find_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
@@ -54,7 +58,11 @@ def judge_dossier_received(data: b.DossierReceived, context: EventContext) -> Ju
 
 
 def judge_dossier_returned(data: b.DossierReturned, context: EventContext) -> Judgement:
-    """Validate the return of an incomplete dossier to its unit; the authority may return it after the time limit."""
+    """
+    Validate the authority's return of an incomplete dossier to its unit.
+
+    The return is accepted even if the authority has exceeded its own time limit.
+    """
     dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
         return dossier
@@ -101,7 +109,7 @@ def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> 
         )
     if data.reason is None and (data.result == "not-qualified" or dossier.result is not None):
         return Refused(Code.REASON_REQUIRED, {})
-    if refusal := _check_completed(dossier, data, context):
+    if refusal := _check_returned_dossier_completed(dossier, data, context):
         return refusal
     if data.result == "qualified":
         return check_submitted_in_time(dossier, context) or Recorded()
@@ -111,7 +119,11 @@ def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> 
 
 
 def completion_limit(returned_on: date, context: EventContext) -> date | None:
-    """Return the last day to complete a dossier returned on *returned_on*, or ``None`` without a regulation."""
+    """
+    Return the last day on which a unit may complete a dossier that was sent back on *returned_on*.
+
+    Return ``None`` if the year has no regulation to set the time limit.
+    """
     if context.regulation is None:
         return None
     within = context.regulation.working_days.complete_within
@@ -162,7 +174,7 @@ def _find_received_dossier(unit: str, context: EventContext) -> Dossier | Refuse
     return dossier
 
 
-def _check_completed(
+def _check_returned_dossier_completed(
     dossier: Dossier, data: b.DossierAppraised, context: EventContext
 ) -> Refused | None:
     if dossier.returned_on is None:
@@ -177,9 +189,10 @@ def _check_completed(
 
 def _year_missing_calendar(returned_on: date, limit: date, context: EventContext) -> int | None:
     """
-    Return the year whose public holidays must be published before the deadline *limit* is certain, or ``None``.
+    Return the year whose holiday calendar is still needed to calculate a working-day deadline.
 
-    The deadline is counted in working days, so unpublished holidays could postpone it.
+    Unpublished holidays could postpone the deadline given as *limit*. Return ``None`` if no calendar is
+    missing.
     """
     # Judge version 1 treated every weekday of a year without a calendar as a working day.
     if context.version == 1:

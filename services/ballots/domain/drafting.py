@@ -57,7 +57,7 @@ def judge_election_drafted(
     refusal = (
         check_presiding(data.conference, context, cycle)
         or _check_nominees(data, context, cycle)
-        or _check_layout(data, question, context, cycle, seat)
+        or _check_ballot_layout(data, question, context, cycle, seat)
         or _check_trustees(data, context, cycle)
         or _check_uuid_and_roll(data, context, cycle)
     )
@@ -70,7 +70,11 @@ def judge_election_drafted(
 
 
 def check_presiding(name: str | None, context: EventContext, cycle: Cycle) -> Refused | None:
-    """Check that the conference's presiding unit published the event; without a conference, the chair or a deputy must."""
+    """
+    Check that the event was published by the unit that presides over the conference.
+
+    If there is no conference, the publisher must be the cluster's chair or a deputy.
+    """
     conference = cycle.conferences.get(name or "")
     if conference is not None and conference.presiding is not None:
         if context.event.unit == conference.presiding:
@@ -103,7 +107,11 @@ def opening_from_draft(draft: s.ElectionDrafted, closes: datetime | None = None)
 def fix_election_parameters(
     election: Election, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
-    """Derive the ``ElectionFixed`` event, with the election's text and fingerprint, once all trustee keys exist."""
+    """
+    Build the ``ElectionFixed`` event, which publishes a secret ballot's final definition and its hash.
+
+    The event can be built once all trustees (the holders of the decryption key) have generated their keys.
+    """
     keys, draft = election.keys, election.draft
     rulebook = cycle.frame.rulebook
     if rulebook is None:
@@ -121,7 +129,7 @@ def fix_election_parameters(
                 rulebook=rulebook.version,
                 roll=sorted(voter_roll(context, cycle)),
                 places=places_to_fill(opening_from_draft(draft), context, cycle, question, seat),
-                round=_round_number(draft, cycle),
+                round=_voting_round_number(draft, cycle),
                 names={code: _current_unit_name(code, context) for code in draft.nominees},
             ),
             trustees.election_key(GROUP),
@@ -149,7 +157,7 @@ def _check_nominees(data: s.ElectionDrafted, context: EventContext, cycle: Cycle
     return title if isinstance(title, Refused) else None
 
 
-def _check_layout(
+def _check_ballot_layout(
     data: s.ElectionDrafted,
     question: Question,
     context: EventContext,
@@ -249,7 +257,7 @@ def _check_uuid_and_roll(
     return None
 
 
-def _round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
+def _voting_round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
     previous = cycle.ballots.get(draft.previous or "")
     ordered = previous.ordered if previous is not None else None
     return ordered.round if ordered is not None else 1

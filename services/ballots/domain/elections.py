@@ -68,7 +68,11 @@ class Election:
         return self.voided_at is not None
 
     def holder(self, owner: int) -> Place | None:
-        """Return where trustee number *owner* belongs in the trustee groups, or ``None`` if there is no such trustee."""
+        """
+        Return the position of a trustee within the trustee groups, or ``None`` if there is no such trustee.
+
+        The argument *owner* is the trustee's number, starting at 1.
+        """
         return self.keys.seats[owner - 1] if owner <= len(self.keys.seats) else None
 
 
@@ -76,7 +80,7 @@ def evolve_elections(elections: Mapping[str, Election], event: Event) -> Mapping
     """Return the elections updated with *event*, or the same object if the event does not affect them."""
     data = event.data
     if isinstance(data, s.ElectionDrafted):
-        drafted = Election(data, event.hash, _initial_keys(elections, data))
+        drafted = Election(data, event.hash, _initial_key_generation_state(elections, data))
         return {**elections, data.ballot: drafted}
     name = getattr(data, "ballot", None)
     election = elections.get(name) if isinstance(name, str) else None
@@ -88,7 +92,7 @@ def evolve_elections(elections: Mapping[str, Election], event: Event) -> Mapping
     return elections if after is election else {**elections, election.draft.ballot: after}
 
 
-def _initial_keys(
+def _initial_key_generation_state(
     elections: Mapping[str, Election], draft: s.ElectionDrafted
 ) -> KeyGenerationState:
     if draft.keys_of is not None:
@@ -100,16 +104,22 @@ def _apply_event(election: Election, event: Event) -> Election:  # noqa: C901, P
     keys = election.keys
     match event.data:
         case s.TrusteeCommitted() as data:
-            keys = replace(keys, committed=_with_item(keys.committed, data.owner, data))
+            keys = replace(
+                keys, committed=_copy_mapping_with_entry(keys.committed, data.owner, data)
+            )
             return replace(election, keys=keys)
         case s.TrusteePublished() as data:
-            keys = replace(keys, published=_with_item(keys.published, data.owner, data))
+            keys = replace(
+                keys, published=_copy_mapping_with_entry(keys.published, data.owner, data)
+            )
             return replace(election, keys=keys)
         case s.TrusteeSharesSealed() as data:
-            keys = replace(keys, sealed=_with_item(keys.sealed, data.owner, data))
+            keys = replace(keys, sealed=_copy_mapping_with_entry(keys.sealed, data.owner, data))
             return replace(election, keys=keys)
         case s.TrusteeKeyConfirmed() as data:
-            keys = replace(keys, confirmed=_with_item(keys.confirmed, data.owner, data))
+            keys = replace(
+                keys, confirmed=_copy_mapping_with_entry(keys.confirmed, data.owner, data)
+            )
             return replace(election, keys=keys)
         case s.ElectionFixed() as data:
             return replace(election, fixed=data)
@@ -117,19 +127,24 @@ def _apply_event(election: Election, event: Event) -> Election:  # noqa: C901, P
             return replace(election, drilled=election.drilled | {owner})
         case s.CredentialRegistered(credential=credential):
             unit = event.unit or ""
-            return replace(election, credentials=_with_item(election.credentials, unit, credential))
+            return replace(
+                election,
+                credentials=_copy_mapping_with_entry(election.credentials, unit, credential),
+            )
         case s.ElectionOpened() as data:
             return replace(election, opened=data)
         case s.SecretVoteCast() as data:
             unit = event.unit or ""
             votes = (*election.votes.get(unit, ()), data)
-            return replace(election, votes=_with_item(election.votes, unit, votes))
+            return replace(election, votes=_copy_mapping_with_entry(election.votes, unit, votes))
         case s.TrackerChecked(tracker=tracker):
             return replace(election, checked=election.checked | {tracker})
         case s.TallyEncrypted() as data:
             return replace(election, tally=data)
         case s.PartiallyDecrypted(owner=owner, decryption=text):
-            return replace(election, decrypted=_with_item(election.decrypted, owner, text))
+            return replace(
+                election, decrypted=_copy_mapping_with_entry(election.decrypted, owner, text)
+            )
         case s.ResultPublished() as data:
             return replace(election, result=data)
         case b.BallotVoided():
@@ -152,5 +167,5 @@ def _mark_share_destroyed(
     }
 
 
-def _with_item(mapping: Mapping[K, V], key: K, value: V) -> Mapping[K, V]:
+def _copy_mapping_with_entry(mapping: Mapping[K, V], key: K, value: V) -> Mapping[K, V]:
     return {**mapping, key: value}

@@ -121,7 +121,11 @@ class EligibilityFacts:
         return row is not None and row.eligible
 
     def obstacle(self, unit: str, title: str) -> tuple[str, str] | None:
-        """Return the first eligibility rule that *unit* fails for *title* and the reason, or ``None`` if it is eligible."""
+        """
+        Return the first eligibility rule that *unit* fails for *title*, together with the reason.
+
+        Return ``None`` if the unit is eligible.
+        """
         row = self.row(unit, title)
         if row is None:
             return "ranking", NOT_RANKED
@@ -186,7 +190,12 @@ def _apply_event(  # noqa: PLR0911 - one return per event
 def _apply_correction(
     considered: EligibilityFacts, data: EventData, evidence: FindingEvidence
 ) -> EligibilityFacts | None:
-    """Apply a correction, which keeps the original's date and neither starts nor ends a suspension."""
+    """
+    Apply a corrected event to the eligibility facts.
+
+    The corrected event keeps the date of the original. A correction neither starts nor ends a unit's
+    suspension.
+    """
     match data:
         case u.ParticipationRegistered(unit=unit) if unit in considered.registered:
             evidence = replace(evidence, day=considered.registered[unit].day)

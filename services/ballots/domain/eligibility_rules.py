@@ -70,7 +70,11 @@ def due_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
 def _new_eligibility_events(
     considered: EligibilityFacts, ranking: Ranking, registry: Registry, frame: Frame, judge: int
 ) -> Sequence[EventData]:
-    """Compute the units' eligibility for titles and return the events that record it, or none if it is unchanged."""
+    """
+    Compute which units are eligible for which titles, and return the events that record the result.
+
+    No events are returned if the result is unchanged.
+    """
     last = considered.determined
     regulation = regulation_of(registry, frame)
     if regulation is None or frame.rulebook is None:
@@ -82,24 +86,30 @@ def _new_eligibility_events(
     }
     version = last.version + 1 if last is not None else 1
     if judge < _PER_TITLE_EVENTS_VERSION:
-        combined = _event_for_all_titles(titles, findings, version, ranking.version)
+        combined = _build_eligibility_event_for_all_titles(
+            titles, findings, version, ranking.version
+        )
         if last is not None and (last.ranking, last.rows) == (ranking.version, combined.rows):
             return ()
         return (taken_by(combined, judge),)
-    determined = [_event_for_title(title, findings, version, ranking.version) for title in titles]
+    determined = [
+        _build_eligibility_event_for_title(title, findings, version, ranking.version)
+        for title in titles
+    ]
     rows = frozenset(row for data in determined for row in data.rows)
     if last is not None and (last.ranking, frozenset(last.rows)) == (ranking.version, rows):
         return ()
     return determined
 
 
-def _event_for_title(
+def _build_eligibility_event_for_title(
     title: str, findings: _FindingsByUnit, version: int, ranking: int
 ) -> b.EligibilityDeterminedV2:
     """
-    Build the eligibility event for one title, with every finding for every unit.
+    Build the event that records which units are eligible for one title.
 
-    If that would not fit in a log entry, include only each unit's first failed rule.
+    The event lists the result of every rule for every unit. If that would not fit in a log entry, it lists
+    only each unit's first failed rule.
     """
     everything, obstacles = (
         b.EligibilityDeterminedV2(
@@ -107,7 +117,7 @@ def _event_for_title(
             ranking=ranking,
             title=title,
             rows=tuple(
-                _eligibility_row(unit, title, unit_findings, whole=whole)
+                _build_unit_eligibility(unit, title, unit_findings, whole=whole)
                 for unit, unit_findings in findings.items()
             ),
         )
@@ -116,7 +126,7 @@ def _event_for_title(
     return everything if fits_an_entry(everything) else obstacles
 
 
-def _event_for_all_titles(
+def _build_eligibility_event_for_all_titles(
     titles: Sequence[str], findings: _FindingsByUnit, version: int, ranking: int
 ) -> b.EligibilityDeterminedV2:
     """
@@ -128,17 +138,22 @@ def _event_for_all_titles(
         100 + 3 * len(f.fact) for unit_findings in findings.values() for f in unit_findings
     ) * len(titles)
     rows = tuple(
-        _eligibility_row(unit, title, unit_findings, whole=cost <= _MAX_FINDINGS_BYTES)
+        _build_unit_eligibility(unit, title, unit_findings, whole=cost <= _MAX_FINDINGS_BYTES)
         for unit, unit_findings in findings.items()
         for title in titles
     )
     return b.EligibilityDeterminedV2(version=version, ranking=ranking, rows=rows)
 
 
-def _eligibility_row(
+def _build_unit_eligibility(
     unit: str, title: str, findings: tuple[b.Finding, ...], *, whole: bool
 ) -> b.Eligibility:
-    """Build a unit's eligibility row with all findings or, unless *whole* is true, only the first failed one."""
+    """
+    Build the record of one unit's eligibility for a title.
+
+    If the argument *whole* is true, the record lists the result of every rule. Otherwise it lists only the
+    first failed rule.
+    """
     return b.Eligibility(
         unit=unit,
         title=title,
@@ -150,97 +165,109 @@ def _eligibility_row(
 def _evaluate_rules(
     considered: EligibilityFacts, registry: Registry, frame: Frame, unit: str, version: int
 ) -> Iterator[b.Finding]:
-    """Yield a finding for *unit* on each eligibility rule that the rulebook requires."""
+    """Check *unit* against each eligibility rule that the rulebook requires, and yield the results."""
     required = frame.rulebook.requirements if frame.rulebook is not None else Requirements()
     if required.registration:
-        yield _apply_exception(considered, unit, _registration_finding(considered, unit))
+        yield _apply_exception(considered, unit, _evaluate_registration_rule(considered, unit))
     if required.pledge:
-        yield _apply_exception(considered, unit, _pledge_finding(considered, unit, version))
+        yield _apply_exception(considered, unit, _evaluate_pledge_rule(considered, unit, version))
     if required.ranking:
-        yield _apply_exception(considered, unit, _ranking_finding(considered, unit))
+        yield _apply_exception(considered, unit, _evaluate_ranking_rule(considered, unit))
     if required.not_suspended:
         regulation = regulation_of(registry, frame)
         strict = regulation is None or regulation.suspended == "not-considered"
         yield _apply_exception(
-            considered, unit, _suspension_finding(considered, unit, strict=strict)
+            considered, unit, _evaluate_suspension_rule(considered, unit, strict=strict)
         )
     if required.minimum_total is not None:
         yield _apply_exception(
-            considered, unit, _minimum_total_finding(considered, unit, required.minimum_total)
+            considered, unit, _evaluate_minimum_score_rule(considered, unit, required.minimum_total)
         )
     if required.minimum_months is not None:
-        findings = _minimum_age_finding(registry, frame, unit, required.minimum_months, version)
+        findings = _evaluate_minimum_age_rule(
+            registry, frame, unit, required.minimum_months, version
+        )
         yield _apply_exception(considered, unit, findings)
 
 
 def _apply_exception(considered: EligibilityFacts, unit: str, finding: b.Finding) -> b.Finding:
-    """Return *finding*, or a passing finding if the unit was granted an exception to the failed rule."""
+    """
+    Turn a failed eligibility check into a passed one if the unit was exempted from that rule.
+
+    Any other *finding* is returned unchanged.
+    """
     exception = considered.exceptions.get((unit, finding.rule))
     if finding.holds or exception is None:
         return finding
-    return _passed_finding(
+    return _build_passed_finding(
         finding.rule, f"được xét ngoại lệ: {_truncate_reason(exception.reason)}", exception.event
     )
 
 
-def _registration_finding(considered: EligibilityFacts, unit: str) -> b.Finding:
+def _evaluate_registration_rule(considered: EligibilityFacts, unit: str) -> b.Finding:
     registered = considered.registered.get(unit)
     if registered is None:
-        return _failed_finding("registration", Fact.NOT_REGISTERED)
-    return _passed_finding(
+        return _build_failed_finding("registration", Fact.NOT_REGISTERED)
+    return _build_passed_finding(
         "registration", f"đăng ký ngày {_format_date(registered.day)}", registered.event
     )
 
 
-def _pledge_finding(considered: EligibilityFacts, unit: str, version: int) -> b.Finding:
+def _evaluate_pledge_rule(considered: EligibilityFacts, unit: str, version: int) -> b.Finding:
     signature, pledge = considered.signatures.get(unit), considered.pledge
     if pledge is not None and unit in pledge.declined:
-        return _failed_finding("pledge", Fact.DECLINED_PLEDGE, pledge.event)
+        return _build_failed_finding("pledge", Fact.DECLINED_PLEDGE, pledge.event)
     if signature is None:
-        return _failed_finding("pledge", Fact.PLEDGE_NOT_SIGNED)
+        return _build_failed_finding("pledge", Fact.PLEDGE_NOT_SIGNED)
     # Under judge version 1, one member that did not answer the pledge made all its signers ineligible.
     if version == 1 and (pledge is None or unit not in pledge.signed):
-        return _failed_finding("pledge", Fact.PLEDGE_STILL_OPEN, signature.event)
+        return _build_failed_finding("pledge", Fact.PLEDGE_STILL_OPEN, signature.event)
     if signature.reason:
-        return _passed_finding("pledge", f"đã ký giao ước {signature.reason}", signature.event)
-    return _passed_finding(
+        return _build_passed_finding(
+            "pledge", f"đã ký giao ước {signature.reason}", signature.event
+        )
+    return _build_passed_finding(
         "pledge", f"ký giao ước ngày {_format_date(signature.day)}", signature.event
     )
 
 
-def _ranking_finding(considered: EligibilityFacts, unit: str) -> b.Finding:
+def _evaluate_ranking_rule(considered: EligibilityFacts, unit: str) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.ranks:
-        return _failed_finding("ranking", NOT_RANKED, ranking.event if ranking else None)
-    return _passed_finding("ranking", f"xếp hạng {ranking.ranks[unit]}", ranking.event)
+        return _build_failed_finding("ranking", NOT_RANKED, ranking.event if ranking else None)
+    return _build_passed_finding("ranking", f"xếp hạng {ranking.ranks[unit]}", ranking.event)
 
 
-def _suspension_finding(considered: EligibilityFacts, unit: str, *, strict: bool) -> b.Finding:
+def _evaluate_suspension_rule(
+    considered: EligibilityFacts, unit: str, *, strict: bool
+) -> b.Finding:
     suspended, lifted = considered.suspended.get(unit), considered.lifted.get(unit)
     if suspended is not None and strict:
-        return _failed_finding(
+        return _build_failed_finding(
             "not-suspended", Fact.SUSPENDED_FOR(_truncate_reason(suspended.reason)), suspended.event
         )
     if suspended is not None:
         fact = f"tạm dừng nhưng vẫn được xét theo quy chế: {_truncate_reason(suspended.reason)}"
-        return _passed_finding("not-suspended", fact, suspended.event)
+        return _build_passed_finding("not-suspended", fact, suspended.event)
     if lifted is not None:
-        return _passed_finding(
+        return _build_passed_finding(
             "not-suspended", f"được xét lại: {_truncate_reason(lifted.reason)}", lifted.event
         )
-    return _passed_finding("not-suspended", "không bị tạm dừng xét")
+    return _build_passed_finding("not-suspended", "không bị tạm dừng xét")
 
 
-def _minimum_total_finding(considered: EligibilityFacts, unit: str, minimum: Decimal) -> b.Finding:
+def _evaluate_minimum_score_rule(
+    considered: EligibilityFacts, unit: str, minimum: Decimal
+) -> b.Finding:
     ranking = considered.ranking
     if ranking is None or unit not in ranking.totals:
-        return _failed_finding("minimum-total", NOT_RANKED)
+        return _build_failed_finding("minimum-total", NOT_RANKED)
     total = ranking.totals[unit]
     fact = Fact.TOTAL_BELOW_MINIMUM(_format_decimal(total), _format_decimal(minimum))
     return b.Finding(rule="minimum-total", holds=total >= minimum, fact=fact, event=ranking.event)
 
 
-def _minimum_age_finding(
+def _evaluate_minimum_age_rule(
     registry: Registry, frame: Frame, unit: str, minimum: int, version: int
 ) -> b.Finding:
     # Before judge version 3, every year ended on 31 December, including school years.
@@ -253,11 +280,11 @@ def _minimum_age_finding(
     return b.Finding(rule="minimum-months", holds=whole_months >= minimum, fact=fact)
 
 
-def _passed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
+def _build_passed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
     return b.Finding(rule=rule, holds=True, fact=fact, event=event)
 
 
-def _failed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
+def _build_failed_finding(rule: Rule, fact: str, event: str | None = None) -> b.Finding:
     return b.Finding(rule=rule, holds=False, fact=fact, event=event)
 
 

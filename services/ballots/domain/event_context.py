@@ -45,9 +45,9 @@ class EventContext:
     """
     The state needed to validate one event, as of the local date of its arrival.
 
-    ``cycle`` has the conferences' presiding units and counting boards as of that date, and ``before`` is the
-    previous year's frame. ``acting`` is the acting chair, ``version`` the judge version, and ``roles`` the
-    publisher's roles.
+    ``cycle`` is the state of the cluster's year, with the presiding units and counting boards of that date.
+    ``before`` is the previous year's basic state. ``acting`` is the unit that acts as chair, ``version`` the
+    version of the decision rules, and ``roles`` the publisher's roles.
     """
 
     event: Event
@@ -105,7 +105,11 @@ class EventContext:
         return active_members(self.registry, self.frame, self.day, self.version)
 
     def members_of(self, year: int | None) -> tuple[str, ...]:
-        """Return the next year's members if *year* is the next year, otherwise this year's."""
+        """
+        Return the cluster's member units for *year*.
+
+        Only this year and the next are distinguished: any other value gives this year's members.
+        """
         if year != self.frame.year + 1:
             return self.members
         frame = Frame(next_year(self.frame.subject, self.frame.year + 1))
@@ -123,7 +127,7 @@ class EventContext:
         return [pair for pair in proposals if not (self.is_version_3 and pair in released)]
 
     def standing_for(self, title: str) -> frozenset[str]:
-        """Return the units that have a standing proposal for *title* or are still competing for it in a ballot."""
+        """Return the units that are currently proposed for *title* or are still competing for it in a ballot."""
         proposed = {unit for unit, code in self.standing_proposals if code == title}
         return self.cycle.competing_for(title) | proposed
 
@@ -167,7 +171,11 @@ class EventContext:
 
 
 def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventContext:
-    """Build the context for validating *event* at time *rx*; the judge adds the publisher's roles later."""
+    """
+    Build the context for validating *event*, which arrived at the time *rx*.
+
+    The publisher's roles are not filled in; the caller adds them later.
+    """
     cycle, registry, day = view.cycle(event.subject), view.registry(event.subject), local_day(rx)
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
@@ -216,7 +224,11 @@ def _with_successor_unit(member: b.BoardMember, registry: Registry, day: date) -
 
 @dataclass(frozen=True)
 class OfficeOccupancy:
-    """The occupancy of an office: its holders, its number of seats, and the units barred by holding the other office."""
+    """
+    The units that hold the office of chair or deputy, and the number of seats in that office.
+
+    It also lists the units that cannot be elected because they hold the other of the two offices.
+    """
 
     held: tuple[str, ...] = ()
     barred: frozenset[str] = frozenset()
@@ -228,7 +240,11 @@ class OfficeOccupancy:
         return self.seats - len(self.held)
 
     def blocking_holder(self, places: int = 1) -> str | None:
-        """Return one of the office's holders if fewer than *places* seats are vacant, or ``None`` if there is room."""
+        """
+        Return a current office holder whose seat prevents the election of more officers.
+
+        The argument *places* is the number of officers to elect. Return ``None`` if enough seats are vacant.
+        """
         return self.held[0] if self.held and self.free < places else None
 
 
@@ -236,9 +252,10 @@ def office_occupancy(
     about: str, year: Frame, registry: Registry, day: date, version: int
 ) -> OfficeOccupancy:
     """
-    Return the occupancy of the office *about* in the given year.
+    Return the holders and the number of seats of an office in the given year.
 
-    A unit does not count as a holder if its recognition was refused or it has left the cluster.
+    The argument *about* names the office: ``chair`` or ``deputy``. A unit does not count as a holder if the
+    authority refused to recognise it or it has left the cluster.
     """
     chair, deputy = (
         (officer.unit,) if officer is not None and officer.status != "refused" else ()
@@ -263,7 +280,7 @@ def find_title(context: EventContext, code: str, *, state_level: bool = False) -
 
 
 def check_past_date(context: EventContext, day: date) -> Refused | None:
-    """Refuse a date that is in the future or too far before the cycle."""
+    """Refuse a date that is in the future or too long before the cluster's year."""
     if day <= context.day:
         return stale_fault(day, context.frame.year, context.version)
     return Refused(
@@ -275,10 +292,11 @@ def check_candidate(
     context: EventContext, unit: str, about: str, for_year: int | None = None
 ) -> Refused | None:
     """
-    Refuse a candidate for the title or office *about* that is not a member of the cluster.
+    Refuse a candidate that is not a member of the cluster.
 
-    Version 3 of the decision rules adds two refinements. An officer must be a member in its year of office. A
-    unit that merged after the year ended may still stand for a title, which its successor receives.
+    The argument *about* names the title or office. Version 3 of the decision rules adds two refinements. An
+    officer must be a member in its year of office. A unit that merged after the year ended may still stand
+    for a title, which its successor receives.
     """
     if not context.is_version_3:
         return check_membership(context, unit)
@@ -319,9 +337,9 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
 
 def undo_first_refusal(kind: type[EventData]) -> Refused:
     """
-    Return the refusal for a correction or withdrawal that a later event of type *kind* blocks.
+    Return the refusal for a correction or withdrawal that is blocked by a later event.
 
-    The refusal names who can withdraw that later event.
+    The argument *kind* is the type of that later event. The refusal names who can withdraw it.
     """
     remedy = REMEDIES[kind]
     by_authority = isinstance(remedy, Remedy) and remedy.withdrawn_by == (Role.AUTHORITY,)

@@ -24,17 +24,17 @@ def cycle_without(cycle: Cycle, item: EventData) -> Cycle | None:
     if isinstance(item, b.RankingApproved):
         return replace(cycle, approved=None) if cycle.approved == item.ranking else None
     if isinstance(item, b.BallotOpened | b.TieDecided | b.TitleAgreed):
-        return _without_result(cycle, item)
+        return _annul_voting_result(cycle, item)
     if conference := cycle.conferences.get(getattr(item, "conference", "")):
-        return _without_conference_step(cycle, conference, item)
+        return _undo_conference_event(cycle, conference, item)
     if ballot := cycle.ballots.get(getattr(item, "ballot", "")):
-        earlier = _ballot_without(ballot, item)
+        earlier = _undo_ballot_event(ballot, item)
         return None if earlier is None else cycle.with_ballot(earlier)
     decisions = decisions_without(cycle.decisions, item, cycle.frame.year)
     return None if decisions is None else replace(cycle, decisions=decisions)
 
 
-def _without_conference_step(cycle: Cycle, conference: Conference, item: EventData) -> Cycle | None:
+def _undo_conference_event(cycle: Cycle, conference: Conference, item: EventData) -> Cycle | None:
     match item:
         case b.ConferenceConvened():
             return replace(cycle, conferences=omit(cycle.conferences, conference.name))
@@ -57,7 +57,7 @@ def _without_conference_step(cycle: Cycle, conference: Conference, item: EventDa
     return cycle.with_conference(earlier)
 
 
-def _ballot_without(ballot: Ballot, item: EventData) -> Ballot | None:
+def _undo_ballot_event(ballot: Ballot, item: EventData) -> Ballot | None:
     match item:
         case b.BallotExtended() if ballot.extensions:
             return replace(ballot, closes=ballot.closed_before, extensions=ballot.extensions - 1)
@@ -86,10 +86,14 @@ def _ballot_without(ballot: Ballot, item: EventData) -> Ballot | None:
             return None
 
 
-def _without_result(
+def _annul_voting_result(
     cycle: Cycle, item: b.BallotOpened | b.TieDecided | b.TitleAgreed
 ) -> Cycle | None:
-    """Return the cycle with a ballot, tie decision or consensus annulled and its resulting award proposals removed."""
+    """
+    Return the year's state with one voting result annulled and the award proposals that came from it removed.
+
+    The result is that of a ballot, a tie decision or an agreement by consensus.
+    """
     ballot, consent = cycle.ballots.get(item.ballot), cycle.consents.get(item.ballot)
     lapsed = [proposal for proposal in cycle.proposals if proposal.ballot == item.ballot]
     match item:
@@ -108,11 +112,15 @@ def _without_result(
             )
         case _:
             return None
-    return _without_proposals(cycle, about, lapsed)
+    return _remove_award_proposals(cycle, about, lapsed)
 
 
-def _without_proposals(cycle: Cycle, title: str, lapsed: list[Proposal]) -> Cycle:
-    """Remove proposals and the authority's refusals of them, so that the units can be proposed afresh."""
+def _remove_award_proposals(cycle: Cycle, title: str, lapsed: list[Proposal]) -> Cycle:
+    """
+    Remove award proposals from the state, so that their units can be proposed again.
+
+    The authority's rejections of those proposals are removed too.
+    """
     lapsed = [proposal for proposal in lapsed if proposal.title == title]
     refused = cycle.decisions.refused - {(proposal.unit, title) for proposal in lapsed}
     return replace(

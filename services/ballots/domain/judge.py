@@ -99,7 +99,11 @@ _UNIT_DOSSIER_EVENTS: Final = b.DossierSubmitted | b.DossierCompleted
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse an event; a decision is returned for any event and any cycle state."""
+    """
+    Decide whether to record or refuse an event.
+
+    Every event gets one of these two results, whatever the state of the cluster's year.
+    """
     if refusal := check_remedy(event):
         return refusal
     frame = view.cycle(event.subject).frame
@@ -134,7 +138,12 @@ def _apply_rule(context: EventContext, view: View[Cycle]) -> Judgement:
 
 
 def _check_publisher(context: EventContext) -> Refused | None:
-    """Refuse a publisher that has merged, lacks the required role, or submits a dossier for an unrelated unit."""
+    """
+    Check that the publishing unit or authority may publish this event.
+
+    The event is refused if the publisher has merged into another unit, lacks the required role, or submits
+    the dossier of an unrelated unit.
+    """
     event, roles, registry = context.event, context.roles, context.registry
     if refusal := merged_fault(event, registry, context.day) or role_fault(
         event, roles, context.frame.year
@@ -156,9 +165,10 @@ def _check_publisher(context: EventContext) -> Refused | None:
 
 def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) -> bool:
     """
-    Return whether the event submits or completes the dossier of the publisher or of a unit merged into it.
+    Return whether the event is about the publisher's own award dossier or one that it inherited in a merger.
 
-    The publisher need not still be a member of the cluster.
+    Only events that submit or complete a dossier qualify. The publisher need not still be a member of the
+    cluster.
     """
     data = _target_event_data(event)
     return isinstance(data, _UNIT_DOSSIER_EVENTS) and event.unit in heirs(registry, data.unit, day)
@@ -328,7 +338,11 @@ def _office_occupancy(
     ballot: Ballot | b.BallotOpened | s.ElectionDrafted | None,
     day: date,
 ) -> OfficeOccupancy:
-    """Return the occupancy on *day* of the office that *ballot* fills, or an empty one if the ballot is about a title."""
+    """
+    Return the holders and seats, on *day*, of the office that *ballot* elects.
+
+    If the ballot is about an award title instead, the result is empty.
+    """
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
         return OfficeOccupancy()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
@@ -336,7 +350,11 @@ def _office_occupancy(
 
 
 def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
-    """Return the derived events that close or void an expired ballot, or that update eligibility."""
+    """
+    Return the events that the service must now generate itself.
+
+    They close or void a ballot whose time has run out, or update the units' eligibility for titles.
+    """
     cycle = view.cycle(subject)
     if not cycle.frame.opened:
         return ()
@@ -356,7 +374,7 @@ def alarm(view: View[Cycle], subject: str) -> datetime | None:
 
 
 def _expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
-    """Return the time at which *ballot* automatically closes or becomes void, if any."""
+    """Return the time at which *ballot* automatically closes or becomes void, or ``None`` if it has no such time."""
     if ballot.state == "open" and ballot.mode != "paper":
         return ballot.closes
     election = cycle.elections.get(ballot.name)

@@ -1,4 +1,9 @@
-"""Actions available to a member outside ballots: nominations, State-level titles, its dossier and commendations."""
+"""
+Actions available to a member unit apart from voting.
+
+A member can nominate units, be proposed for State-level titles, submit its award dossier and propose
+commendations.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +32,11 @@ _PLACEHOLDER_DOCUMENTS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=H
 def member_offers(
     context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
-    """Yield the candidate actions of *unit*; *years* are the cycles whose officers may be elected."""
+    """
+    Yield the actions, apart from voting, that the member *unit* might take.
+
+    The argument *years* lists the years for which officers may be elected.
+    """
     yield from _nomination_offers(context, cycle, unit, years)
     for title in context.titles.values():
         if title.state_level:
@@ -101,7 +110,7 @@ def _nomination_offers(
 
 
 def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
-    """Yield actions to propose a new commendation outside the yearly awards and to resubmit the unit's earlier ones."""
+    """Yield the actions with which a unit proposes a new ad hoc commendation or resubmits one of its earlier proposals."""
     subject, commendations = context.frame.subject, context.decisions.commendations
     input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
     # Suggest a commendation rather than a title, because titles are won by competing throughout the year.
@@ -122,7 +131,11 @@ def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
 
 
 def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
-    """Yield actions to submit or complete the dossier of *unit* or of a proposed unit that merged into it."""
+    """
+    Yield the actions with which *unit* submits or completes an award dossier.
+
+    The dossier is its own, or that of a proposed unit that has merged into it.
+    """
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}

@@ -52,7 +52,11 @@ def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) 
 
 
 def _check_office_nomination(data: b.NominationSubmitted, context: EventContext) -> Refused | None:
-    """Check that the nomination is for this year's or next year's office and the nominee is not on a counting board."""
+    """
+    Check the nomination of a unit as chair or deputy.
+
+    The term of office must be this year or next year. The nominee must not be on a board that counts ballots.
+    """
     year = context.frame.year
     if data.for_year not in {year, year + 1}:
         given = "" if data.for_year is None else str(data.for_year)

@@ -17,18 +17,19 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext) -> Judgement:
     """
-    Validate a chair or deputy whom the authority records without a ballot; the office must be vacant.
+    Validate the authority's appointment of a chair or deputy without a ballot; the office must be vacant.
 
-    From version 2 of the decision rules, an office also counts as vacant in two more cases. Either its holder
-    has merged or left, or the authority refused to recognise the holder and no acting chair can call a new
-    election.
+    From version 2 of the decision rules, an office also counts as vacant in two more cases:
+
+    - Its holder has merged or left.
+    - The authority refused to recognise the holder, and no acting chair can call a new election.
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(
         data.office, context.frame, context.registry, context.day, context.version
     )
     joins = bool(seat.held) and seat.free > 0 and data.unit not in seat.held
-    if officer is not None and not joins and not _has_vacated(officer, context):
+    if officer is not None and not joins and not _has_vacated_office(officer, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
     return (
         check_membership(context, data.unit)
@@ -71,7 +72,7 @@ def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
     return context.frame.chair if office == "chair" else context.frame.deputy
 
 
-def _has_vacated(officer: Officer, context: EventContext) -> bool:
+def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
     if context.version == 1:
         return False
     if officer.status == "refused":

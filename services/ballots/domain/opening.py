@@ -1,4 +1,8 @@
-"""Rules for opening a ballot: its voting mode, round and nominees, and the voter roll and quorum fixed at that time."""
+"""
+Rules for opening a ballot.
+
+They check the voting mode, the round and the nominees, and they fix the list of voters and the quorum.
+"""
 
 from __future__ import annotations
 
@@ -36,9 +40,10 @@ def judge_ballot_opened(
     data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
-    Validate the opening of a ballot and derive the ``roll-frozen`` event with its voter roll, quorum and places.
+    Validate the opening of a ballot, and generate the event that fixes its voters, quorum and number of winners.
 
-    *seat* is the occupancy of the office being filled, if the ballot elects an officer.
+    The generated event is ``roll-frozen``. If the ballot elects an officer, the argument *seat* describes who
+    holds that office now.
     """
     if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
@@ -51,9 +56,9 @@ def judge_ballot_opened(
     conference = cycle.conferences.get(data.conference or "")
     refusal = (
         _check_mode_and_publisher(data, context, conference)
-        or _check_round(data, context, cycle, seat)
+        or _check_voting_round(data, context, cycle, seat)
         or _check_nominees(data, context, cycle, seat, conference)
-        or _check_free_place(data, context, question)
+        or _check_award_still_available(data, context, question)
     )
     if refusal is not None:
         return refusal
@@ -77,7 +82,7 @@ def judge_ballot_opened(
 
 
 def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
-    """Return today's voter roll: all members, except suspended ones if the rulebook excludes them."""
+    """Return the units that may vote today: all members, except suspended ones if the rulebook excludes them."""
     members = frozenset(context.members)
     rulebook = cycle.frame.rulebook
     if rulebook is None or rulebook.voting.suspended_vote:
@@ -118,7 +123,7 @@ def _check_mode_and_publisher(
     return None
 
 
-def _check_round(
+def _check_voting_round(
     data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Refused | None:
     """
@@ -210,7 +215,7 @@ def _check_nominees(
     return None
 
 
-def _check_free_place(
+def _check_award_still_available(
     data: b.BallotOpened, context: EventContext, question: Question
 ) -> Refused | None:
     """
@@ -234,7 +239,7 @@ def check_nominees_are_members(
     """
     Refuse a nominee that is not a member of the cluster.
 
-    A nominee that an earlier ballot carried into a further round is exempt.
+    The check is skipped for a nominee that advanced from an earlier round of voting.
     """
     ordered = next_round_nominees(cycle.ballots.get(data.previous or ""), context)
     carried_over = frozenset(ordered) if context.version > 1 else frozenset()
@@ -247,7 +252,11 @@ def check_nominees_are_members(
 
 
 def check_no_exclusive_title(nominee: str, title: Title, context: EventContext) -> Refused | None:
-    """Refuse a nominee that is proposed or still competing for a title that is mutually exclusive with *title*."""
+    """
+    Refuse a nominee that is already a candidate for an award that cannot be combined with *title*.
+
+    A unit is a candidate if it has been proposed for that award or is still competing for it.
+    """
     for other in context.titles.values():
         exclusive = other.code in title.excludes or title.code in other.excludes
         if exclusive and nominee in context.standing_for(other.code):

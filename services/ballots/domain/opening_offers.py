@@ -35,7 +35,11 @@ closing time.
 def opening_offers(
     context: EventContext, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
-    """Yield the ballot actions of the unit presiding over *conference*, or of an officer if there is no conference."""
+    """
+    Yield the actions with which the unit that presides over *conference* opens and manages ballots.
+
+    If there is no conference, the actions are those of a cluster officer.
+    """
     followed = {other.previous for other in cycle.ballots.values() if other.state != "voided"}
     for ballot in cycle.ballots.values():
         if ballot.state == "open":

@@ -1,9 +1,10 @@
 """
-Computation of a ballot's outcome from its frozen rules and tally, in integer arithmetic, for all voting modes.
+Calculation of who has won a ballot, from its vote counts and the rules fixed when it opened.
 
-Nominees that reach the threshold fill the places in descending order of votes. A tie for the last place leads
-to a re-vote among the tied nominees and then to the ranking; a tie in the ranking too is left unresolved. If
-too few nominees reach the threshold, a second round is held.
+All voting modes use this calculation, in integer arithmetic. Nominees that reach the threshold fill the
+places in descending order of votes. A tie for the last place leads to a re-vote among the tied nominees. If
+they tie again, the ranking decides; if they share a rank too, the tie is left unresolved. If too few nominees
+reach the threshold, a second round is held.
 """
 
 from __future__ import annotations
@@ -49,9 +50,10 @@ def compute_outcome(
     ballot: Ballot, votes: Mapping[str, int], base: int, ranks: Ranks, *, version: int
 ) -> BallotOutcome:
     """
-    Compute a ballot's outcome from each nominee's votes, with the threshold taken as a share of *base*.
+    Compute a ballot's outcome from the number of votes for each nominee.
 
-    From judge version 2, unit codes only affect the order of lists and never break a tie.
+    The argument *base* is the total of which a nominee must win the required share. From version 2 of the
+    decision rules, unit codes only affect the order of lists and never break a tie.
     """
 
     def order(unit: str) -> tuple[int, int, str]:
@@ -121,11 +123,11 @@ def conclude_ballot(
     version: int,
 ) -> tuple[Own, ...]:
     """
-    Return the derived events that close *ballot*, publish its tally, and apply its outcome or void it.
+    Return the events that end *ballot*: they close it, publish its vote counts, and apply or void its outcome.
 
-    *count* is the counting board's confirmed count of a paper ballot. *seat* is the current occupancy of the
-    office being filled: a nominee that has meanwhile taken the other office drops out, and a filled office is
-    not filled again.
+    For a paper ballot, the argument *count* is the counting board's confirmed count. For an election, the
+    argument *seat* describes who holds the office now. A nominee that has meanwhile taken the other office
+    drops out, and a filled office is not filled again.
     """
     subject = cycle.frame.subject
     tally = _build_tally(ballot, cycle, count)
@@ -147,7 +149,11 @@ def outcome_events(
     *,
     version: int,
 ) -> list[EventData]:
-    """Return the events that follow from a tally in any voting mode: the outcome and its effects, or a voiding."""
+    """
+    Return the events that follow once a ballot's votes are counted, in any voting mode.
+
+    They either record the outcome and its effects or declare the ballot void.
+    """
     if participant_count < ballot.quorum:
         no_quorum_reason = f"Không đủ túc số khi kết thúc: {participant_count} đơn vị tham gia, cần {ballot.quorum}"
         return [b.BallotVoided(ballot=ballot.name, reason=no_quorum_reason)]
@@ -171,7 +177,7 @@ def _build_outcome_events(
     votes = {unit: tally.marks[unit].yes for unit in ballot.nominees}
     bases = {
         "members": len(ballot.roll),
-        "present": _count_present(ballot, cycle),
+        "present": _count_units_able_to_vote(ballot, cycle),
         "valid": tally.valid,
     }
     base = bases[ballot.question.base]
@@ -200,7 +206,11 @@ def _build_outcome_events(
     ]
     running = {*outcome.among, *outcome.equal}
     events += winner_events(
-        ballot, cycle, _number_winners(outcome.passed, votes, ranks, version), votes, running
+        ballot,
+        cycle,
+        _assign_positions_to_winners(outcome.passed, votes, ranks, version),
+        votes,
+        running,
     )
     if outcome.next in ("revote", "second-round"):
         events.append(
@@ -232,7 +242,7 @@ def _final_tie_breaker(ballot: Ballot, cycle: Cycle) -> Literal["conference", "l
     return "conference" if "conference" in last else None
 
 
-def _number_winners(
+def _assign_positions_to_winners(
     passed: Sequence[str], votes: Mapping[str, int], ranks: Ranks, version: int
 ) -> list[tuple[int, str]]:
     """
@@ -254,9 +264,9 @@ def winner_events(
     running: Collection[str] = (),
 ) -> list[EventData]:
     """
-    Return the events that elect the winners to an office or propose them, in order, for a title.
+    Return the events that elect a ballot's winners to an office or propose them, in order, for an award title.
 
-    *running* lists the nominees whose result is still open, which do not count as passed over.
+    The argument *running* lists the nominees whose result is still open. They do not count as passed over.
     """
     if ballot.about in OFFICES:
         elected = b.ChairElected if ballot.about == "chair" else b.DeputyElected
@@ -293,7 +303,7 @@ def _build_tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) ->
         return b.TallyPublished(
             ballot=ballot.name,
             mode=ballot.mode,
-            issued=_count_present(ballot, cycle),
+            issued=_count_units_able_to_vote(ballot, cycle),
             returned=len(votes),
             valid=len(votes),
             written=written,
@@ -324,7 +334,7 @@ def _count_answers(unit: str, votes: Sequence[b.Marks]) -> b.Answers:
     return b.Answers(yes=answers.count("yes"), no=answers.count("no"), none=answers.count("none"))
 
 
-def _count_present(ballot: Ballot, cycle: Cycle) -> int:
+def _count_units_able_to_vote(ballot: Ballot, cycle: Cycle) -> int:
     """
     Count the units that had the opportunity to vote.
 

@@ -39,8 +39,8 @@ def taken_places(title: str, context: EventContext, continued: str | None = None
     """
     Count the awards of *title* that are already proposed or reserved by an unfinished ballot.
 
-    *continued* names a ballot whose next round or tie decision is being validated. Its reserved awards are
-    not counted, because that step allocates them.
+    The argument *continued* names a ballot whose next round or tie decision is being validated. Its reserved
+    awards are not counted, because that step allocates them.
     """
     proposed = sum(code == title for _, code in context.standing_proposals)
     if not context.is_version_3:
@@ -48,11 +48,13 @@ def taken_places(title: str, context: EventContext, continued: str | None = None
     ballots = [ballot for ballot in context.cycle.ballots.values() if ballot.about == title]
     followed = {continued, *(ballot.previous for ballot in ballots if ballot.state != "voided")}
     return proposed + sum(
-        _pending_places(ballot, context) for ballot in ballots if ballot.name not in followed
+        _count_awards_reserved_by_ballot(ballot, context)
+        for ballot in ballots
+        if ballot.name not in followed
     )
 
 
-def _pending_places(ballot: Ballot, context: EventContext) -> int:
+def _count_awards_reserved_by_ballot(ballot: Ballot, context: EventContext) -> int:
     if ballot.running:
         return ballot.places
     if ballot.ordered is not None and next_round_nominees(ballot, context):
@@ -66,7 +68,11 @@ def _pending_places(ballot: Ballot, context: EventContext) -> int:
 def check_quota_has_room(
     title: str, wanted: int, context: EventContext, continued: str | None = None
 ) -> Refused | None:
-    """Refuse *wanted* more proposals for *title* if they would exceed the quota in force."""
+    """
+    Refuse additional award proposals that would exceed the quota of *title*.
+
+    The argument *wanted* is the number of additional proposals.
+    """
     quota = context.quota(title)
     total = wanted + taken_places(title, context, continued) + context.count_commendations(title)
     return None if quota is None or total <= quota else quota_exceeded_refusal(title, quota, total)

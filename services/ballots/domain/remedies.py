@@ -60,15 +60,15 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
     ):
         return refusal
     if isinstance(item, _OfficerStep):
-        return _check_officer_step(item, context, withdrawing=True) or Recorded()
+        return _check_officer_event_changeable(item, context, withdrawing=True) or Recorded()
     after = cycle_without(context.cycle, item)
     if after is None:
         return unknown_item(item)
     refusal = (
         _check_responsible_publisher(item, context)
-        or _check_changeable(item, context)
-        or _check_no_later_step(item, context.cycle)
-        or _check_place_is_free(item, context)
+        or _check_event_changeable(item, context)
+        or _check_no_dependent_event(item, context.cycle)
+        or _check_proposal_can_be_reinstated(item, context)
         or check_awards_keep_their_basis(context, replace(context, cycle=after))
     )
     derived = (
@@ -78,16 +78,22 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
 
 
 def judge_correction(context: EventContext, rule: Callable[[EventContext], Judgement]) -> Judgement:
-    """Validate a correction like a new event, using *rule*, as if the event that it corrects had not been recorded."""
+    """
+    Validate a correction as if it were a new event and the original had never been recorded.
+
+    The argument *rule* is the function that validates events of this type.
+    """
     item = context.event.data
     if isinstance(item, _OfficerStep):
         day = item.elected_on if isinstance(item, b.OfficerCarriedOver) else item.decided_on
-        refusal = _check_officer_step(item, context, withdrawing=False)
+        refusal = _check_officer_event_changeable(item, context, withdrawing=False)
         return refusal or check_past_date(context, day) or Recorded()
     before = cycle_without(context.cycle, item)
     if before is None:
         return unknown_item(item)
-    if refusal := _check_responsible_publisher(item, context) or _check_changeable(item, context):
+    if refusal := _check_responsible_publisher(item, context) or _check_event_changeable(
+        item, context
+    ):
         return refusal
     judgement = rule(replace(context, cycle=before))
     if isinstance(judgement, Refused):
@@ -102,13 +108,13 @@ def _is_inherited_dossier(item: EventData, context: EventContext) -> bool:
     )
 
 
-def _check_officer_step(
+def _check_officer_event_changeable(
     item: _OfficerStep, context: EventContext, *, withdrawing: bool
 ) -> Refused | None:
     """
-    Check a correction or withdrawal of an officer's appointment, recognition or refused recognition.
+    Check the correction or withdrawal of an event that appoints, recognises or rejects an officer.
 
-    The event must be in force. A refused recognition cannot be withdrawn once the office has been filled
+    The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
     again.
     """
     steps = [officer for office, officer in context.frame.appointments if office == item.office]
@@ -142,7 +148,7 @@ def _check_responsible_publisher(item: EventData, context: EventContext) -> Refu
             return None
         owners = {item.member}
     elif isinstance(item, _BoardStep) and ballot is not None:
-        owners = _board_units(item, ballot, cycle)
+        owners = _responsible_counting_board_units(item, ballot, cycle)
     elif Role.AUTHORITY not in context.roles and (presiding := _presiding_unit(item, cycle)):
         owners = {presiding}
     else:
@@ -153,8 +159,12 @@ def _check_responsible_publisher(item: EventData, context: EventContext) -> Refu
     return Refused(Code.ROLE_REQUIRED, {"required": required, "held": [context.event.source]})
 
 
-def _board_units(item: _BoardStep, ballot: Ballot, cycle: Cycle) -> set[str]:
-    """Return the units of the counting board members who are responsible for the recorded event *item*."""
+def _responsible_counting_board_units(item: _BoardStep, ballot: Ballot, cycle: Cycle) -> set[str]:
+    """
+    Return the units that may answer for the recorded ballot-counting event *item*.
+
+    These are the units to which the responsible members of the counting board belong.
+    """
     conference = cycle.conferences.get(ballot.conference or "")
     units = {member.member: member.unit for member in conference.board} if conference else {}
     if isinstance(item, b.CountRecorded):
@@ -171,7 +181,7 @@ def _presiding_unit(item: EventData, cycle: Cycle) -> str | None:
     return conference.presiding if conference is not None and is_step else None
 
 
-def _check_changeable(item: EventData, context: EventContext) -> Refused | None:
+def _check_event_changeable(item: EventData, context: EventContext) -> Refused | None:
     """Refuse to correct or withdraw an event whose content was already counted, appraised or decided on."""
     decisions = context.decisions
     ballot = context.cycle.ballots.get(getattr(item, "ballot", ""))
@@ -213,14 +223,14 @@ def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
     return None
 
 
-def _check_place_is_free(item: EventData, context: EventContext) -> Refused | None:
-    """Refuse to reinstate a refused award proposal if the cluster has since proposed another unit in its place."""
+def _check_proposal_can_be_reinstated(item: EventData, context: EventContext) -> Refused | None:
+    """Refuse to reinstate a rejected award proposal if the cluster has since proposed another unit instead."""
     return (
         check_quota_has_room(item.title, 1, context) if isinstance(item, b.AwardRefused) else None
     )
 
 
-def _check_no_later_step(item: EventData, cycle: Cycle) -> Refused | None:
+def _check_no_dependent_event(item: EventData, cycle: Cycle) -> Refused | None:
     """Refuse to withdraw an event that a later event depends on."""
     blocking: type[EventData] | None = None
     if isinstance(item, b.RankingApproved):
@@ -230,19 +240,21 @@ def _check_no_later_step(item: EventData, cycle: Cycle) -> Refused | None:
         if isinstance(item, b.BoxOpened) and (ballot.counts or ballot.replaced):
             # The board knows the figures, so voting must not resume even if its counts are withdrawn.
             return undo_first_refusal(b.BallotOpened)
-        blocking = _later_ballot_step(item, ballot, cycle)
+        blocking = _find_dependent_ballot_event(item, ballot, cycle)
     elif conference := cycle.conferences.get(getattr(item, "conference", "")):
         if isinstance(item, b.ConferenceOpened) and conference.resumed:
             return state_fault(Fact.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
-        blocking = _later_conference_step(item, conference, cycle)
+        blocking = _find_dependent_conference_event(item, conference, cycle)
     elif dossier := cycle.decisions.dossiers.get(getattr(item, "unit", "")):
-        blocking = _later_dossier_step(item, dossier)
+        blocking = _find_dependent_dossier_event(item, dossier)
     if blocking is s.ElectionDrafted:
         return state_fault(s.ElectionDrafted.word(), b.BallotVoided.word())
     return None if blocking is None else undo_first_refusal(blocking)
 
 
-def _later_ballot_step(item: EventData, ballot: Ballot, cycle: Cycle) -> type[EventData] | None:
+def _find_dependent_ballot_event(
+    item: EventData, ballot: Ballot, cycle: Cycle
+) -> type[EventData] | None:
     match item:
         case b.SlipsIssued() if ballot.box != "none":
             return b.BoxSealed
@@ -251,19 +263,21 @@ def _later_ballot_step(item: EventData, ballot: Ballot, cycle: Cycle) -> type[Ev
         case b.BallotOpened() | b.TieDecided():
             names = list(cycle.ballots)
             later = (cycle.ballots[name] for name in names[names.index(ballot.name) + 1 :])
-            blocked = any(_builds_on(other, ballot) for other in later if other.state != "voided")
+            blocked = any(
+                _is_follow_up_ballot(other, ballot) for other in later if other.state != "voided"
+            )
             return b.BallotOpened if blocked else None
         case _:
             return None
 
 
-def _builds_on(later: Ballot, ballot: Ballot) -> bool:
+def _is_follow_up_ballot(later: Ballot, ballot: Ballot) -> bool:
     """Return whether *later* is a further round of *ballot* or a new election for the same office."""
     same_office = ballot.about in OFFICES and later.question_key == ballot.question_key
     return same_office or later.previous == ballot.name
 
 
-def _later_conference_step(
+def _find_dependent_conference_event(
     item: EventData, conference: Conference, cycle: Cycle
 ) -> type[EventData] | None:
     name = conference.name
@@ -304,7 +318,7 @@ def _later_conference_step(
     return next((kind for kind, exists in steps.items() if exists), None)
 
 
-def _later_dossier_step(item: EventData, dossier: Dossier) -> type[EventData] | None:
+def _find_dependent_dossier_event(item: EventData, dossier: Dossier) -> type[EventData] | None:
     match item:
         case b.DossierSubmitted() if dossier.received_on is not None:
             return b.DossierReceived
@@ -319,7 +333,11 @@ def _later_dossier_step(item: EventData, dossier: Dossier) -> type[EventData] | 
 def _annulment_events(
     item: EventData, data: b.BallotEventWithdrawn, cycle: Cycle
 ) -> list[EventData]:
-    """Return the derived events of an annulment: a running ballot is voided, and elected officers lose their office."""
+    """
+    Return the events that the service generates when a ballot is annulled.
+
+    A ballot in progress is voided, and any officers that it elected lose their office.
+    """
     if not isinstance(item, b.BallotOpened | b.TieDecided):
         return []
     ballot = cycle.ballots[item.ballot]

@@ -48,7 +48,11 @@ def close_secret_ballot(
 
 
 def decryption_deadline(ballot: Ballot, election: Election) -> datetime | None:
-    """Return when an undecrypted tally becomes void, or ``None`` if the ballot is not waiting for trustees."""
+    """
+    Return the deadline for decrypting a secret ballot's result, after which the ballot is void.
+
+    Return ``None`` if the ballot is not waiting to be decrypted.
+    """
     if not ballot.running or ballot.state != "closed" or ballot.closed_at is None:
         return None
     return ballot.closed_at + timedelta(hours=election.draft.decrypt_hours)
@@ -66,7 +70,7 @@ def void_undecrypted_ballot(ballot: Ballot, election: Election, cycle: Cycle) ->
 
 
 def has_enough_decryptions(election: Election) -> bool:
-    """Return whether every trustee group has submitted its threshold number of partial decryptions."""
+    """Return whether enough key holders (trustees) in every group have sent their part of the result's decryption."""
     seats = election.keys.seats
     return all(
         sum(owner in election.decrypted for owner in seat.peers) >= seat.threshold for seat in seats

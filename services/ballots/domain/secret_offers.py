@@ -23,7 +23,11 @@ _PLACEHOLDER_UUID: Final = "1" * 14
 
 
 def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
-    """Yield the secret ballot actions of the unit presiding over *conference*, or of an officer if there is none."""
+    """
+    Yield the actions with which the unit that presides over *conference* drafts and opens secret ballots.
+
+    If there is no conference, the actions are those of a cluster officer.
+    """
     subject = context.frame.subject
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:

@@ -32,10 +32,10 @@ def judge_credential_registered(
     data: s.CredentialRegistered, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
-    Validate a member's voting credential and its proof that it holds the matching secret.
+    Validate the registration of a member's credential for a secret ballot.
 
-    Registration ends when the ballot opens, because the voters must be fixed before the first vote (rule I2
-    in ``docs/rules.md``).
+    The member must prove that it holds the credential's private key. Registration ends when the ballot opens,
+    because the voters must be fixed before the first vote (rule I2 in ``docs/rules.md``).
     """
     election = cycle.elections.get(data.ballot)
     if election is None:
@@ -66,12 +66,12 @@ def open_election(
     data: b.BallotOpened, opened: Judgement, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
-    Validate the opening of a secret ballot and derive the ``ElectionOpened`` event.
+    Validate the opening of a secret ballot and generate the ``ElectionOpened`` event.
 
-    *opened* is the result of the checks common to all voting modes. The ballot must match its draft, every
-    trustee must have passed the decryption drill, and enough credentials must be registered to keep votes
-    secret. If the voter roll, places or round differ from those in the election's fingerprint, a new draft is
-    required (rule I2 in ``docs/rules.md``).
+    The argument *opened* is the result of the checks common to all voting modes. The ballot must match its
+    draft, and every trustee must have passed a test decryption. Enough credentials must be registered to keep
+    votes secret. If the voters, the number of winners or the round have changed since the election was
+    defined, a new draft is required (rule I2 in ``docs/rules.md``).
     """
     follows = () if isinstance(opened, Refused) else opened.follows
     frozen = next(
@@ -158,7 +158,11 @@ def judge_secret_vote_cast(
 
 
 def judge_tracker_checked(data: s.TrackerChecked, context: EventContext, cycle: Cycle) -> Judgement:
-    """Validate a member's confirmation that it found its own vote's tracker; each tracker is confirmed once."""
+    """
+    Validate a member's confirmation that it found its secret vote in the log by the vote's tracking code.
+
+    Each tracking code can be confirmed only once.
+    """
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})

@@ -101,12 +101,16 @@ class Ballot:
 
     @property
     def equal(self) -> tuple[str, ...]:
-        """The nominees in an unresolved tie, equal in both votes and ranking."""
+        """The nominees that remain tied because they have the same number of votes and the same rank."""
         return self.tied.among if self.tied is not None and self.settled is None else ()
 
     @property
     def question_key(self) -> tuple[str, int | None]:
-        """The key of the ballot's question: (office, year) for an office, or (title, ``None``) for a title."""
+        """
+        The key that identifies what the ballot decides.
+
+        It is (office, year) for the election of an officer, and (title, ``None``) for an award title.
+        """
         return self.about, self.for_year if self.about in OFFICES else None
 
 
@@ -182,7 +186,7 @@ class Cycle:
 
     @property
     def boards(self) -> frozenset[str]:
-        """The units on the counting board of any conference that is not closed."""
+        """The units that have a member on the ballot-counting board of a conference that is not yet closed."""
         return frozenset(
             member.unit
             for conference in self.conferences.values()

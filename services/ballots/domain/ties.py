@@ -1,4 +1,8 @@
-"""Rules for resolving a tie in both votes and ranking, by the conference or by the chair or a deputy."""
+"""
+Rules for breaking a tie between nominees that have the same number of votes and the same rank.
+
+The conference, the chair or a deputy makes the decision.
+"""
 
 from __future__ import annotations
 
@@ -25,14 +29,18 @@ from thidua.refusals.fact_steps import Fact
 def judge_tie_decided(
     data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
-    """Validate the one-time resolution of a tie and derive the events that elect or propose the chosen units."""
+    """
+    Validate the decision that breaks a tie, and generate the events that elect or propose the chosen units.
+
+    A tie can be decided only once.
+    """
     ballot = cycle.ballots.get(data.ballot)
     if ballot is None or ballot.tied is None or ballot.outcome is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.TIE_LEFT_OPEN, "given": data.ballot})
-    if ballot.settled is not None or _is_superseded(ballot, context):
+    if ballot.settled is not None or _is_ballot_superseded(ballot, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.TIE_OF(ballot.name)})
     refusal = (
-        _check_may_resolve(data, ballot.tied, context, cycle)
+        _check_publisher_may_resolve_tie(data, ballot.tied, context, cycle)
         or _check_quorum(data, ballot, context)
         or _check_chosen_units(data, ballot, ballot.tied, context)
         or _check_office_available(data, ballot, seat)
@@ -44,7 +52,7 @@ def judge_tie_decided(
     return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
 
 
-def _is_superseded(ballot: Ballot, context: EventContext) -> bool:
+def _is_ballot_superseded(ballot: Ballot, context: EventContext) -> bool:
     """
     Return whether a later ballot on the same question has replaced *ballot*; voided ballots are ignored.
 
@@ -62,7 +70,7 @@ def _is_superseded(ballot: Ballot, context: EventContext) -> bool:
     )
 
 
-def _check_may_resolve(
+def _check_publisher_may_resolve_tie(
     data: b.TieDecided, tied: b.TieLeftOpen, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     if tied.left_to is None:
@@ -120,9 +128,10 @@ def _check_chosen_units(
     data: b.TieDecided, ballot: Ballot, tied: b.TieLeftOpen, context: EventContext
 ) -> Refused | None:
     """
-    Check that the chosen units are distinct, were in the tie, and do not outnumber the places.
+    Check the units that were chosen to win a tie.
 
-    A merged unit may still win a title, which its successor receives, but not an office.
+    They must be distinct, must have been in the tie, and must not outnumber the places to fill. A merged unit
+    may still win a title, which its successor receives, but not an office.
     """
     if len(set(data.chosen)) != len(data.chosen):
         return Refused(Code.OVERLAP, {"what": Fact.CHOSEN})

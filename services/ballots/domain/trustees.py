@@ -1,4 +1,8 @@
-"""Rules for a secret ballot's trustees: key generation, the decryption drill, decryption and key share destruction."""
+"""
+Rules for the trustees of a secret ballot, who each hold a share of the key that decrypts the result.
+
+Trustees generate the key, rehearse a decryption, decrypt the result and finally destroy their shares.
+"""
 
 from __future__ import annotations
 
@@ -50,13 +54,13 @@ def judge_trustee_event(
         holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
         return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
     if isinstance(data, s.KeyShareDestroyed):
-        return _judge_share_destruction(data, context, cycle, election)
+        return _judge_key_share_destruction(data, context, cycle, election)
     if election.voided:
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     try:
         match data:
             case s.TrusteeDrillPassed():
-                return _judge_drill(data, election)
+                return _judge_test_decryption(data, election)
             case s.PartiallyDecrypted():
                 return _judge_partial_decryption(data, context, cycle, election, seat)
             case _:
@@ -125,7 +129,7 @@ def _peer_public_keys(place: Place, election: Election) -> list[Published]:
     return [published(election.keys.published[owner], GROUP) for owner in place.peers]
 
 
-def _judge_drill(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
+def _judge_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
     """
     Validate a trustee's test decryption (drill) before the ballot opens.
 
@@ -152,10 +156,11 @@ def _judge_partial_decryption(
     seat: OfficeOccupancy,
 ) -> Judgement:
     """
-    Validate a trustee's partial decryption of the tally, and derive the result once enough trustees have sent theirs.
+    Validate one trustee's part of the decryption of a secret ballot's result.
 
-    Each trustee sends one. It is refused while the ballot is open and after the result is published, to keep
-    individual votes secret (rules I4 and I5 in ``docs/rules.md``).
+    Once enough trustees have sent their parts, the event with the result is generated too. Each trustee sends
+    one part. To keep individual votes secret, a part is refused while the ballot is open and after the result
+    is published (rules I4 and I5 in ``docs/rules.md``).
     """
     fixed, encrypted = election.fixed, election.tally
     if fixed is None or encrypted is None:
@@ -175,7 +180,7 @@ def _judge_partial_decryption(
     return Recorded(events)
 
 
-def _judge_share_destruction(
+def _judge_key_share_destruction(
     data: s.KeyShareDestroyed, context: EventContext, cycle: Cycle, election: Election
 ) -> Judgement:
     """Allow a key share's destruction only after the complaint period of every ballot that used it has ended."""
@@ -198,7 +203,12 @@ def _judge_share_destruction(
 
 
 def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> datetime | None:
-    """Return the start of a ballot's complaint period: the conference's minutes or, without one, the ballot's end."""
+    """
+    Return when the period for complaints about a ballot starts.
+
+    It starts when the conference's minutes are issued. For a ballot held without a conference, it starts when
+    the ballot ends.
+    """
     ballot = cycle.ballots.get(name)
     if ballot is None:
         return election.voided_at

@@ -158,7 +158,12 @@ def check_roll_call_open(ballot: Ballot, context: EventContext) -> Refused | Non
 
 
 def check_marks(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
-    """Refuse a vote that marks a non-nominee, makes a forbidden self-vote, or chooses too many nominees."""
+    """
+    Check the choices marked in a vote.
+
+    The vote is refused if it marks a unit that is not a nominee or marks too many nominees. A vote for the
+    voter's own unit is refused where the rules forbid it.
+    """
     for nominee in marks:
         if nominee not in ballot.nominees:
             return Refused(Code.NOT_A_NOMINEE, {"given": nominee})
@@ -187,7 +192,11 @@ def _close_if_all_voted(
 
 
 def find_presided_ballot(name: str, context: EventContext, cycle: Cycle) -> Ballot | Refused:
-    """Return the named open ballot, or a refusal if it belongs to a conference that the publisher does not preside over."""
+    """
+    Return the open ballot with the given name, if the event's publisher may manage it.
+
+    Return a refusal if the ballot belongs to a conference that the publisher does not preside over.
+    """
     ballot = _find_open_ballot(name, cycle)
     if isinstance(ballot, Refused) or ballot.conference is None:
         return ballot

@@ -37,7 +37,7 @@ def voting_offers(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Of
 def _roll_call_offers(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
     """Yield actions to cast or correct a roll-call vote, prefilled with the unit's current vote."""
     current_vote = ballot.votes.get(unit)
-    marks = _blank_marks(ballot) | (current_vote or {})
+    marks = _build_blank_vote(ballot) | (current_vote or {})
     cast = b.VoteCast(ballot=ballot.name, marks=marks)
     yield Offer(cast, subject, frozenset({"marks"}), ballot.closes, owed=current_vote is None)
     corrected = b.VoteCorrected(ballot=ballot.name, marks=marks, reason=TEXT)
@@ -53,15 +53,15 @@ def _show_of_hands_offers(ballot: Ballot, cycle: Cycle, subject: str, unit: str)
         recorded = b.HandsRecorded(
             ballot=ballot.name,
             voters=tuple(sorted(voters)),
-            yes=_recorded_hands(ballot, "yes"),
-            no=_recorded_hands(ballot, "no"),
+            yes=_hand_voters_by_nominee(ballot, "yes"),
+            no=_hand_voters_by_nominee(ballot, "no"),
             reason=TEXT if ballot.by_hand else None,
         )
         input_fields = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
         yield Offer(recorded, subject, frozenset(input_fields), ballot.closes)
 
 
-def _recorded_hands(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
+def _hand_voters_by_nominee(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
     voters = sorted(ballot.by_hand)
     return {
         nominee: tuple(unit for unit in voters if ballot.votes[unit].get(nominee) == answer)
@@ -72,19 +72,23 @@ def _recorded_hands(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ..
 def _written_opinion_offers(
     ballot: Ballot, cycle: Cycle, subject: str, unit: str
 ) -> Iterator[Offer]:
-    """Yield actions to record an absent member's written opinion, by that member or by the presiding unit."""
+    """
+    Yield the actions that record the written opinion of an absent member.
+
+    The member itself or the unit that presides over the conference may record it.
+    """
     conference = cycle.conferences.get(ballot.conference or "")
     attending = frozenset() if conference is None else conference.attending
     absent = sorted(ballot.roll - attending - ballot.written.keys() - ballot.votes.keys())
     for member in absent:
         opinion = b.WrittenOpinionReceived(
-            ballot=ballot.name, member=member, document=HASH, marks=_blank_marks(ballot)
+            ballot=ballot.name, member=member, document=HASH, marks=_build_blank_vote(ballot)
         )
         input_fields = {"document", "marks"} if member == unit else {"document", "marks", "member"}
         yield Offer(opinion, subject, frozenset(input_fields), ballot.closes)
 
 
-def _blank_marks(ballot: Ballot) -> b.Marks:
+def _build_blank_vote(ballot: Ballot) -> b.Marks:
     return dict.fromkeys(ballot.nominees, "none")
 
 
@@ -92,7 +96,7 @@ def _secret_ballot_offers(
     election: Election, ballot: Ballot | None, subject: str, unit: str
 ) -> Iterator[Offer]:
     """
-    Yield actions to register a credential, cast a secret vote and confirm its tracker, in that order.
+    Yield a voter's actions in a secret ballot: register a credential, vote, then confirm the vote's tracking code.
 
     The actions carry placeholders, because only the member's own client can generate the proofs.
     """

@@ -57,7 +57,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         subject=subject,
         ballot=name,
         matter=_question_labels(registry, subject, election.draft.about),
-        state="closed" if election.voided else _page_state(ballot),
+        state="closed" if election.voided else _ballot_status_for_page(ballot),
         clock=clock,
         closes=None if ballot is None else ballot.closes,
         repeat=parameters["x_revote"],
@@ -90,7 +90,7 @@ def find_running_ballots(fold: Folded[Cycle]) -> list[RunningBallot]:
         for registry in [fold.registry(registry_of(subject))]
         for name, election in fold.cycle(subject).elections.items()
         if election.fixed is not None and not election.voided
-        if (state := _page_state(fold.cycle(subject).ballots.get(name))) != "closed"
+        if (state := _ballot_status_for_page(fold.cycle(subject).ballots.get(name))) != "closed"
     ]
 
 
@@ -105,10 +105,12 @@ def find_vote(
     election = fold.cycle(subject).elections.get(name) if subject in fold.subjects() else None
     if election is None or election.fixed is None:
         return None
-    return VoteLookup(election.fixed.fingerprint, position, _find_by_tracker(election, tracker))
+    return VoteLookup(
+        election.fixed.fingerprint, position, _find_vote_by_tracking_code(election, tracker)
+    )
 
 
-def _find_by_tracker(election: Election, tracker: str) -> BoxedVote | None:
+def _find_vote_by_tracking_code(election: Election, tracker: str) -> BoxedVote | None:
     for unit, votes in election.votes.items():
         for vote in votes:
             if vote.tracker == tracker:
@@ -119,7 +121,7 @@ def _find_by_tracker(election: Election, tracker: str) -> BoxedVote | None:
     return None
 
 
-def _page_state(ballot: Ballot | None) -> Literal["registering", "open", "closed"]:
+def _ballot_status_for_page(ballot: Ballot | None) -> Literal["registering", "open", "closed"]:
     if ballot is None:
         return "registering"
     return "open" if ballot.state == _OPEN_STATE else "closed"

@@ -72,9 +72,9 @@ def page_routes(
     routes.append(
         (ROOT, _static_file_endpoint("index.html", static_files()["index.html"], headers))
     )
-    routes.append((f"{ROOT}/cuoc.json", _setup_endpoint(find, headers, respond)))
+    routes.append((f"{ROOT}/cuoc.json", _ballot_setup_endpoint(find, headers, respond)))
     routes.append((f"{ROOT}/hom.json", _vote_lookup_endpoint(find_vote, headers, respond)))
-    routes.append((f"{ROOT}/cac-cuoc.json", _listing_endpoint(running, headers)))
+    routes.append((f"{ROOT}/cac-cuoc.json", _ballot_list_endpoint(running, headers)))
     routes.append((f"{ROOT}/ma-theo-doi.svg", _qr_code_endpoint(headers)))
     return routes
 
@@ -106,17 +106,17 @@ def _static_file_endpoint(name: str, content: bytes, headers: Mapping[str, str])
     response = AsgiResponse(
         content, 200, {**headers, "content-type": _MEDIA_TYPES[Path(name).suffix]}
     )
-    return _get_endpoint(lambda _scope: response, headers)
+    return _wrap_get_handler(lambda _scope: response, headers)
 
 
-def _setup_endpoint(
+def _ballot_setup_endpoint(
     find: SetupFinder, headers: Mapping[str, str], respond: ResponseRunner
 ) -> ASGIApp:
     def setup(scope: Scope) -> AsgiResponse:
         subject, ballot = _query_parameter(scope, "nam"), _query_parameter(scope, "phieu")
         return _json_or_not_found(find(subject, ballot), subject, ballot, headers)
 
-    return _get_endpoint(setup, headers, respond)
+    return _wrap_get_handler(setup, headers, respond)
 
 
 def _vote_lookup_endpoint(
@@ -130,11 +130,11 @@ def _vote_lookup_endpoint(
             return _invalid_tracker_response(tracker, headers)
         return _json_or_not_found(find_vote(subject, ballot, tracker), subject, ballot, headers)
 
-    return _get_endpoint(box, headers, respond)
+    return _wrap_get_handler(box, headers, respond)
 
 
-def _listing_endpoint(running: BallotLister, headers: Mapping[str, str]) -> ASGIApp:
-    return _get_endpoint(
+def _ballot_list_endpoint(running: BallotLister, headers: Mapping[str, str]) -> ASGIApp:
+    return _wrap_get_handler(
         lambda _scope: _json_response(200, {"running": running()}, headers), headers
     )
 
@@ -152,7 +152,7 @@ def _qr_code_endpoint(headers: Mapping[str, str]) -> ASGIApp:
         )
         return AsgiResponse(svg.getvalue(), 200, {**headers, "content-type": _MEDIA_TYPES[".svg"]})
 
-    return _get_endpoint(qr, headers)
+    return _wrap_get_handler(qr, headers)
 
 
 def _json_or_not_found(
@@ -169,12 +169,16 @@ def _invalid_tracker_response(tracker: str, headers: Mapping[str, str]) -> AsgiR
     return _json_response(400, problem(Code.REQUEST_INVALID, facts), headers)
 
 
-def _get_endpoint(
+def _wrap_get_handler(
     answer: Callable[[Scope], AsgiResponse],
     headers: Mapping[str, str],
     respond: ResponseRunner = respond_immediately,
 ) -> ASGIApp:
-    """Wrap *answer* as an ASGI application for GET and HEAD; exceptions propagate for the server to log."""
+    """
+    Turn the handler passed as *answer* into an ASGI application for GET and HEAD requests.
+
+    Exceptions propagate, so that the server logs them.
+    """
 
     async def get(scope: Scope, receive: Receive, send: Send) -> None:
         if scope["method"] in _METHODS:

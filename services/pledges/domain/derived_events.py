@@ -1,4 +1,4 @@
-"""The events that the pledges service derives: continuing, opening and concluding the pledge."""
+"""The events that the pledges service generates itself, to open or conclude a pledge or carry it into a new year."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
 
 def alarm(view: View[Cycle], subject: str) -> datetime | None:
     """
-    Return when the pledge will conclude by itself, or ``None`` if it will not.
+    Return the time at which the pledge will conclude automatically, or ``None`` if it will not.
 
     That happens when the last unit that has neither signed nor declined stops being a member.
     """

@@ -43,7 +43,11 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse *event*; a decision is returned for any event and any cycle state."""
+    """
+    Decide whether to record or refuse *event*.
+
+    Every event gets one of these two results, whatever the state of the cluster's year.
+    """
     if refusal := check_remedy(event):
         return refusal
     registry = view.registry(event.subject)

@@ -23,7 +23,11 @@ def judge_example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
 
 
 def judge_example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -> Judgement:
-    """Validate the follow-up or adoption of a good example reported this year; no unit may adopt its own."""
+    """
+    Validate an event that follows up or adopts a good-practice example reported this year.
+
+    A unit may not adopt its own example.
+    """
     example = cycle.examples.get(data.example)
     if example is None:
         return _unknown_reference_refusal(Fact.GOOD_EXAMPLE, data.example)

@@ -37,9 +37,9 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterat
     regulation = regulation_of(view.registry(subject), cycle.frame)
     until = None if regulation is None else regulation.deadlines.pledge_sent
     unit = source.removeprefix("/units/")
-    yield from _answer_offers(cycle, unit, until)
-    yield from _result_offers(cycle, unit, today)
-    yield from _example_offers(cycle, unit)
+    yield from _sign_or_decline_offers(cycle, unit, until)
+    yield from _target_result_offers(cycle, unit, today)
+    yield from _good_practice_example_offers(cycle, unit)
     yield from _inspection_offers(cycle, unit, today)
     registry, before = view.registry(subject), view.cycle(cycle.frame.before)
     chair = acting_chair(registry, cycle.frame, before.frame, today, view.version)
@@ -57,7 +57,7 @@ def _movement_offers(authority: str, today: date) -> Iterator[Offer]:
         yield Offer(approved, authority, frozenset({"theme", "contents", "basis", "decided_on"}))
 
 
-def _answer_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
+def _sign_or_decline_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
     """
     Yield the actions that sign or decline the pledge.
 
@@ -72,7 +72,7 @@ def _answer_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[
     yield Offer(declined, subject, frozenset({"reason"}), until)
 
 
-def _result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
+def _target_result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
     for target in cycle.targets.values():
         result = p.TargetResultReportedV2(
             unit=unit, target=target.target, value=target.value, as_of=today
@@ -81,7 +81,7 @@ def _result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
         yield Offer(result, cycle.frame.subject, input_fields)
 
 
-def _example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
+def _good_practice_example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield the actions that report a new good example, update the unit's own, or adopt another unit's."""
     subject = cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
@@ -99,7 +99,11 @@ def _example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
 
 
 def _inspection_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
-    """Yield the actions that record a team's inspection result or report the fix of a shortcoming by its deadline."""
+    """
+    Yield the actions that record an inspection's result or report that a shortcoming was fixed.
+
+    The report of a fix is due by the shortcoming's deadline.
+    """
     subject = cycle.frame.subject
     for name, inspection in cycle.inspections.items():
         if unit in inspection.plan.members:
@@ -169,7 +173,11 @@ def _chair_offers(
 def _draft_offer(
     cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None
 ) -> Offer:
-    """Return the action that drafts the next pledge version, based on the current draft or else last year's."""
+    """
+    Return the action that drafts the next version of the pledge.
+
+    It is prefilled with the current draft or, if there is none, with last year's pledge.
+    """
     input_fields = frozenset({"theme", "text", "targets", "until"})
     base = cycle.draft or before.draft
     version = cycle.version + 1

@@ -58,7 +58,11 @@ def judge_draft(
 
 
 def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
-    """Refuse to replace an opened pledge on which the authority, the next year or a ranking already relies."""
+    """
+    Refuse to replace a pledge that is open for signing if anything already depends on it.
+
+    The authority, the next year or a ranking may depend on the pledge.
+    """
     if view.version < REVISED_RULES:
         return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
     following = view.cycle(next_year(cycle.frame.subject, cycle.frame.year + 1))
@@ -161,7 +165,11 @@ def _check_pledge_in_force(
 def judge_target_revision(
     data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
-    """Validate a revised target of the pledge in force: every signatory that is still a member must have been notified."""
+    """
+    Validate a change to a target of the pledge in force.
+
+    Every unit that signed the pledge and is still a member must have been notified.
+    """
     if refusal := _check_pledge_in_force(cycle, registry, rx, version):
         return refusal
     if data.target not in cycle.targets:

@@ -124,7 +124,11 @@ def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
 
 
 def check_deciding_role(context: CycleContext) -> Refused | None:
-    """Refuse a publisher whose role (cluster officer or authority) does not decide on performance classes."""
+    """
+    Refuse a publisher that is not entitled to decide on the units' performance classes.
+
+    That right belongs either to the cluster's officers or to the authority.
+    """
     if context.cycle.classes is None:
         return None
     entitled, roles = _DECIDING_ROLES[context.cycle.classes.decided_by], publisher_roles(context)

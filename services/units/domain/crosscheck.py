@@ -50,10 +50,12 @@ def judge_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) 
     for units in ([team.members for team in data.teams], [team.checks for team in data.teams]):
         if unit := first_duplicate(tuple(chain.from_iterable(units))):
             return Refused(Code.TEAM_OVERLAP, {"unit": unit})
-    return _check_coverage(data, context) or Recorded()
+    return _check_plan_covers_all_units(data, context) or Recorded()
 
 
-def _check_coverage(data: u.CrossCheckPlanned, context: CycleContext) -> Refused | None:
+def _check_plan_covers_all_units(
+    data: u.CrossCheckPlanned, context: CycleContext
+) -> Refused | None:
     checked_by = {unit: team.team for team in data.teams for unit in team.checks}
     for unit, checked in sorted(context.cycle.checks.items()):
         if unit in context.members and checked_by.get(unit) != checked.team:
@@ -79,21 +81,27 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
 
 
 def judge_cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
-    """Validate cross-check findings: a member of the assigned team submits them once the check has started."""
+    """
+    Validate the results of a cross-check, in which a team verifies another unit's self-assessed scores.
+
+    A member of the assigned team must submit them, and not before the check has started.
+    """
     if (
         refusal := check_publisher(context, data, data.unit)
         or check_scorable(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
         return refusal
-    if refusal := _check_assignment(data, context):
+    if refusal := _check_team_is_assigned_to_unit(data, context):
         return refusal
     if data.unit in context.cycle.checks:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CROSS_CHECK_OF(data.unit)})
     return _check_findings(data, context) or Recorded()
 
 
-def _check_assignment(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
+def _check_team_is_assigned_to_unit(
+    data: u.CrossCheckRecordedV3, context: CycleContext
+) -> Refused | None:
     plan = context.cycle.plan
     teams = () if plan is None else plan.teams
     team = next((team for team in teams if team.team == data.team), None)

@@ -51,7 +51,11 @@ def judge_cycle_closed(context: CycleContext) -> Judgement:
 def judge_participation_registered(
     data: u.ParticipationRegistered, context: CycleContext
 ) -> Judgement:
-    """Validate a member's registration for the year: once, and before the deadline unless it has an exception."""
+    """
+    Validate a member's registration for the year's competition.
+
+    A member registers only once. It must do so before the deadline, unless it was granted an exception.
+    """
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
     regulation = regulation_of(context.registry, context.frame)
@@ -119,7 +123,12 @@ def judge_suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> 
 
 
 def judge_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
-    """Validate the mid-year review: recorded once, after the meeting, with attendees that were members on that day."""
+    """
+    Validate the record of the mid-year review meeting.
+
+    The meeting is recorded once, after it has taken place. Every attendee must have been a member on that
+    day.
+    """
     if refusal := check_publisher(context, data):
         return refusal
     if context.cycle.reviewed:

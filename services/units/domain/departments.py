@@ -57,7 +57,11 @@ def judge_unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
 
 
 def judge_unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
-    """Validate a dissolution: a unit that inherits the tasks must be a different one that exists on that date."""
+    """
+    Validate the dissolution of a unit.
+
+    If another unit takes over its tasks, that unit must exist on the date of the dissolution.
+    """
     receiving = () if data.receiving is None else (data.receiving,)
     return _check_restructuring(context.registry, (data.unit,), receiving, data.on) or Recorded()
 

@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 class RegistryContext(NamedTuple):
     """
-    A registry event with the state needed to validate it.
+    An event that changes an authority's registry of units and keys, with the state needed to validate it.
 
     ``root`` is the registry of the authority that initialised the log; ``all`` lists every authority's
     registry.
@@ -41,7 +41,12 @@ class RegistryContext(NamedTuple):
 
 
 class CycleContext(NamedTuple):
-    """A cycle event with the state needed to validate it: registry, cycle, previous year and judge version."""
+    """
+    An event in a cluster's year (cycle), with the state needed to validate it.
+
+    That state is the authority's registry, this year, the previous year and the version of the decision
+    rules.
+    """
 
     event: Event
     registry: Registry
@@ -73,7 +78,11 @@ class CycleContext(NamedTuple):
 
 
 def registry_context(event: Event, view: View[Cycle], rx: datetime) -> RegistryContext:
-    """Build the context of a registry event; read every registry, because unit codes and keys are globally unique."""
+    """
+    Build the context for validating an event that changes an authority's registry.
+
+    Every authority's registry is read, because unit codes and keys must be unique across all of them.
+    """
     registry = view.registry(event.subject)
     root = view.registry(registry.genesis) if registry.genesis else registry
     others = sorted(set(root.authorities) - {registry.authority, root.authority})
@@ -153,10 +162,10 @@ def check_scoring_open(context: CycleContext) -> Refused | None:
 
 def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refused | None:
     """
-    Run the checks that precede a cycle event's specific rules.
+    Run the checks common to all events in a cluster's year, before the rules for the event's type.
 
-    The cycle must be open, the publisher's unit and *units* must exist, and the publisher must have a role
-    that the event requires. A member may act only for its own unit.
+    The year must be open. The publisher's unit and every unit in the argument *units* must exist. The
+    publisher must have a role that the event requires, and a member may act only for its own unit.
     """
     if refusal := check_cycle_open(context):
         return refusal

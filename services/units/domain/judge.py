@@ -60,7 +60,11 @@ if TYPE_CHECKING:
 
 
 def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
-    """Decide whether to record or refuse *event*; a decision is returned for any event and any state."""
+    """
+    Decide whether to record or refuse *event*.
+
+    Every event gets one of these two results, whatever the current state.
+    """
     if refusal := check_remedy(event):
         return refusal
     data = cast("u.UnitsEvent", event.data)

@@ -104,7 +104,11 @@ def judge_access_granted(data: u.AccessGranted, context: RegistryContext) -> Jud
 
 
 def judge_access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
-    """Validate the revocation of direct Redis access that was granted, even if the unit has since ended."""
+    """
+    Validate the revocation of a unit's direct access to Redis.
+
+    The access must have been granted. It can be revoked even if the unit no longer exists.
+    """
     if data.unit not in context.registry.direct:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REDIS_ACCESS, "given": data.unit})
     return Recorded()

@@ -1,4 +1,9 @@
-"""Rules for log administration: opening, restoring, judge versions, the clock and additional authorities."""
+"""
+Rules for the events that administer the event log.
+
+These events open or restore the log, activate a version of the decision rules, adjust the clock or add an
+authority.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +86,11 @@ def judge_clock_corrected(context: RegistryContext) -> Judgement:
 def judge_authority_established(
     data: u.AuthorityEstablished, context: RegistryContext
 ) -> Judgement:
-    """Validate an additional authority: its code must be new, and only the log's first authority may add it."""
+    """
+    Validate the addition of an authority to the log.
+
+    Its authority code must be unused, and only the log's first authority may add it.
+    """
     if refusal := check_genesis_authority(context):
         return refusal
     if data.authority in context.registry.authorities:

@@ -94,14 +94,18 @@ def _period_report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
 
 
 def _score_sheet_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
-    """Yield the self-scoring action, due with the yearly report and prefilled with the current score sheet."""
+    """
+    Yield the action with which a unit submits its self-assessed scores.
+
+    It has the same deadline as the yearly report and is prefilled with the unit's current score sheet.
+    """
     rulebook = context.frame.rulebook
     if rulebook is None:
         return
     current_sheet = context.cycle.sheets.get(unit)
     lines = rulebook.scoring.lines_of(unit).values()
     marks = (
-        (_initial_mark(context, unit, line) for line in lines)
+        (_prefilled_self_score(context, unit, line) for line in lines)
         if current_sheet is None
         else (u.MarkV3(**dict(mark)) for mark in current_sheet.values())
     )
@@ -119,7 +123,7 @@ def _year_has_begun(context: CycleContext) -> bool:
     return context.day.year >= context.frame.year
 
 
-def _initial_mark(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
+def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
     """
     Return the prefilled self-score for a criterion.
 
@@ -141,7 +145,7 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
         if plan is None or unit not in team.members:
             continue
         for checked in team.checks:
-            findings = tuple(_suggested_findings(context, checked))
+            findings = tuple(_suggest_score_corrections(context, checked))
             yield Offer(
                 u.CrossCheckRecordedV3(unit=checked, team=team.team, findings=findings),
                 context.frame.subject,
@@ -151,11 +155,11 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
             )
 
 
-def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV3]:
+def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.FindingV3]:
     """
-    Yield a suggested cross-check finding wherever a self-score differs from the points that the rules prescribe.
+    Yield a suggested correction for each self-assessed score that differs from what the scoring table prescribes.
 
-    Points are prescribed by a report's lateness or by the range in which a measured value lies.
+    The table prescribes points by how late a report was or by the range in which a measured value lies.
     """
     rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     for code, line in () if rulebook is None else rulebook.scoring.lines.items():
@@ -172,13 +176,13 @@ def _suggested_findings(context: CycleContext, unit: str) -> Iterator[u.FindingV
                     (candidate for candidate in line.bands if candidate.points == points),
                     line.bands[0],
                 )
-                value = _value_in_band(band)
+                value = _example_value_in_range(band)
             points = band.points
         if (points, value) != (mark.points, mark.value):
             yield u.FindingV3(criterion=code, points=points, value=value, reason=TEXT)
 
 
-def _value_in_band(band: Band) -> Decimal:
+def _example_value_in_range(band: Band) -> Decimal:
     """Return an example of a measured value that lies within the scoring range *band*."""
     if band.low_belongs:
         return band.low
@@ -216,8 +220,7 @@ def signed_document_offers(context: CycleContext, publisher: str | None) -> Iter
     """
     Yield the actions that attach a signed document to the latest events of *publisher*.
 
-    If *publisher* is ``None``, the actions are for events that the service published itself, such as the
-    ranking.
+    Pass ``None`` as *publisher* to select the events that the service published itself, such as the ranking.
     """
     events = [
         event

@@ -1,4 +1,9 @@
-"""Actions available to a cluster's chair and deputy: rulebook, cross-check, adjustments, protests, closing scoring."""
+"""
+Actions available to a cluster's chair and deputy.
+
+They adopt the rulebook, plan the cross-check of scores, give bonuses and penalties, resolve protests and
+close scoring.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +83,7 @@ def _chair_offers(context: CycleContext) -> Iterator[Offer]:
     pledge = None if regulation is None else regulation.deadlines.pledge_sent
     report = None if regulation is None else regulation.deadlines.cluster_report
     yield from _rulebook_offers(context, pledge)
-    yield from _review_offers(context)
+    yield from _mid_year_review_offers(context)
     yield from _cross_check_plan_offers(context)
     yield from _adjustment_offers(context)
     subject = context.frame.subject
@@ -87,7 +92,11 @@ def _chair_offers(context: CycleContext) -> Iterator[Offer]:
 
 
 def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[Offer]:
-    """Yield drafts of the next rulebook version, based on the current one, last year's, or the minimal rulebook."""
+    """
+    Yield the actions that adopt the next version of the cluster's rulebook.
+
+    Each is prefilled with the current rulebook, last year's, or a minimal one.
+    """
     current = context.frame.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
@@ -100,7 +109,7 @@ def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[
     yield Offer(minimal, context.frame.subject, input_fields, until, owed=current is None)
 
 
-def _review_offers(context: CycleContext) -> Iterator[Offer]:
+def _mid_year_review_offers(context: CycleContext) -> Iterator[Offer]:
     if context.members:
         reported = (
             context.cycle.report_arrival_time(unit, "half-year", context.version)
@@ -116,7 +125,12 @@ def _review_offers(context: CycleContext) -> Iterator[Offer]:
 
 
 def _cross_check_plan_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield the current cross-check plan, if any, and a default plan of two teams that check each other's units."""
+    """
+    Yield the actions that plan which teams verify which units' scores.
+
+    One is prefilled with the current plan, if there is one. The default plan has two teams that check each
+    other's units.
+    """
     plan, members, input_fields = (
         context.cycle.plan,
         context.members,
@@ -163,7 +177,11 @@ def _protest_resolution_offers(context: CycleContext, chair: str | None) -> Iter
 
 
 def _correction_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield an action to correct a ranked score, prefilled with another unit's first manually scored criterion."""
+    """
+    Yield an action that corrects a score after the ranking was published.
+
+    It is prefilled with the first manually scored criterion of another unit.
+    """
     ranking = context.cycle.ranking
     rulebook = context.frame.rulebook
     if ranking is None or rulebook is None:

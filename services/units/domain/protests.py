@@ -23,35 +23,45 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
-    """Validate a protest: a cross-checked unit may have one open protest per criterion until scoring closes."""
+    """
+    Validate a unit's protest against the points that the cross-check gave it.
+
+    A unit may have only one open protest per criterion, and may protest only until scoring closes.
+    """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     rulebook = context.frame.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
     return (
-        _check_protest_name(context, data.unit, data.protest, Protest(criterion=data.criterion))
+        _check_protest_identifier_unused(
+            context, data.unit, data.protest, Protest(criterion=data.criterion)
+        )
         or check_criterion_points(rulebook.scoring, data.unit, data.criterion, data.claimed)
         or check_not_reviewed(context, data.unit, data.criterion)
-        or _check_not_repeated(data, context, Protest(criterion=data.criterion))
+        or _check_no_duplicate_protest(data, context, Protest(criterion=data.criterion))
         or Recorded()
     )
 
 
 def judge_adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
-    """Validate a protest against bonus or penalty points: one open protest per adjustment until scoring closes."""
+    """
+    Validate a unit's protest against bonus or penalty points.
+
+    Each bonus or penalty may have only one open protest, and a unit may protest only until scoring closes.
+    """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
     protest = Protest(adjustment=data.adjustment)
     return (
-        _check_protest_name(context, data.unit, data.protest, protest)
+        _check_protest_identifier_unused(context, data.unit, data.protest, protest)
         or _check_adjustment_points(context, data.unit, data.adjustment, data.claimed)
-        or _check_not_repeated(data, context, protest)
+        or _check_no_duplicate_protest(data, context, protest)
         or Recorded()
     )
 
 
-def _check_protest_name(
+def _check_protest_identifier_unused(
     context: CycleContext, unit: str, name: str, protest: Protest
 ) -> Refused | None:
     """
@@ -69,7 +79,7 @@ def _check_protest_name(
     return check_unanswered(context, unit, name) if is_moved else None
 
 
-def _check_not_repeated(
+def _check_no_duplicate_protest(
     data: u.ScoreProtestedV3 | s.AdjustmentProtested, context: CycleContext, protest: Protest
 ) -> Refused | None:
     for (unit, name), other in context.cycle.protests.items():
@@ -95,14 +105,22 @@ def _check_adjustment_points(
 
 
 def check_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:
-    """Refuse the event if the protest *name* of *unit* has an answer."""
+    """
+    Refuse the event if the protest that it refers to has already been answered.
+
+    The arguments *unit* and *name* identify the protest.
+    """
     if context.cycle.protests[unit, name].open:
         return None
     return state_fault(Fact.ANSWER_TO_PROTEST_OF(name, unit), Fact.ANSWER_WITHDRAWN_FIRST(name))
 
 
 def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) -> Refused | None:
-    """Refuse the event while *unit* has an unanswered protest against the bonus or penalty *adjustment*."""
+    """
+    Refuse the event while *unit* has an unanswered protest against a bonus or penalty.
+
+    The argument *adjustment* is the identifier of that bonus or penalty.
+    """
     for (owner, name), protest in context.cycle.protests.items():
         if (owner, protest) == (unit, Protest(adjustment=adjustment)):
             return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)

@@ -71,7 +71,7 @@ def judge_scoring_closed(
             version=1 if context.cycle.ranking is None else context.cycle.ranking.version + 1,
             left_out=left_out,
             judge=context.version,
-            led=_last_chair_years(context, rulebook, view),
+            led=_last_year_as_chair_by_unit(context, rulebook, view),
         ),
         context,
     )
@@ -164,16 +164,20 @@ def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
             version=ranking.version + 1,
             left_out=ranking.left_out,
             judge=context.version,
-            led=_last_chair_years(context, rulebook, view),
+            led=_last_year_as_chair_by_unit(context, rulebook, view),
         ),
         context,
     )
 
 
-def _last_chair_years(
+def _last_year_as_chair_by_unit(
     context: CycleContext, rulebook: u.RulebookAdoptedV3, view: View[Cycle]
 ) -> Mapping[str, int]:
-    """Return the last year in which each unit was chair; read earlier years only if a tie-break rule needs them."""
+    """
+    Return the last year in which each unit chaired the cluster.
+
+    Earlier years are read only if a tie-break rule needs them.
+    """
     led: dict[str, int] = {}
     if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
         return led
@@ -202,9 +206,10 @@ def compute_ranking(
     """
     Rank *units* by their verified points, applying every tie-break rule of *rulebook*.
 
-    *judge* is the judge version. *led* maps each unit to the last year in which it was chair.
+    The argument *judge* is the version of the decision rules. The argument *led* maps each unit to the last
+    year in which it was chair.
     """
-    standings = {unit: _unranked_standing(cycle, rulebook, unit) for unit in units}
+    standings = {unit: _compute_unit_totals(cycle, rulebook, unit) for unit in units}
     keys = {
         unit: (
             -line.total,
@@ -227,7 +232,7 @@ def compute_ranking(
     )
 
 
-def _unranked_standing(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
+def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
     groups = group_sums(rulebook.scoring, cycle.verified_points(unit))
     base = rulebook.scoring.scaled(unit, sum(groups.values(), ZERO))
     bonus = cycle.adjusted_points(unit, "bonus")

@@ -1,4 +1,8 @@
-"""Actions available in the registry: the authority manages units, clusters and rules; each owner manages its keys."""
+"""
+Actions that change an authority's registry.
+
+The authority manages units, clusters and rules. Each owner of signing keys manages its own keys.
+"""
 
 from __future__ import annotations
 
@@ -47,12 +51,12 @@ def registry_offers(context: RegistryContext) -> Iterator[Offer]:
         if (unit, commitment) not in context.registry.erased:
             yield erasure_offer(context.registry.authority, unit, commitment)
     if context.event.unit is not None:
-        yield _form_offer(
+        yield _build_offer_with_editable_fields(
             _key_registration(context.event.unit, context.registry.keys), context, "owner"
         )
         yield _delegate_offer(context, context.event.unit)
         letterhead = u.LetterheadSet(unit=context.event.unit, parent=TEXT, place=TEXT)
-        yield _form_offer(letterhead, context, "unit")
+        yield _build_offer_with_editable_fields(letterhead, context, "unit")
         return
     yield from _yearly_rule_offers(context)
     yield from _unit_offers(context)
@@ -60,20 +64,24 @@ def registry_offers(context: RegistryContext) -> Iterator[Offer]:
     yield from _cycle_offers(context)
     yield from _key_offers(context)
     if context.root.sandbox:
-        yield _form_offer(
+        yield _build_offer_with_editable_fields(
             u.ClockAdvanced(to=max(context.rx, context.registry.clock or context.rx)), context
         )
 
 
 def erasure_offer(authority: str, unit: str, commitment: str, cycle: str | None = None) -> Offer:
-    """Return the action that erases the personal data behind *commitment*."""
+    """
+    Return the action that erases one item of personal data.
+
+    The argument *commitment* is the hash that represents that data in the log.
+    """
     erased = u.PersonalDataErased(
         unit=unit, commitment=commitment, cycle=cycle, ground="request", basis=TEXT
     )
     return Offer(erased, authority, frozenset({"ground", "basis"}))
 
 
-def _form_offer(
+def _build_offer_with_editable_fields(
     data: EventData, context: RegistryContext, *fixed_fields: str, owed: bool = False
 ) -> Offer:
     """Return an action in which the user fills in every field of *data* except *fixed_fields*."""
@@ -88,8 +96,8 @@ def _own_key_offers(context: RegistryContext) -> Iterator[Offer]:
             continue
         new_kid = free_name(kid.rsplit("-", 1)[0][:_MAX_KID_PREFIX], used_names)
         rotated = u.KeyRotated.model_validate({"kid": kid, "new_kid": new_kid, **_PLACEHOLDER_KEY})
-        yield _form_offer(rotated, context, "kid")
-        yield _form_offer(u.KeyRevoked(kid=kid, reason=TEXT), context, "kid")
+        yield _build_offer_with_editable_fields(rotated, context, "kid")
+        yield _build_offer_with_editable_fields(u.KeyRevoked(kid=kid, reason=TEXT), context, "kid")
 
 
 def _delegate_offer(context: RegistryContext, unit: str) -> Offer:
@@ -101,7 +109,7 @@ def _delegate_offer(context: RegistryContext, unit: str) -> Offer:
         commitment=HASH,
         valid_from=context.day,
     )
-    return _form_offer(appointed, context, "unit", "delegate")
+    return _build_offer_with_editable_fields(appointed, context, "unit", "delegate")
 
 
 def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
@@ -115,15 +123,15 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
         holidays = () if registry.calendars.get(year) else (date(year, 1, 1),)
         calendar = u.CalendarPublishedV2(year=year, holidays=holidays)
         current = year == today.year
-        yield _form_offer(
+        yield _build_offer_with_editable_fields(
             calendar, context, "year", owed=current and year not in registry.calendars
         )
         for regulation in _regulation_drafts(context, year):
             missing = current and _lacks_regulation(registry, year)
-            yield _form_offer(regulation, context, "year", owed=missing)
+            yield _build_offer_with_editable_fields(regulation, context, "year", owed=missing)
         for group in registry.group_regulations.values():
             if group.year == year:
-                yield _form_offer(
+                yield _build_offer_with_editable_fields(
                     group.model_copy(update={"basis": TEXT}), context, "year", "group"
                 )
     # A year's awards are decided in the following year.
@@ -131,18 +139,18 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
         if year >= today.year - 1:
             yield from _dossier_requirement_offers(context, year)
     salary = u.BaseSalarySet(amount=1, valid_from=today, basis=TEXT)
-    yield _form_offer(salary, context, owed=not registry.salaries)
+    yield _build_offer_with_editable_fields(salary, context, owed=not registry.salaries)
 
 
 def _lacks_regulation(registry: Registry, year: int) -> bool:
-    """Return whether *year* needs a general regulation because some cluster is not covered by a group's regulation."""
+    """Return whether some cluster has no regulation of its own group for *year*, and so needs the general regulation."""
     groups = [rules for rules in registry.group_regulations.values() if rules.year == year]
     covered = {cluster for rules in groups for cluster in rules.clusters}
     return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())
 
 
 def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV3]:
-    """Yield drafts of the regulation for *year*, based on the current one, last year's, or the minimal regulation."""
+    """Yield draft regulations for *year*, each copied from the current regulation, last year's, or a minimal one."""
     regulations = context.registry.regulations
     if (current := regulations.get(year)) is not None:
         yield current.model_copy(update={"basis": TEXT})
@@ -150,7 +158,7 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
         deadlines = {
             name: None
             if deadline is None
-            else deadline.model_copy(update={"date": _add_year(deadline.date)})
+            else deadline.model_copy(update={"date": _same_date_next_year(deadline.date)})
             for name, deadline in before.deadlines
         }
         # A regulation from before judge version 3 refuses late submissions without anyone having chosen that.
@@ -161,19 +169,23 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
 
 
 def _dossier_requirement_offers(context: RegistryContext, year: int) -> Iterator[Offer]:
-    """Yield drafts of the required dossier documents, based on the current list, last year's, or a single document."""
+    """
+    Yield the actions that set which documents an award dossier must contain.
+
+    Each is prefilled with the current list, last year's list, or a single document.
+    """
     requirements = context.registry.papers
     default_paper = u.RequiredPaper(kind="to-trinh", name_vi=TEXT)
     for papers in (
         *(requirements[at].papers for at in (year, year - 1) if at in requirements),
         (default_paper,),
     ):
-        yield _form_offer(
+        yield _build_offer_with_editable_fields(
             u.DossierRequirementsSet(year=year, basis=TEXT, papers=papers), context, "year"
         )
 
 
-def _add_year(day: date) -> date:
+def _same_date_next_year(day: date) -> date:
     leap = (day.month, day.day) == (2, 29)
     return date(day.year + 1, day.month, 28 if leap else day.day)
 
@@ -185,20 +197,28 @@ def _unit_offers(context: RegistryContext) -> Iterator[Offer]:
     used_names = {code for registry in context.all for code in registry.units}
     fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
     fields["province"] = fields["unit"]
-    yield _form_offer(u.UnitRegisteredV2.model_validate(fields), context)
+    yield _build_offer_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
     units = [
         unit.code
         for unit in context.registry.units.values()
         if unit.ended is None and unit.valid_from < today
     ]
     for unit in units[:1]:
-        yield _form_offer(u.UnitRenamedV2.model_validate({"unit": unit, **names}), context)
-        yield _form_offer(u.LetterheadSet(unit=unit, parent=TEXT, place=TEXT), context)
-        yield _form_offer(u.UnitDissolved(unit=unit, on=today, basis=TEXT), context)
+        yield _build_offer_with_editable_fields(
+            u.UnitRenamedV2.model_validate({"unit": unit, **names}), context
+        )
+        yield _build_offer_with_editable_fields(
+            u.LetterheadSet(unit=unit, parent=TEXT, place=TEXT), context
+        )
+        yield _build_offer_with_editable_fields(
+            u.UnitDissolved(unit=unit, on=today, basis=TEXT), context
+        )
     for unit, other in pairwise(units[:2]):
-        yield _form_offer(u.UnitMerged(units=(unit,), into=other, on=today, basis=TEXT), context)
+        yield _build_offer_with_editable_fields(
+            u.UnitMerged(units=(unit,), into=other, on=today, basis=TEXT), context
+        )
         split = u.UnitSplit(unit=unit, into=(other,), continues=False, on=today, basis=TEXT)
-        yield _form_offer(split, context)
+        yield _build_offer_with_editable_fields(split, context)
 
 
 def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
@@ -209,13 +229,13 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
         valid_from=context.day,
         basis=TEXT,
     )
-    yield _form_offer(formed, context)
+    yield _build_offer_with_editable_fields(formed, context)
     for cluster in registry.clusters:
         organisation = registry.organised(cluster, context.day.year)
         organised = u.ClusterOrganised(
             cluster=cluster, year=context.day.year, basis=TEXT, organisation=organisation
         )
-        yield _form_offer(organised, context, "cluster")
+        yield _build_offer_with_editable_fields(organised, context, "cluster")
     open_ended = [membership for membership in registry.memberships if membership.last_day is None]
     placed = {membership.unit for membership in open_ended}
     unassigned = [
@@ -228,7 +248,7 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
             valid_from=max(context.day, unit.valid_from),
             basis=TEXT,
         )
-        yield _form_offer(started, context)
+        yield _build_offer_with_editable_fields(started, context)
     for membership in open_ended[:1]:
         ended = u.MembershipEnded(
             cluster=membership.cluster,
@@ -236,7 +256,7 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
             last_day=max(context.day, membership.valid_from),
             basis=TEXT,
         )
-        yield _form_offer(ended, context)
+        yield _build_offer_with_editable_fields(ended, context)
 
 
 def _cycle_offers(context: RegistryContext) -> Iterator[Offer]:
@@ -263,16 +283,22 @@ def _key_offers(context: RegistryContext) -> Iterator[Offer]:
     units = [unit.code for unit in registry.units.values() if unit.ended is None]
     without_key = [unit for unit in units if f"/units/{unit}" not in active]
     for unit in without_key:
-        yield _form_offer(_key_registration(unit, registry.keys), context, "owner", owed=True)
+        yield _build_offer_with_editable_fields(
+            _key_registration(unit, registry.keys), context, "owner", owed=True
+        )
     for unit in units[:1]:
-        yield _form_offer(_key_registration(unit, registry.keys), context)
+        yield _build_offer_with_editable_fields(_key_registration(unit, registry.keys), context)
     without_access = [code for code in registry.units if code not in registry.direct]
     for code in without_access[:1]:
-        yield _form_offer(u.AccessGranted(unit=code, basis=TEXT), context)
+        yield _build_offer_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
     for code in sorted(registry.direct):
-        yield _form_offer(u.AccessRevoked(unit=code, reason=TEXT), context, "unit")
+        yield _build_offer_with_editable_fields(
+            u.AccessRevoked(unit=code, reason=TEXT), context, "unit"
+        )
     name = free_name("CQ", context.root.authorities)
-    yield _form_offer(u.AuthorityEstablished(authority=name, name_vi=TEXT), context)
+    yield _build_offer_with_editable_fields(
+        u.AuthorityEstablished(authority=name, name_vi=TEXT), context
+    )
 
 
 def _key_registration(unit: str, used_names: Container[str]) -> u.KeyRegisteredV2:

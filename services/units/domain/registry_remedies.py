@@ -88,7 +88,7 @@ def check_rankings_kept(
     else:
         frames = (
             _empty_cycle_frame(before, cluster, year)
-            for cluster in _clusters_with_other_members(before, after)
+            for cluster in _clusters_with_changed_membership(before, after)
             for year in _possible_cycle_years(context)
         )
         ranked = (frame for frame in frames if _contradicts_ranking(after, frame, context, view))
@@ -106,7 +106,11 @@ def _rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:
 def _contradicts_ranking(
     after: Registry, frame: Frame, context: RegistryContext, view: View[Cycle]
 ) -> bool:
-    """Return whether the change removes a member that the cycle's ranking lists, or adds one that it does not."""
+    """
+    Return whether a membership change would make the cluster's members differ from its published ranking.
+
+    That is the case if it removes a ranked member or adds an unranked one.
+    """
     old, new = (
         set(year_members(registry, frame, context.day, context.version))
         for registry in (context.registry, after)
@@ -120,7 +124,7 @@ def _contradicts_ranking(
     return bool((old - new) & listed or new - old - listed)
 
 
-def _clusters_with_other_members(before: Registry, after: Registry) -> list[str]:
+def _clusters_with_changed_membership(before: Registry, after: Registry) -> list[str]:
     """Return the clusters whose memberships, member units or organisation differ between two registries."""
     units = {code for code, unit in before.units.items() if after.units.get(code) != unit}
     memberships = set(before.memberships).symmetric_difference(after.memberships)
@@ -136,10 +140,14 @@ def _clusters_with_other_members(before: Registry, after: Registry) -> list[str]
 def _describe_dependants(
     item: EventData, after: Registry, context: RegistryContext, view: View[Cycle]
 ) -> Iterator[str]:
-    """Yield a description of each record that depends on the registry event *item* and so prevents its withdrawal."""
+    """
+    Describe each record that depends on the registry event *item*.
+
+    Any such record prevents the event from being withdrawn.
+    """
     match item:
         case u.UnitRegisteredV2(unit=code):
-            yield from _unit_dependants(code, context.registry)
+            yield from _describe_records_depending_on_unit(code, context.registry)
         case u.ClusterFormed(cluster=code):
             yield from (
                 Fact.HAS_MEMBERSHIP(m.unit, code) for m in after.memberships if m.cluster == code
@@ -169,7 +177,7 @@ def _describe_dependants(
             return
 
 
-def _unit_dependants(code: str, registry: Registry) -> Iterator[str]:
+def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterator[str]:
     yield from (
         Fact.HAS_MEMBERSHIP(code, m.cluster) for m in registry.memberships if m.unit == code
     )

@@ -60,7 +60,11 @@ def judge_base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Ju
 def judge_regulation_issued(
     data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate a year's regulation; once a ranking exists, the parts that it depends on cannot be amended."""
+    """
+    Validate the regulation that the authority issues for a year.
+
+    Once a ranking exists, the parts of the regulation on which the ranking depends cannot be amended.
+    """
     registry = context.registry
     before = (
         registry.regulations.get(data.year)
@@ -73,7 +77,7 @@ def judge_regulation_issued(
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
     if context.version >= data.SINCE:
         # From this version, the judge protects the rankings of exactly those clusters whose rules change.
-        return _check_group(data, registry) or Recorded()
+        return _check_cluster_group(data, registry) or Recorded()
     # Judge version 1 refused every amendment after a ranking, although laws also change late in the year.
     ranking_unaffected = (
         context.version > 1
@@ -161,8 +165,12 @@ def _find_regulation_error(data: u.RegulationIssuedV3) -> str | None:
     return None
 
 
-def _check_group(data: u.RegulationIssuedV3, registry: Registry) -> Refused | None:
-    """Refuse a group that names an unknown cluster, or one that already has a group regulation for the year."""
+def _check_cluster_group(data: u.RegulationIssuedV3, registry: Registry) -> Refused | None:
+    """
+    Check the group of clusters to which a regulation applies.
+
+    The regulation is refused if a cluster is unknown or already has a group regulation for the year.
+    """
     if unknown := [cluster for cluster in data.clusters if cluster not in registry.clusters]:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": unknown[0]})
     grouped = (

@@ -58,7 +58,11 @@ _REPLACING_EVENTS = (
 def judge_withdrawal(
     data: u.CycleEventWithdrawn, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate the withdrawal of a cycle's event: it must be in force, and no other event in force may depend on it."""
+    """
+    Validate the withdrawal of an event in a cluster's year.
+
+    The event must still be in force, and no other event in force may depend on it.
+    """
     item, publisher = cast("EventData", withdrawn(data)), context.event.unit
     changes_ranking = isinstance(item, s.ScoreReviewed | s.PointsDeducted)
     reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened

@@ -83,9 +83,10 @@ def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Ju
 
 def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
     """
-    Return the punctuality points for the current report of *unit*, or the minimum if it has not reported.
+    Return the points that *unit* earns for submitting its report on time.
 
-    *ladder* maps the number of days late to points.
+    The argument *ladder* maps the number of days late to points. A unit that has not reported gets the
+    minimum.
     """
     arrived = context.cycle.report_arrival_time(unit, ladder.report, context.version)
     if arrived is None:

@@ -32,7 +32,11 @@ if TYPE_CHECKING:
 
 
 def judge_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
-    """Validate the approval of bonus points that an officer gave its own unit; another officer or the authority approves."""
+    """
+    Validate the approval of bonus points that an officer gave its own unit.
+
+    Only another officer or the authority may approve them.
+    """
     if (
         refusal := check_publisher(context, data, data.unit)
         or check_scorable(context, data.unit)
@@ -73,7 +77,12 @@ def judge_score_reviewed(
 def judge_points_deducted(
     data: s.PointsDeducted, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
-    """Validate a deduction by the authority: a multiple of the scoring step, under a name that is new for the unit."""
+    """
+    Validate the authority's deduction of points from a unit.
+
+    The points must be a multiple of the smallest score increment. The deduction's identifier must be new for
+    that unit.
+    """
     if refusal := check_publisher(context, data, data.unit) or _check_scored_unit(
         context, data.unit
     ):
@@ -102,7 +111,11 @@ def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
 
 
 def approval_offers(context: CycleContext) -> Iterator[Offer]:
-    """Yield an action to approve each bonus that an officer gave its own unit; it is required of the other officers."""
+    """
+    Yield an action to approve each bonus that an officer gave its own unit.
+
+    For the other officers, the action is a required task.
+    """
     for (unit, name), bonus in context.cycle.unapproved_bonuses().items():
         approved = s.BonusApproved(unit=unit, adjustment=name, points=bonus.points)
         yield Offer(

@@ -41,7 +41,12 @@ def check_not_own_unit(context: CycleContext, unit: str) -> Refused | None:
 def check_criterion_points(
     table: ScoringTableV3, unit: str, code: str, points: Decimal
 ) -> Refused | None:
-    """Refuse *points* if the criterion *code* does not apply to *unit* or its range and step do not allow them."""
+    """
+    Refuse *points* that the scoring table does not allow for one criterion of *unit*.
+
+    The argument *code* is the criterion code. The criterion must apply to the unit, and the points must fit
+    its range and score increment.
+    """
     criterion = table.lines_of(unit).get(code)
     if criterion is None:
         return unscored_criterion(table, unit, code)
@@ -66,9 +71,10 @@ def check_decided_points(
     context: CycleContext, table: ScoringTableV3, unit: str, code: str, points: Decimal
 ) -> Refused | None:
     """
-    Validate *points* that the cluster gives *unit* for the criterion *code* after the cross-check.
+    Validate the *points* that the cluster gives *unit* for one criterion after the cross-check.
 
-    The scoring table must allow them, and the authority must not have set that criterion's points itself.
+    The argument *code* is the criterion code. The scoring table must allow the points, and the authority must
+    not have set that criterion's points itself.
     """
     return (
         check_criterion_points(table, unit, code, points)
@@ -80,14 +86,18 @@ def check_decided_points(
 def check_prescribed_points(
     context: CycleContext, unit: str, criterion: Criterion, points: Decimal
 ) -> Refused | None:
-    """Refuse *points* that differ from those that a criterion prescribes for a report's lateness or for ranges of values."""
+    """
+    Refuse *points* that differ from those that the scoring table prescribes for a criterion.
+
+    The table can prescribe points by how late a report was or by the range in which a measured value lies.
+    """
     expected: tuple[Decimal, ...]
     if criterion.ladder is not None:
         expected = (ladder_points(context, unit, criterion.ladder),)
     else:
         expected = tuple(sorted({band.points for band in criterion.bands}))
     return (
-        _mismatch_refusal(criterion, expected, points)
+        _points_mismatch_refusal(criterion, expected, points)
         if expected and points not in expected
         else None
     )
@@ -105,7 +115,9 @@ def check_measured_points(
         expected = proportional_points(
             criterion.maximum, criterion.target, value, table.step, table.rounding
         )
-        return None if points == expected else _mismatch_refusal(criterion, (expected,), points)
+        return (
+            None if points == expected else _points_mismatch_refusal(criterion, (expected,), points)
+        )
     band = find_band(criterion.bands, value)
     if band is None:
         low, high = min(b.low for b in criterion.bands), max(b.high for b in criterion.bands)
@@ -114,10 +126,14 @@ def check_measured_points(
             Code.CRITERION_OUT_OF_RANGE,
             {"criterion": criterion.code, **bounds, "given": format_points(value)},
         )
-    return None if band.points == points else _mismatch_refusal(criterion, (band.points,), points)
+    return (
+        None
+        if band.points == points
+        else _points_mismatch_refusal(criterion, (band.points,), points)
+    )
 
 
-def _mismatch_refusal(
+def _points_mismatch_refusal(
     criterion: Criterion, expected: tuple[Decimal, ...], given: Decimal
 ) -> Refused:
     facts = {"expected": " / ".join(map(format_points, expected)), "given": format_points(given)}

@@ -59,7 +59,11 @@ def _has_current_table(context: CycleContext, version: int) -> bool:
 
 
 def check_marks(scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]) -> Refused | None:
-    """Refuse *marks* unless they score each criterion of *unit* once, within its range and with its evidence."""
+    """
+    Check the self-assessed scores (*marks*) on the score sheet of *unit*.
+
+    Each criterion must be scored once, within its range and with the evidence that it requires.
+    """
     marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
@@ -82,7 +86,7 @@ def check_marks(scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]) -
 
 def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
     """
-    Refuse a mark that lacks required evidence.
+    Refuse a self-assessed score that lacks required evidence.
 
     A cited file that is missing from the store causes no refusal; the cross-check team is shown that it is
     missing.
@@ -139,9 +143,10 @@ def check_adjusted_points(
     kind: str, points: Decimal, step: Decimal, *, least: Decimal = ZERO, others: Decimal = ZERO
 ) -> Refused | None:
     """
-    Refuse bonus or penalty *points* that are below *least* or not a multiple of *step*.
+    Refuse bonus or penalty *points* that are out of range or not a multiple of *step*.
 
-    Together with the unit's *others*, they must not exceed the maximum.
+    The argument *least* is the minimum. The argument *others* is the sum of the unit's other such points;
+    together with it, the points must not exceed the maximum.
     """
     if not least <= points <= _MAX_POINTS - others:
         bounds = {"min": format_points(least), "max": format_points(_MAX_POINTS - others)}

@@ -25,7 +25,11 @@ def judge_paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgem
 
 
 def check_attacher(context: CycleContext, event: str) -> Refused | None:
-    """Refuse a publisher that is not responsible for the signed document of the event with the hash *event*."""
+    """
+    Refuse a publisher that may not attach a signed document to an event.
+
+    The argument *event* is the hash of that event.
+    """
     signable = context.cycle.signable_events()
     if event not in signable:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.EVENT_SIGNED_ON_PAPER, "given": event})

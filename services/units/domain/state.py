@@ -60,9 +60,10 @@ class Report:
 @dataclass(frozen=True, slots=True)
 class SignableEvent:
     """
-    A node in a linked list of events that have a document to sign, with the publishing unit.
+    A node in a linked list of the events from which a document is generated for signing.
 
-    A year has many such events, and a linked list grows without being copied.
+    Each node also holds the unit that published the event. A year has many such events, and a linked list
+    grows without being copied.
     """
 
     event: str
@@ -81,7 +82,12 @@ class CrossCheckResult:
 
 @dataclass(frozen=True)
 class Adjustment:
-    """Bonus or penalty points; *by* is the unit of the officer who gave them, and *approved* marks a second approval."""
+    """
+    Bonus or penalty points given to a unit.
+
+    ``by`` is the unit of the officer who gave them. ``approved`` is true once a second party has approved
+    them.
+    """
 
     kind: str
     points: Decimal
@@ -93,7 +99,11 @@ class Adjustment:
 
 @dataclass(frozen=True)
 class Protest:
-    """A protest against the points for either a criterion or an adjustment; *open* is true until it is resolved."""
+    """
+    A unit's protest against its points for one criterion, or against a bonus or penalty.
+
+    ``open`` is true until the protest is resolved.
+    """
 
     criterion: str | None = None
     adjustment: str | None = None
@@ -191,7 +201,7 @@ class Cycle:
         return sum((*points.values(), *deducted), Decimal(0))
 
     def unapproved_bonuses(self) -> dict[tuple[str, str], Adjustment]:
-        """Return the bonuses that officers gave their own units and that still need the rulebook's second approval."""
+        """Return the bonuses that officers gave their own units and that still await approval by a second party."""
         rulebook = self.frame.rulebook
         if rulebook is None or not rulebook.scoring.own_bonus_approval:
             return {}
@@ -202,7 +212,11 @@ class Cycle:
         }
 
     def signable_events(self) -> Mapping[str, str | None]:
-        """Return the events that have a document to sign, oldest first, as a map from event hash to publishing unit."""
+        """
+        Return the events from which a document is generated for signing, oldest first.
+
+        The result maps each event's hash to the unit that published it.
+        """
         events, node = list[tuple[str, str | None]](), self.last_signable
         while node is not None:
             events.append((node.event, node.unit))
@@ -222,7 +236,7 @@ class Cycle:
         return self.committed if version == 1 else self.committed | self.signers
 
     def scored_members(self, members: tuple[str, ...]) -> tuple[str, ...]:
-        """Return those of *members* that take part in scoring."""
+        """Return the units in the argument *members* that take part in scoring."""
         return tuple(unit for unit in members if self.is_considered(unit))
 
 
@@ -285,7 +299,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case s.AdjustmentProtested(unit=unit, protest=name, adjustment=contested):
             return _with_protest(cycle, (unit, name), Protest(adjustment=contested))
         case u.ProtestResolved() as resolved:
-            return _apply_resolution(cycle, resolved)
+            return _apply_protest_resolution(cycle, resolved)
         case u.ScoringClosed():
             return replace(cycle, scoring_closed=True)
         case u.RankingConsolidatedV2() as ranking:
@@ -293,7 +307,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
             return _with_points_change(cycle, (unit, "correction", criterion), criterion, points)
         case s.BonusApproved(unit=unit, adjustment=name):
-            return _with_approval(cycle, (unit, name), approved=True)
+            return _set_bonus_approval(cycle, (unit, name), approved=True)
         case s.ScoreReviewed(unit=unit, criterion=criterion, points=points):
             return _with_points_change(cycle, (unit, "review", criterion), criterion, points)
         case s.PointsDeducted(unit=unit, deduction=name, points=points):
@@ -317,7 +331,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
         case p.PledgeEventWithdrawn() as withdrawal:
-            return _without_example(cycle, withdrawn(withdrawal))
+            return _remove_good_practice_example(cycle, withdrawn(withdrawal))
         case b.CountingBoardElected(members=board):
             commitments = {
                 (member.unit, member.commitment)
@@ -361,7 +375,7 @@ def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR09
         case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
             return replace(cycle, changes=omit(cycle.changes, (unit, "correction", criterion)))
         case s.BonusApproved(unit=unit, adjustment=name):
-            return _with_approval(cycle, (unit, name), approved=False)
+            return _set_bonus_approval(cycle, (unit, name), approved=False)
         case s.ScoreReviewed(unit=unit, criterion=criterion):
             return replace(cycle, changes=omit(cycle.changes, (unit, "review", criterion)))
         case s.PointsDeducted(unit=unit, deduction=name):
@@ -399,7 +413,7 @@ def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV3) -> Cycle:
     return replace(cycle, checks={**cycle.checks, record.unit: checked})
 
 
-def _with_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cycle:
+def _set_bonus_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cycle:
     if key not in cycle.adjustments:
         return cycle
     adjustment = replace(cycle.adjustments[key], approved=approved)
@@ -407,12 +421,12 @@ def _with_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cyc
 
 
 def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle:
-    """Return *cycle* with *protest*; a corrected protest keeps its answer."""
+    """Return a copy of *cycle* with *protest* added; if the protest corrects an earlier one, the answer is kept."""
     is_open = cycle.protests.get(key, protest).open
     return replace(cycle, protests={**cycle.protests, key: replace(protest, open=is_open)})
 
 
-def _apply_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
+def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
     unit, name = resolved.unit, resolved.protest
     protest = cycle.protests.get((unit, name))
     if protest is None:
@@ -445,11 +459,15 @@ def _protest_change_kind(protest: Protest) -> Ground:
 def _with_points_change(
     cycle: Cycle, key: tuple[str, Ground, str], target: str, points: Decimal
 ) -> Cycle:
-    """Return *cycle* with a new decision that sets the *points* of *target*, overriding earlier decisions."""
+    """
+    Return a copy of *cycle* with a new decision on a unit's points, which overrides earlier decisions.
+
+    The argument *target* names what the points are for.
+    """
     return replace(cycle, changes={**omit(cycle.changes, key), key: (target, points)})
 
 
-def _without_example(cycle: Cycle, item: EventData | None) -> Cycle:
+def _remove_good_practice_example(cycle: Cycle, item: EventData | None) -> Cycle:
     """
     Return *cycle* with a good-practice example or its adoption removed.
 
