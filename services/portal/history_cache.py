@@ -1,4 +1,4 @@
-"""Access to the current read models and, for ``as_of`` requests, to a small in-memory cache of historical ones."""
+"""Access to the current read models, and to cached earlier versions for requests that ask for a past log position."""
 
 from __future__ import annotations
 

@@ -46,14 +46,15 @@ HEADERS: Final = {
 
 class ArchiveFiles(StaticFiles):
     """
-    A static file server for the archive that follows C2SP tlog-tiles.
+    A static file server for the log archive, using the URL layout of the C2SP tlog-tiles specification.
 
-    Signed notes are served as text that must be revalidated, and tiles as immutable bytes. Files that the
-    archive has pruned or packed remain available at their original URLs.
+    Signed text files, such as checkpoints, must be revalidated by caches. Merkle tree files (tiles) are
+    served as immutable. Files that the archive has deleted or merged to save space remain available at their
+    original URLs.
     """
 
     async def get_response(self, path: str, scope: Scope) -> Response:
-        """Return the file, or reconstruct it if it was pruned or packed."""
+        """Return an archive file, reconstructing it if it was deleted or merged to save space."""
         try:
             return await super().get_response(path, scope)
         except HTTPException as error:

@@ -80,7 +80,11 @@ def sealed_entry(archive: SealedLog, position: int) -> SealedEntry | None:
 
 
 def checkpoint_qr_code(checkpoint: Checkpoint, label: str) -> Markup:
-    """Render a checkpoint (origin, size, root) as an inline SVG QR code with the accessible name *label*."""
+    """
+    Render a checkpoint of the log (its name, size and root hash) as an inline SVG QR code.
+
+    The argument *label* is the text that screen readers announce for the image.
+    """
     import segno  # noqa: PLC0415 - keeps the QR library out of startup
 
     svg = segno.make(checkpoint.text, error="m").svg_inline(

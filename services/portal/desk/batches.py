@@ -57,7 +57,7 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
 
 
 def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
-    """Return the names of the tasks whose events would be accepted if they were submitted in the given order."""
+    """Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order."""
     accepted = set()
     for task in group.tasks:
         tried = try_event(ledger, task.source, task.offer.subject, task.offer.data, at)

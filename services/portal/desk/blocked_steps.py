@@ -46,7 +46,7 @@ def blocked_steps(
 
 
 def unregistered_members(read: ReadSnapshot, open_tasks: Collection[Task]) -> dict[str, list[str]]:
-    """Return the members that missed the registration deadline, for each of the authority's cycles."""
+    """Return the member units that missed the deadline to register for the year, for each cluster of the authority."""
     cycles = {task.offer.subject for task in open_tasks if task.event == "exception-granted"}
     missed = {
         cycle: [row.unit for row in board(read, cycle).rows if row.cells[0].state == "missed"]

@@ -97,12 +97,12 @@ def team_progress(read: ReadSnapshot, cycle: str) -> tuple[TeamProgress, ...]:
 
 
 def preview_closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> ClosingPreview:
-    """Dry-run closing the scores, without writing to the log."""
+    """Simulate the chair's closing of the scoring period and return the result, without writing to the log."""
     tried = try_event(ledger, source, cycle, u.ScoringClosed(), now)
     return ClosingPreview(last_ranking(tried.follows), tried.refused)
 
 
 def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
-    """Return the last ranking among the events that a dry run produced, if there is one."""
+    """Return the last ranking of units among the events that a simulated submission (dry run) produced, if any."""
     rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
     return rankings[-1] if rankings else None

@@ -132,9 +132,10 @@ class ConferenceView:
 
     def counting(self, full: BallotDetails) -> list[str]:
         """
-        Return the units whose counting board members may perform the next count of a paper ballot.
+        Return the units that can supply someone to do the next count of a paper ballot.
 
-        The second count must be made by members who did not make the first.
+        The counters are members of the counting board. Someone who took part in the first count may not take
+        part in the second.
         """
         board = [] if self.conference is None else self.conference.board
         counted = {member for record in full.counts for member in record["counters"]}
@@ -189,13 +190,13 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
         0 if voting is None else voting.quorum.needed(len(members)),
         None if ranked is None else ranked.version,
         tuple(matters),
-        _titles_by_consent(read, cycle),
+        _titles_awarded_by_consensus(read, cycle),
         pledge(read, next_year(cycle, year + 1)),
         year,
     )
 
 
-def _titles_by_consent(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
+def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
     authority, cluster, year = cycle.split("/")
     organised = organisation(read, cluster, int(year), authority)
     proposed = awards_of(read, cycle).rows
@@ -208,7 +209,7 @@ def _titles_by_consent(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
 
 
 def is_conference_task(task: Task) -> bool:
-    """Return whether a task is performed at a conference."""
+    """Return whether a task is one that must be done during a cluster's conference."""
     data = task.offer.data
     return task.event in _STEPS or hasattr(data, "ballot") or task.event == "nomination-submitted"
 
@@ -247,7 +248,7 @@ def members_without_keys(registry: Registry, members: Iterable[str]) -> list[str
 
 
 def board_successors(registry: Registry, view: ConferenceView, day: date) -> dict[str, str]:
-    """Map each counting board unit that has merged into another unit to that successor, which acts in its place."""
+    """Map each unit that sat on the vote-counting board and has since merged to the unit that replaces it."""
     board = () if view.conference is None else view.conference.board
     successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
     return {
@@ -262,7 +263,12 @@ def counts_agree(counts: Sequence[Mapping[str, Any]]) -> bool:
 
 
 def cycle_in_conference(read: ReadSnapshot, subject: str) -> str | None:
-    """Return the cycle with a conference in progress: *subject*, the previous year's cycle, or ``None``."""
+    """
+    Return the cycle (a cluster's year) that has an unfinished conference, or ``None`` if there is none.
+
+    The cycle named by the argument *subject* is checked first, then the year before it. A conference is
+    unfinished until it is closed and has minutes.
+    """
     if "/" not in subject:
         return None
     year = int(subject.rpartition("/")[2])
@@ -289,7 +295,11 @@ def shorten_names(names: Mapping[str, str]) -> dict[str, str]:
 def next_required_task(
     tasks_by_step: Mapping[str, list[Task]], view: ConferenceView
 ) -> Task | None:
-    """Return the next required task: one for the open ballot, or else the first in agenda order."""
+    """
+    Return the next required task of a conference.
+
+    A task for the open ballot comes first. Otherwise the tasks follow the order of the agenda.
+    """
     open_now = view.now.ballot.about if view.now and view.now.ballot.state == "open" else ""
     matters = (item.about for item in view.matters)
     order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")

@@ -70,7 +70,7 @@ class Names:
         self.cycle = subject if "/" in subject else None
 
     def of(self, kind: str) -> Mapping[str, str]:  # noqa: PLR0911 - one line per kind
-        """Return the choices of a kind, such as units or criteria, as names by code."""
+        """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
         match kind:
             case "unit":
                 return self.units
@@ -233,9 +233,9 @@ class Names:
 
     def called(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
         """
-        Return the display name of each code in an event's data.
+        Return the display name of each identifier (such as a unit code) in an event's data.
 
-        A code that the event itself introduces has no name yet and is shown as "new".
+        An identifier that the event itself introduces has no name yet and is shown as "new".
         """
         known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
@@ -297,10 +297,10 @@ class Names:
 
     def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
         """
-        Return the choices of a kind for a task's form.
+        Return a function that looks up the options for each kind of choice in a task's form.
 
-        They are the same as from :meth:`of`, except that a commendation's form lists only the titles
-        available to it.
+        The options are those of :meth:`of`, except that a commendation's form lists only the titles allowed
+        for it.
         """
         commendation = getattr(task.offer.data, "commendation", None)
         if commendation is None:
@@ -310,7 +310,11 @@ class Names:
         return lambda kind: titles if kind == "title" else self.of(kind)
 
     def most(self, task: Task) -> int | None:
-        """Return how many nominees a voter may choose in a task's ballot, or ``None`` if each is voted on separately."""
+        """
+        Return how many nominees a voter may choose in a task's ballot.
+
+        Return ``None`` if voters answer separately for each nominee.
+        """
         name = getattr(task.offer.data, "ballot", None)
         opened = ballots_of(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
@@ -338,7 +342,7 @@ def task_title(task: Task, names: Names) -> str:
     if language == "vi":
         action = names._speech.terms.say(action)
     parts = (
-        _title_detail(task, names, member)
+        _title_text_for_field(task, names, member)
         for member in _DISTINGUISHING_FIELDS
         if member not in task.offer.asked
     )
@@ -349,8 +353,12 @@ def task_title(task: Task, names: Names) -> str:
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 
 
-def _title_detail(task: Task, names: Names, member: str) -> str | None:
-    """Return the text that one event field adds to a task's title, or ``None`` if the field only names the submitter."""
+def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
+    """
+    Return the text that one event field adds to a task's title.
+
+    Return ``None`` if the field only names the submitter, and so adds nothing.
+    """
     code = getattr(task.offer.data, member, None)
     if member in {"year", "for_year"} and code is not None:
         return str(code)

@@ -89,9 +89,10 @@ def proposed_units(
 
 def _missing_usual_documents(file: ProposedUnit, files: Iterable[ProposedUnit]) -> tuple[str, ...]:
     """
-    Return the documents that the dossier *file* lacks although most comparable dossiers have them.
+    Return the documents that one unit's award dossier lacks although most similar dossiers contain them.
 
-    A document counts if more than half of the other dossiers for the same titles contain it.
+    A similar dossier is another unit's dossier for at least one of the same titles. "Most" means more than
+    half.
     """
     titles = {item.award for item in file.awards}
     others = [

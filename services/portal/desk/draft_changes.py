@@ -38,10 +38,11 @@ def changed_fields(
     original: FormInput | None = None,
 ) -> tuple[Change, ...]:
     """
-    Return the form fields whose values differ from the previous input that was submitted with the form.
+    Return the form fields whose values changed since the form was last submitted.
 
-    A correction is compared with the *original* event instead. *shapes* specifies the fields, *fields*
-    supplies their labels, and *display_names* maps codes to names.
+    If the form corrects an earlier event, compare with that event (the argument *original*) instead. The
+    argument *shapes* specifies the fields, *fields* supplies their labels, and *display_names* maps codes to
+    names.
     """
     earlier: dict[str, tuple[str, ...]] = {}
     with suppress(ValidationError):
@@ -68,7 +69,7 @@ def changed_fields(
 
 
 def _field_label(name: str, field_labels: Mapping[str, str]) -> str:
-    """Return the label of a field, or of its table if the row was removed."""
+    """Return the label of a form field. If the field was in a table row that is now removed, use the table's label."""
     while name and name not in field_labels:
         name = name.rpartition("/")[0]
     return field_labels.get(name, "")

@@ -50,7 +50,11 @@ def try_event(
     *,
     correction: str | None = None,
 ) -> DryRunResult:
-    """Dry-run *data* as if *source* submitted it at the given time; *data* may be an older version of its type."""
+    """
+    Simulate the submission of an event at the given time, without writing to the log.
+
+    The argument *source* is the publisher. The event's *data* may use an older schema version.
+    """
     service = service_of(data.TYPE) or ""
     before = ledger.after(())
     due = _apply_due_events(before, service, subject, at, "before")
@@ -82,9 +86,9 @@ def _apply_due_events(
     ledger: Ledger, service: str, subject: str, at: datetime, seed: str
 ) -> list[Event]:
     """
-    Apply the events that a service would derive by itself now, such as closing an expired ballot, and return them.
+    Apply and return the events that a service would now generate by itself, such as closing an expired ballot.
 
-    *ledger* is modified, so it must be a copy.
+    The argument *ledger* is modified, so the caller must pass a copy.
     """
     fold = ledger.folds[service]
     applied: list[Event] = []

@@ -49,12 +49,14 @@ class EarlierYears:
 
     def folds(self) -> dict[str, Folded[Any]]:
         """Return the state of each service, to which later log entries can then be applied."""
-        folds = [Folded(judge, earlier=_Cycles(self, judge.service)) for judge in self._judges]
+        folds = [
+            Folded(judge, earlier=_LazyCycleStates(self, judge.service)) for judge in self._judges
+        ]
         self._replay_subjects(folds, self._registries)
         return {fold.judge.service: fold for fold in folds}
 
     def states(self, cycle: str) -> dict[str, Any]:
-        """Return a cycle's state by service, reading it from the archive on first use."""
+        """Return each service's state for one cycle (a cluster's year), reading it from the archive on first use."""
         if cycle not in self._loaded:
             with self._lock:
                 if cycle not in self._loaded:
@@ -85,8 +87,8 @@ class EarlierYears:
                 yield position, recorded_event(read_entry(position, bundle[(position - 1) % WIDTH]))
 
 
-class _Cycles(Mapping[str, Any]):
-    """A lazy mapping from cycle to one service's state."""
+class _LazyCycleStates(Mapping[str, Any]):
+    """A mapping from each cycle (a cluster's year) to one service's state for it, loaded on first use."""
 
     def __init__(self, years: EarlierYears, service: str) -> None:
         self._years, self._service = years, service

@@ -102,7 +102,11 @@ class _FormParser:
         return {name: value for name, value in read.items() if value is not None}
 
     def member(self, shape: FieldSpec, at: str, to: str) -> Any:
-        """Return a field's parsed value, or ``None`` if it is blank; *at* is its form name and *to* its path in the event."""
+        """
+        Return a form field's parsed value, or ``None`` if the field is blank.
+
+        The argument *at* is the field's name in the form, and *to* is its path in the event's data.
+        """
         self.places[to] = at
         match shape.kind:
             case "yes":
@@ -145,7 +149,7 @@ class _FormParser:
                 self.places[target] = place
                 rows.append(self.members(shape.parts, f"{place}/", f"{target}/"))
         for part in (part for part in shape.parts if part.words.made):
-            _assign_codes(rows, part.name, part.words.made)
+            _assign_row_codes(rows, part.name, part.words.made)
         return rows
 
     def _parse_file(self, shape: FieldSpec, at: str, text: str) -> Any:
@@ -238,15 +242,15 @@ def row_keys(at: str, typed: FormInput) -> list[str]:
     return list(dict.fromkeys(name.partition("/")[0] for name in names))[:_MAX_ROWS]
 
 
-def _assign_codes(rows: list[dict[str, Any]], member: str, stem: str) -> None:
-    """Assign a unique code to each row that has none."""
+def _assign_row_codes(rows: list[dict[str, Any]], member: str, stem: str) -> None:
+    """Give a unique identifier to each table row that does not have one yet."""
     free = unused_codes({row.get(member) for row in rows}, stem)
     for row in rows:
         row.setdefault(member, next(free))
 
 
 def unused_codes(taken: Collection[str | None], stem: str) -> Iterator[str]:
-    """Yield unused codes of the form ``stem-1``, ``stem-2`` and so on."""
+    """Yield identifiers that are not in use yet, made of a prefix and a number: ``stem-1``, ``stem-2`` and so on."""
     return (name for number in count(1) if (name := f"{stem}-{number}") not in taken)
 
 
@@ -299,9 +303,9 @@ def file_names(typed: FormInput) -> dict[str, str]:
 
 def pending_files(typed: FormInput, field: str) -> tuple[str, ...]:
     """
-    Return the names of the files that are expected in a form field but not attached yet.
+    Return the names of the files that a form field expects but that the user has not attached yet.
 
-    A file that was attached under a different name is taken into account.
+    If the user has attached as many files as expected, none is missing, even if the names differ.
     """
     named = tuple(dict.fromkeys(typed.get(PENDING_FILE_PREFIX + field, ())))
     chosen = file_names({field: typed.get(field, ())}).values()

@@ -160,7 +160,7 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
 
 
 def field_of_refusal(refused: Refused, data: Mapping[str, Any]) -> str | None:
-    """Return the form field that a refusal concerns, or ``None`` if it concerns the whole event."""
+    """Return the form field that caused an event to be refused, or ``None`` if no single field did."""
     facts = refused.facts
     for name, value in data.items():
         for index, row in enumerate(value if isinstance(value, list) else ()):

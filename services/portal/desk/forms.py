@@ -114,7 +114,7 @@ class FormBuilder:
     """A function that rewrites a Vietnamese label in the cluster's own terminology."""
 
     def fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
-        """Return the form fields for *shapes*, with names prefixed by the path *at*."""
+        """Build the form fields from their specifications (*shapes*), prefixing each name with the argument *at*."""
         # Nobody can type a commitment, but one that is already in the log is carried along.
         built = (
             self.field(entry, at + entry.name)
@@ -145,7 +145,7 @@ class FormBuilder:
                 return replace(built, typed=("yes",) if is_ticked else ())
             case "choice" | "picks":
                 return replace(built, options=self._build_options(shape, built.typed))
-            case "group" if _is_table(shape):
+            case "group" if _has_uniform_subgroups(shape):
                 return self._group_as_table(built, shape)
             case "group":
                 return replace(built, parts=self.fields(shape.parts, f"{at}/"))
@@ -161,7 +161,7 @@ class FormBuilder:
         key_column = next((part for part in shown if part.words.given), None)
         places = row_keys(built.name, self.typed)
         if key_column is None or self._lacks_criteria(built.name, key_column, places):
-            places = self._with_blank_rows(built.name, shape, places)
+            places = self._row_indexes_with_blanks(built.name, shape, places)
         row_writer = self._row_builder(built.name, shape, places)
         # In a blank row, the user chooses the value that would otherwise be the heading.
         selectable = [replace(part, words=part.words._replace(given=False)) for part in shown]
@@ -182,7 +182,7 @@ class FormBuilder:
         return replace(built, heads=heads, rows=tuple(rows))
 
     def _lacks_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
-        """Return whether a table of criteria has rows for only some criteria, as in a cross-check."""
+        """Return whether a form's table omits some of the scoring criteria, as the table of a cross-check may."""
         if at == "marks":
             # A score sheet omits only the criteria that do not apply to the unit.
             return False
@@ -194,7 +194,11 @@ class FormBuilder:
         )
 
     def _group_as_table(self, built: Field, shape: FieldSpec) -> Field:
-        """Return a group of fields as a table with one row per subgroup; all subgroups must have the same fields."""
+        """
+        Convert a group of form fields to a table with one row per subgroup.
+
+        All subgroups must have the same fields.
+        """
         groups = self.fields(shape.parts, f"{built.name}/")
         heads = tuple(group.label for group in groups[0].parts)
         rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
@@ -204,7 +208,7 @@ class FormBuilder:
         """
         Return a form builder for a table's rows.
 
-        It gives each filled row a code, so that other rows can refer to it.
+        The builder gives each filled row an identifier, so that other rows can refer to it.
         """
         name = next((row for row in shape.parts if row.words.made and row.words.known), None)
         if name is None:
@@ -225,8 +229,12 @@ class FormBuilder:
             names=lambda kind: lines if kind == name.words.known else self.names(kind),
         )
 
-    def _with_blank_rows(self, at: str, shape: FieldSpec, places: list[str]) -> list[str]:
-        """Return the indexes of a table's filled rows plus blank ones; a nested table gets blank rows only on request."""
+    def _row_indexes_with_blanks(self, at: str, shape: FieldSpec, places: list[str]) -> list[str]:
+        """
+        Return the row indexes to show in a form's table: the filled rows, then some blank rows.
+
+        A table inside another table gets blank rows only when the user asks for them.
+        """
         if self.more != at:
             while places and not row_has_input(shape, f"{at}/{places[-1]}", self.typed):
                 places.pop()
@@ -273,7 +281,7 @@ class FormBuilder:
         return "radio" if 0 < len(shape.options) <= MAX_RADIO_OPTIONS and not known else "select"
 
 
-def _is_table(group: FieldSpec) -> bool:
+def _has_uniform_subgroups(group: FieldSpec) -> bool:
     """Return whether all subgroups of a group have the same fields."""
     members = {tuple(part.name for part in subgroup.parts) for subgroup in group.parts}
     return len(group.parts) > 1 and len(members) == 1 and members != {()}

@@ -69,9 +69,10 @@ def initial_rules(
     ledger: Ledger, task: Task, now: datetime, template: str | None = None
 ) -> InitialRules | None:
     """
-    Return the initial state of a task's form, or ``None`` if the task does not set a year's rules.
+    Return the initial state of a form that sets a year's rules, or ``None`` for any other task's form.
 
-    With *template*, use that cluster template and ignore earlier years.
+    If the argument *template* names a template of cluster rules, start from it instead of from an earlier
+    year.
     """
     if task.original is not None:
         return None
@@ -172,7 +173,7 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 
 
 def templates_for(task: Task) -> Mapping[str, Word]:
-    """Return the names of the cluster templates that apply to a task's form, by code."""
+    """Return the ready-made rule templates that can prefill a task's form, as a mapping from code to name."""
     if task.original or not isinstance(
         upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised
     ):

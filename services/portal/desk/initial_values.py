@@ -50,10 +50,14 @@ def initial_input(ledger: Ledger, task: Task) -> FormInput:
         return to_form_input(
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
-    if not task.offer.owed or task.event in _PREFILLED_EVENTS or _revises_plan(ledger, task):
+    if (
+        not task.offer.owed
+        or task.event in _PREFILLED_EVENTS
+        or _revises_cross_check_plan(ledger, task)
+    ):
         return to_form_input(shapes, data)
     # Nothing is recorded yet for a required task, so every value except the row headings is a placeholder.
-    computed = _computed_criteria(ledger, task.offer.subject)
+    computed = _criteria_scored_by_report_date(ledger, task.offer.subject)
     typed: dict[str, tuple[str, ...]] = {}
     for item in shapes:
         if item.name not in _START_FIELDS:
@@ -61,8 +65,8 @@ def initial_input(ledger: Ledger, task: Task) -> FormInput:
     return typed
 
 
-def _revises_plan(ledger: Ledger, task: Task) -> bool:
-    """Return whether the task revises an existing cross-check plan, as after a merger."""
+def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
+    """Return whether the task changes an existing plan of which units check each other, for example after a merger."""
     planned = isinstance(task.offer.data, CrossCheckPlanned)
     return planned and ledger.cross_checks(task.offer.subject)[0] is not None
 
@@ -107,9 +111,10 @@ def _prefilled_row(
     shape: FieldSpec, row: Mapping[str, Any], prefix: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
     """
-    Return the initial input of a table row.
+    Return the initial form values of a table row.
 
-    An existing row gets its heading and any computed points. A new row gets only a generated code.
+    A row for an existing item, such as a scoring criterion, gets its heading and any computed points. A row
+    for a new item gets only a generated identifier.
     """
     key_column = next((part.name for part in shape.parts if part.words.given), None)
     if key_column is None:
@@ -127,7 +132,7 @@ def _lists_dossier_documents(shape: FieldSpec) -> bool:
     return any(part.words.known == "document" for part in shape.parts)
 
 
-def _computed_criteria(ledger: Ledger, subject: str) -> frozenset[str]:
+def _criteria_scored_by_report_date(ledger: Ledger, subject: str) -> frozenset[str]:
     """Return the criteria whose points are computed from a report's submission date."""
     rulebook = ledger.frame(subject).rulebook if "/" in subject else None
     lines = rulebook.scoring.lines if rulebook is not None else {}
@@ -135,7 +140,7 @@ def _computed_criteria(ledger: Ledger, subject: str) -> frozenset[str]:
 
 
 def _without_placeholders(value: Any) -> Any:
-    """Return *value* without the placeholders for missing texts and files."""
+    """Return example event data without the placeholders that represent missing texts and files."""
     if isinstance(value, dict):
         return {
             name: _without_placeholders(part)

@@ -19,10 +19,10 @@ def late_penalties(
     ledger: Ledger, task: Task, after: Iterable[Task]
 ) -> tuple[tuple[Criterion, Decimal], ...]:
     """
-    Return the scoring criteria on which a late report loses points, each with the points that remain.
+    Return the scoring criteria on which a unit loses points for a late report, each with the points that remain.
 
-    The points are read from the prefilled score sheet in *after*, the tasks that follow once the report is
-    submitted.
+    The argument *after* lists the tasks that follow once the report is submitted. The points are read from
+    the prefilled score sheet among those tasks.
     """
     data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:

@@ -79,7 +79,7 @@ class Ledger:
 
     @property
     def root_spki(self) -> str:
-        """The public key of the log's root (first) key; browsers use it to namespace their stored keys."""
+        """The public half of the log's first signing key. Browsers use it to keep the keys of different logs apart."""
         keys = self.registry(self.founder).keys.values()
         return next((key.spki for key in keys), "")
 
@@ -89,7 +89,7 @@ class Ledger:
         return frame
 
     def members(self, subject: str, day: date) -> tuple[str, ...]:
-        """Return the cluster's members in a cycle's year, as the units service determines them on *day*."""
+        """Return the units that are members of a cycle's cluster in that year, as known on the given day."""
         frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
         return year_members(self.registry(frame.authority), frame, day, version)
 
@@ -99,7 +99,7 @@ class Ledger:
         return ballots.commendation_titles(state, subject, commendation, self.clock)
 
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
-        """Return a cycle's cross-check plan and a mapping from each checked unit to its team."""
+        """Return a year's plan for units to check each other's scores, and the team that checks each unit."""
         state = self.folds[units.JUDGE.service]
         return units.cross_check_plan(state, subject), units.checking_teams(state, subject)
 
@@ -114,7 +114,11 @@ class Ledger:
         return tuple(codes) if founder else ()
 
     def cluster_of(self, unit: str | None) -> str | None:
-        """Return the cluster that a unit joined most recently, or ``None``; the unit's pages use that cluster's terms."""
+        """
+        Return the cluster that a unit joined most recently, or ``None`` if it has joined none.
+
+        The unit's pages use that cluster's terminology.
+        """
         registries = map(self.registry, self.authorities())
         joined = [
             membership.cluster
@@ -125,7 +129,7 @@ class Ledger:
         return joined[-1] if joined else None
 
     def now(self, real: datetime) -> datetime:
-        """Return the time at which events are validated: the *real* time, or the simulated time in a sandbox."""
+        """Return the time at which events are validated: the real time, or the simulated time if the log is a sandbox."""
         if not self.is_sandbox:
             return real
         moved = (self.registry(value).clock for value in self.authorities())
@@ -135,7 +139,7 @@ class Ledger:
         """Return a copy of this snapshot with *events* applied."""
         folds = {service: fold.copy() for service, fold in self.folds.items()}
         for event in events:
-            _apply_to_all(folds.values(), event)
+            _apply_to_all_services(folds.values(), event)
         return Ledger(self.position, self.clock, folds)
 
 
@@ -147,16 +151,17 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
 
 
 def installed_judges() -> tuple[Judge[Any], ...]:
-    """Return the judges (deciders) of the units, pledges and ballots services."""
+    """Return the decision rules with which the units, pledges and ballots services accept or refuse events."""
     return units.JUDGE, ballots.JUDGE, pledges.JUDGE
 
 
 class LiveLedger:
     """
-    A provider of up-to-date ``Ledger`` snapshots that follows the archive as it grows.
+    A provider of the services' latest decision state, which it keeps up to date by reading the log archive.
 
     One thread reads at a time. Concurrent requests get the previous snapshot and wait only for the initial
-    load. If *engine* is given and the backlog reaches *far* entries, cycles are loaded on demand.
+    load. The argument *far* is a number of unread entries. From that number on, each cycle is loaded only
+    when needed, provided that a database *engine* is given.
     """
 
     def __init__(
@@ -187,7 +192,7 @@ class LiveLedger:
             return snapshot
         if self._lock.acquire(timeout=self._wait if snapshot is None else 0):
             try:
-                return self._catch_up()
+                return self._apply_new_entries()
             finally:
                 self._lock.release()
         snapshot = self._snapshot
@@ -196,7 +201,7 @@ class LiveLedger:
         return snapshot
 
     def recorded_event(self, position: int) -> Event | None:
-        """Return the event at *position*, or ``None`` if it was refused or is not sealed yet."""
+        """Return the event at a log position, or ``None`` if it was refused or is not archived yet."""
         files = self._archive.files()
         if not 1 <= position <= files.size:
             return None
@@ -207,17 +212,17 @@ class LiveLedger:
     def _load_in_background(self) -> None:
         try:
             with self._lock:
-                self._catch_up()
+                self._apply_new_entries()
         except Exception:
             # The next request retries the load and reports the error.
             log.exception("desk_ledger_unread")
 
-    def _catch_up(self) -> Ledger:
-        """Advance the cached snapshot to the latest checkpoint and return it."""
+    def _apply_new_entries(self) -> Ledger:
+        """Apply the newly archived log entries to the cached snapshot, and return the result."""
         snapshot = self._snapshot or empty_ledger(self._judges())
         files = self._archive.files()
         if files.size - snapshot.position >= self._far:
-            snapshot = self._skip_ahead(snapshot, files)
+            snapshot = self._skip_to_read_model_position(snapshot, files)
         if files.size == snapshot.position:
             self._snapshot = snapshot
             return snapshot
@@ -231,18 +236,19 @@ class LiveLedger:
                 continue
             passed = outline(payload_of(entry.jws or b""), wanted)
             if passed is None:
-                _apply_to_all(folds.values(), recorded_event(entry))
+                _apply_to_all_services(folds.values(), recorded_event(entry))
             else:
                 for fold in folds.values():
                     fold.pass_by(passed.subject)
         self._snapshot = Ledger(files.size, clock, folds)
         return self._snapshot
 
-    def _skip_ahead(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+    def _skip_to_read_model_position(self, snapshot: Ledger, files: TileFolder) -> Ledger:
         """
-        Return a lazily loaded snapshot at the read models' log position, to avoid replaying the entries before it.
+        Return a snapshot at the log position that the read models have reached, without replaying earlier entries.
 
-        Return *snapshot* unchanged if the read models are not ahead of it or were built from a different log.
+        The new snapshot loads each cycle on first use. Return the given snapshot unchanged if the read models
+        are not ahead of it or were built from a different log.
         """
         if self._engine is None:
             return snapshot
@@ -260,7 +266,7 @@ class LiveLedger:
         return Ledger(index.position, index.clock, years.folds())
 
 
-def _apply_to_all(folds: Iterable[Folded[Any]], event: Event) -> None:
+def _apply_to_all_services(folds: Iterable[Folded[Any]], event: Event) -> None:
     name = event.data.TYPE.encode()
     for fold in folds:
         if name in fold.wanted:

@@ -32,7 +32,7 @@ class ContestableScore(NamedTuple):
 def contestable_scores(
     read: ReadSnapshot, unit: str, tasks: Iterable[Task]
 ) -> list[ContestableScore]:
-    """Return the scored criteria whose points *unit* may protest against, in the order of *tasks*."""
+    """Return the scoring criteria on which a unit may contest its points, in the order of the given tasks."""
     result = []
     scores_by_cycle: dict[str, dict[str, ScoredCriterion]] = {}
     for task in tasks:
@@ -51,7 +51,7 @@ def contestable_scores(
 def unanswered_protests(
     read: ReadSnapshot, unit: str, cycles: Iterable[str]
 ) -> list[dict[str, Any]]:
-    """Return the unanswered protests of *unit*."""
+    """Return a unit's protests against its scores that have not been answered yet."""
     sent = (row for cycle in cycles for row in read.rows(protests, cycle=cycle, unit=unit))
     return [dict(row) for row in sent if row["outcome"] is None]
 
@@ -59,7 +59,11 @@ def unanswered_protests(
 def point_adjustments(
     read: ReadSnapshot, unit: str, points: Iterable[ContestableScore]
 ) -> list[dict[str, Any]]:
-    """Return the bonus and penalty points of *unit* in the cycles where it can protest against the scores *points*."""
+    """
+    Return a unit's bonus and penalty points in the years in which it can still contest its scores.
+
+    The argument *points* lists the scores that it can contest.
+    """
     cycles = sorted({item.task.offer.subject for item in points})
     scored = [scores(read, cycle, unit) for cycle in cycles]
     return [

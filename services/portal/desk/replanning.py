@@ -21,14 +21,15 @@ def with_replanning_offers(
     ledger: Ledger, source: str, offers: Sequence[Offer], at: datetime
 ) -> Iterator[Offer]:
     """
-    Yield *offers*, preceded by a task to replan the cross-check wherever a merger has left a team without members.
+    Yield the available actions, adding one to plan new cross-check teams if a merger has left a team empty.
 
-    The units service's own suggestions do not work in that case. Its existing plan is refused after a merger,
-    and its default plan of two new teams is refused once any unit has been checked.
+    The added action comes first. It is needed because both plans that the units service suggests would be
+    refused. The existing plan is refused after a merger. The default plan of two new teams is refused once
+    any unit has been checked.
     """
     revised = {}
     for subject in dict.fromkeys(offer.subject for offer in offers if "/" in offer.subject):
-        plan = _revised_plan(ledger, subject, at)
+        plan = _revised_cross_check_plan(ledger, subject, at)
         if plan is not None and try_event(ledger, source, subject, plan, at).refused is None:
             asked = frozenset(u.CrossCheckPlanned.model_fields)
             revised[subject] = Offer(plan, subject, asked, owed=True)
@@ -38,8 +39,14 @@ def with_replanning_offers(
             yield offer
 
 
-def _revised_plan(ledger: Ledger, subject: str, at: datetime) -> u.CrossCheckPlanned | None:
-    """Return the plan with merged units replaced by their successors, or ``None`` if no replanning is needed."""
+def _revised_cross_check_plan(
+    ledger: Ledger, subject: str, at: datetime
+) -> u.CrossCheckPlanned | None:
+    """
+    Return the cross-check plan with merged units replaced by their successors.
+
+    Return ``None`` if the plan does not need to change.
+    """
     plan, checked = ledger.cross_checks(subject)
     registry, day = ledger.registry(subject.partition("/")[0]), local_day(at)
     members = tuple(

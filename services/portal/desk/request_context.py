@@ -49,7 +49,7 @@ MAX_FIELDS: Final = 5000
 
 @dataclass(frozen=True, slots=True)
 class DeskRequest:
-    """The context of one desk request: the unit or authority, the current state and the language."""
+    """The context of one request to the workspace: the acting unit or authority, the current state and the language."""
 
     code: str
     source: str

@@ -23,7 +23,7 @@ RESUBMISSION_TITLES: Final = {
 
 
 def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
-    """Return the position of the entry that a task would replace, or ``None`` if there is none."""
+    """Return the log position of the earlier submission that a task would replace, or ``None`` if it replaces none."""
     row: Any = None
     match task.offer.data:
         case ScoreSheetSubmittedV3(unit=unit):
@@ -41,9 +41,9 @@ def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
 
 def previous_voters(read: ReadSnapshot, task: Task) -> FormInput:
     """
-    Return the units listed in the show of hands that a task would replace.
+    Return the units that voted in an earlier record of a show of hands, which the given task would replace.
 
-    The form is prefilled with them instead of with all eligible voters.
+    The task's form is prefilled with these units instead of with all eligible voters.
     """
     data = task.offer.data
     if not isinstance(data, HandsRecorded):

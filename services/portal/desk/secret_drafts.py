@@ -37,11 +37,11 @@ _CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
 
 def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     """
-    Yield *offer* unchanged, unless it drafts a secret ballot; then yield one copy per voting question in the rulebook.
+    Split the action that drafts a secret ballot into one action per title or office that can be voted on.
 
-    The ballots service offers a single draft action for all questions. Separate forms ensure that nominees
-    saved for a title are never restored into an officer election. A draft without a conference may be
-    assigned to a convened one.
+    Any other action is yielded unchanged. The ballots service offers one action for all titles and offices.
+    Separate forms ensure that nominees saved for a title are never restored into an officer election. A draft
+    that names no conference may be assigned to one that is already convened.
     """
     drafted = offer.data
     rulebook = ledger.frame(offer.subject).rulebook if "/" in offer.subject else None
@@ -140,7 +140,11 @@ def default_closing_time(task: Task, now: datetime) -> FormInput:
 
 
 def with_reused_keys(read: ReadSnapshot, task: Task, typed: FormInput) -> FormInput:
-    """Return the submitted form input, with the trustees taken from the earlier ballot whose keys are reused."""
+    """
+    Return the input of a secret ballot's form, adjusted for reusing an earlier ballot's encryption keys.
+
+    The key holders (trustees) are copied from that earlier ballot.
+    """
     kept = reusable_keys(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed

@@ -18,7 +18,11 @@ _ROUNDS: Final = ("committed", "published", "sealed", "confirmed")
 
 
 class Trustee(NamedTuple):
-    """A holder of a share of a secret ballot's decryption key; ``office`` distinguishes holders in one organisation."""
+    """
+    A holder of a share of a secret ballot's decryption key.
+
+    If one organisation holds several shares, the field ``office`` tells its holders apart.
+    """
 
     source: str
     office: str
@@ -26,7 +30,12 @@ class Trustee(NamedTuple):
 
 
 class BallotSetup(NamedTuple):
-    """A secret ballot in preparation; ``missing`` lists unregistered members, ``least`` is the minimum turnout."""
+    """
+    The progress of preparing a secret ballot.
+
+    The field ``missing`` lists the members that have not registered to vote, and ``least`` is the minimum
+    turnout.
+    """
 
     ballot: str
     about: str

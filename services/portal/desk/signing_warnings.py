@@ -31,7 +31,12 @@ def signing_warnings(
     speech: Formatter,
     at: datetime,
 ) -> Iterator[str]:
-    """Yield warnings about an early conference, a protest that gains no points, an incomplete report or missing files."""
+    """
+    Yield the warnings to show before a user signs an event that is valid but may be a mistake.
+
+    The cases are a conference held early, a score protest that gains no points, an incomplete report and
+    missing files.
+    """
     if convened := context.get("convened"):
         starts = convened["resumes"] or convened["starts"]
         if local_day(at) < local_day(parse_instant(starts)):

@@ -1,4 +1,4 @@
-"""The required and optional tasks of a unit or authority, derived from the events that the judges would accept."""
+"""The required and optional tasks of a unit or authority, derived from the events that it may submit now."""
 
 from __future__ import annotations
 

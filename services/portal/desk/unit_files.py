@@ -35,7 +35,11 @@ class UnitFiles(NamedTuple):
 
 
 def unit_files(visit: DeskRequest, years: Iterable[str]) -> Iterator[UnitFiles]:
-    """Yield the unit's files for *years* and for the last cycle in which it was proposed, newest first."""
+    """
+    Yield a unit's award files for each of the given years, newest first.
+
+    The last year in which the unit was proposed for an award is included as well.
+    """
     read, code = visit.read, visit.code
     proposed = {row["cycle"] for row in read.rows(proposals, unit=code)}
     last = max(proposed, key=_year_of_cycle, default=None)

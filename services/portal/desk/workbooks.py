@@ -23,7 +23,11 @@ if TYPE_CHECKING:
 
 
 class WorkbookEvent(NamedTuple):
-    """An event read from a workbook; ``task`` is ``None`` if no open task matches or an earlier row used it."""
+    """
+    An event read from an Excel workbook, with the open task that it completes.
+
+    The field ``task`` is ``None`` if no open task matches, or if an earlier row already matched that task.
+    """
 
     draft: Draft
     task: Task | None

@@ -1,4 +1,4 @@
-"""The hash of a counted secret ballot's ``.bel`` archive, recomputed from the sealed log entries."""
+"""The hash of a counted secret ballot's export file (``.bel``), recomputed from the archived log entries."""
 
 from __future__ import annotations
 
@@ -51,10 +51,10 @@ class BallotArchiveDigest:
 
 class BallotArchiveCache:
     """
-    A cache of ballot archive hashes for one sealed log; a counted ballot never changes.
+    A cache of the hashes of secret ballots' export files, which never change once a ballot is counted.
 
-    *size* returns the number of sealed entries. *entries* yields the position and bytes of each entry after
-    one position up to another.
+    The callback *size* returns the number of archived log entries. The callback *entries* yields the position
+    and bytes of each entry in a range of positions.
     """
 
     def __init__(

@@ -58,7 +58,11 @@ class Dossier:
     missing: tuple[str, ...] | None
 
     def archive(self, contents: Iterable[bytes] = ()) -> bytes:
-        """Return the ZIP archive; *contents* are the attached files' bytes in order, and may be omitted."""
+        """
+        Return the award dossier as a ZIP archive.
+
+        The optional argument *contents* holds the bytes of the attached files, in order.
+        """
         files = [(item.name, item.content) for item in self.files]
         sent = zip((item.name for item in self.attached), contents, strict=False)
         return reproducible_zip([*files, *sent])
@@ -107,9 +111,10 @@ def build_dossier(
     common: Sequence[Draft] | None = None,
 ) -> Dossier | None:
     """
-    Build a unit's dossier, or return ``None`` if the unit was not proposed for an award.
+    Build a unit's award dossier, or return ``None`` if the unit was not proposed for an award.
 
-    Pass *common* to generate the cluster-wide documents only once for several dossiers.
+    When building several dossiers, pass the documents that they share as the argument *common*, so that those
+    are generated only once.
     """
     if unit not in {item.unit for item in awards_of(read, cycle).rows}:
         return None

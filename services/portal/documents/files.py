@@ -57,7 +57,11 @@ def render_files(
     code: str | None = None,
     only: str | None = None,
 ) -> Iterator[File]:
-    """Yield the files of all available documents, optionally limited to one kind (*code*) or subject (*only*)."""
+    """
+    Yield a file for every official document that can be generated.
+
+    The argument *code* limits the result to one kind of document, and *only* to one subject, such as a unit.
+    """
     for kind, abouts in available_documents(read, boxes, cycle):
         for about in abouts if code in (None, kind.code) else ():
             paper = (

@@ -1,4 +1,4 @@
-"""The provenance printed in a document's footer: log position, checkpoint and sandbox mark."""
+"""The origin of a document's figures, printed in its footer so that readers can verify them against the log."""
 
 from __future__ import annotations
 
@@ -47,7 +47,12 @@ class Provenance:
 def provenance_at(
     files: TileFolder, origin: str | None, position: int, *, sandbox: bool
 ) -> Provenance:
-    """Return the provenance at *position* of the log sealed in *files*; *origin* is ``None`` if nothing is sealed."""
+    """
+    Return the details that a document's footer prints about the log at the given position.
+
+    The argument *files* is the log's archive. The argument *origin* is the log's name, or ``None`` if nothing
+    is archived yet.
+    """
     sealed = origin is not None and position <= files.size
     checkpoint = unsigned(origin, position, files.root(position)) if origin and sealed else None
     return Provenance(position, checkpoint, sandbox)

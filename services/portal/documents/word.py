@@ -55,15 +55,17 @@ class _WordWriter:
             case a.Letterhead():
                 self._add_letterhead(block)
             case a.Notice(text):
-                _add_run(self._word.add_paragraph(), text, size=11, italic=True, red=True)
+                _add_formatted_text(
+                    self._word.add_paragraph(), text, size=11, italic=True, red=True
+                )
             case a.Title(kind, subject):
                 self._word.add_paragraph(xml_safe(kind), "Title")
                 self._word.add_paragraph(xml_safe(subject), "Subtitle")
                 _format_as_horizontal_rule(self._word.add_paragraph(), Mm(55))
             case a.Addressees():
                 for line in block.lines:
-                    _add_run(self._word.add_paragraph(), line)
-                self._add_gap()
+                    _add_formatted_text(self._word.add_paragraph(), line)
+                self._add_spacer_paragraph()
             case a.LegalBases() | a.Items():
                 for line in block.lines:
                     self._add_body_paragraph(line).runs[0].italic = (
@@ -85,7 +87,7 @@ class _WordWriter:
                     xml_safe(title), "Title"
                 ).paragraph_format.page_break_before = True
                 self._word.add_paragraph(xml_safe(about), "Subtitle")
-                _add_run(self._word.add_paragraph(), block.reference, italic=True)
+                _add_formatted_text(self._word.add_paragraph(), block.reference, italic=True)
 
     def _add_letterhead(self, head: a.Letterhead) -> None:
         # The number and date get their own row, so that they stay level however long the issuer's name is.
@@ -94,18 +96,18 @@ class _WordWriter:
         )
         issuer = left.paragraphs[0]
         if head.parent:
-            _add_run(issuer, head.parent.upper(), size=12)
+            _add_formatted_text(issuer, head.parent.upper(), size=12)
             issuer = left.add_paragraph()
-        _add_run(issuer, head.issuer.upper(), size=12, bold=True)
+        _add_formatted_text(issuer, head.issuer.upper(), size=12, bold=True)
         _add_horizontal_rule(left, Mm(20))
-        _add_run(number.paragraphs[0], head.number)
+        _add_formatted_text(number.paragraphs[0], head.number)
         if head.about is not None:
-            _add_run(number.add_paragraph(), f"V/v {head.about}", size=12)
-        _add_run(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
-        _add_run(right.add_paragraph(), a.MOTTO, bold=True)
+            _add_formatted_text(number.add_paragraph(), f"V/v {head.about}", size=12)
+        _add_formatted_text(right.paragraphs[0], a.STATE.upper(), size=12, bold=True)
+        _add_formatted_text(right.add_paragraph(), a.MOTTO, bold=True)
         _add_horizontal_rule(right, Mm(19))
-        _add_run(day.paragraphs[0], head.place, italic=True)
-        self._add_gap()
+        _add_formatted_text(day.paragraphs[0], head.place, italic=True)
+        self._add_spacer_paragraph()
 
     def _add_body_paragraph(self, text: str) -> Paragraph:
         line = self._word.add_paragraph(xml_safe(text), "Body Text")
@@ -131,17 +133,17 @@ class _WordWriter:
         widths = [Mm(each.width) for each in table.columns]
         grid: Any = self._create_table(1, widths, "Table Grid")
         for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):
-            _add_run(cell.paragraphs[0], column.heading, size=12, bold=True)
+            _add_formatted_text(cell.paragraphs[0], column.heading, size=12, bold=True)
         _set_last_row_property(grid, "w:tblHeader")
         for row in table.rows or [("…",) * len(widths)]:
             cells = grid.add_row().cells
             _set_last_row_property(grid, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
-                _add_run(cell.paragraphs[0], text, size=12)
+                _add_formatted_text(cell.paragraphs[0], text, size=12)
                 if not column.figures:
                     cell.paragraphs[0].alignment = _LEFT
-        _set_widths(grid, widths)
-        self._add_gap()
+        _set_column_widths(grid, widths)
+        self._add_spacer_paragraph()
 
     def _add_signatures(self, places: Sequence[a.Signature], recipients: Sequence[str]) -> None:
         self._keep_with_next()
@@ -175,27 +177,27 @@ class _WordWriter:
         grid: Table = self._word.add_table(rows, len(widths), style)
         grid.alignment = WD_TABLE_ALIGNMENT.CENTER
         grid.autofit = False
-        _set_widths(grid, widths)
+        _set_column_widths(grid, widths)
         return grid
 
-    def _add_gap(self) -> None:
+    def _add_spacer_paragraph(self) -> None:
         """Add a small empty paragraph, because a table may not directly follow another table."""
-        _add_run(self._word.add_paragraph(), "", size=6)
+        _add_formatted_text(self._word.add_paragraph(), "", size=6)
 
     @staticmethod
     def _add_header_and_footer(section: Section, foot: Iterable[str], mark: str | None) -> None:
-        _add_field(section.header.paragraphs[0], "PAGE")
+        _add_computed_field(section.header.paragraphs[0], "PAGE")
         section.first_page_header.is_linked_to_previous = False
         for each in (section.footer, section.first_page_footer):
             lines = [*foot, mark] if mark else foot
             for place, text in enumerate(lines):
                 line = each.add_paragraph(style="Footer") if place else each.paragraphs[0]
-                _add_run(line, text, size=10, bold=text is mark, red=text is mark)
+                _add_formatted_text(line, text, size=10, bold=text is mark, red=text is mark)
             # Without this space, a long footer would touch the body text.
             each.paragraphs[0].paragraph_format.space_before = Pt(6)
 
 
-def _add_run(
+def _add_formatted_text(
     line: Paragraph,
     text: str,
     *,
@@ -205,7 +207,11 @@ def _add_run(
     left: bool = False,
     red: bool = False,
 ) -> None:
-    """Add a formatted run to a paragraph with no space after it, centred unless *left* is set."""
+    """
+    Add formatted text to a Word paragraph and remove the spacing after the paragraph.
+
+    The paragraph is centred unless the argument *left* is true.
+    """
     run = line.add_run(xml_safe(text))
     run.font.size, run.bold, run.italic = Pt(size), bold or None, italic or None
     if red:
@@ -216,11 +222,13 @@ def _add_run(
 
 def _write_signature_field(cell: _Cell, signature: a.Signature) -> None:
     for place, role in enumerate(signature.roles):
-        _add_run(cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True)
-    _add_run(cell.add_paragraph(), signature.hand, size=12, italic=True)
+        _add_formatted_text(
+            cell.add_paragraph() if place else cell.paragraphs[0], role.upper(), bold=True
+        )
+    _add_formatted_text(cell.add_paragraph(), signature.hand, size=12, italic=True)
     for _ in range(signature.names):
         name = cell.add_paragraph()
-        _add_run(name, a.DOTS)
+        _add_formatted_text(name, a.DOTS)
         name.paragraph_format.space_before = Pt(40)
     for line in cell.paragraphs:
         line.paragraph_format.keep_with_next = True
@@ -229,9 +237,9 @@ def _write_signature_field(cell: _Cell, signature: a.Signature) -> None:
 def _add_recipients(cell: _Cell, lines: Sequence[str]) -> None:
     """Add the distribution list to the signature row, so that it never appears alone on a page."""
     line = cell.add_paragraph() if cell.text else cell.paragraphs[0]
-    _add_run(line, a.RECIPIENTS, size=12, bold=True, italic=True, left=True)
+    _add_formatted_text(line, a.RECIPIENTS, size=12, bold=True, italic=True, left=True)
     for text in lines:
-        _add_run(cell.add_paragraph(), text, size=11, left=True)
+        _add_formatted_text(cell.add_paragraph(), text, size=11, left=True)
 
 
 def _add_horizontal_rule(cell: _Cell, indent: Length) -> None:
@@ -252,7 +260,7 @@ def _format_as_horizontal_rule(line: Paragraph, indent: Length) -> None:
     )
 
 
-def _add_field(line: Paragraph, code: str) -> None:
+def _add_computed_field(line: Paragraph, code: str) -> None:
     """Add a field that Word computes, such as the page number."""
     field = element("w:fldSimple", instr=code)
     line.paragraph_format.element.append(field)
@@ -264,7 +272,7 @@ def _set_last_row_property(table: Table, name: str) -> None:
     row.get_or_add_trPr().append(element(name))
 
 
-def _set_widths(table: Table, widths: Sequence[int]) -> None:
+def _set_column_widths(table: Table, widths: Sequence[int]) -> None:
     for row in table.rows:
         for cell, width in zip(row.cells, widths, strict=True):
             cell.width = Length(width)

@@ -60,7 +60,11 @@ def to_workbook(paper: a.Paper, footing: Provenance) -> bytes:
 
 
 def _split_into_sheets(blocks: Iterable[a.Block]) -> Iterator[list[a.Block]]:
-    """Split blocks into sheets; an annex starts a new sheet, and so does a second table, whose columns differ."""
+    """
+    Divide a document's content among worksheets.
+
+    Each annex starts a new sheet. So does a second table, because it needs different column widths.
+    """
     current: list[a.Block] = []
     for block in blocks:
         further = isinstance(block, a.Table) and any(isinstance(item, a.Table) for item in current)
@@ -186,7 +190,7 @@ class _SheetWriter:
         last = len(self._widths) - 1
         for pair in zip_longest(left, right):
             heights = [
-                self._write_merged(xml_safe(item[0]), first, end, align="center", **item[1])
+                self._write_merged_cells(xml_safe(item[0]), first, end, align="center", **item[1])
                 for item, first, end in zip(pair, (0, split), (split - 1, last), strict=True)
                 if item is not None
             ]
@@ -240,12 +244,14 @@ class _SheetWriter:
 
     def _write_paragraph(self, text: str, **cell_format: Any) -> None:
         """Write a paragraph across all columns."""
-        self._end_row(self._write_merged(xml_safe(text), 0, len(self._widths) - 1, **cell_format))
+        self._end_row(
+            self._write_merged_cells(xml_safe(text), 0, len(self._widths) - 1, **cell_format)
+        )
 
-    def _write_merged(
+    def _write_merged_cells(
         self, text: str, first: int, last: int, height: int = 0, **cell_format: Any
     ) -> float:
-        """Write text across columns *first* to *last* of the current row, and return the height it needs in points."""
+        """Write text into merged cells of the current row, and return the row height that it needs, in points."""
         style = self._create_cell_format(**cell_format)
         if last > first:
             self._sheet.merge_range(self._row, first, self._row, last, "", style)

@@ -122,9 +122,9 @@ def audit_pages(
 
 def _desks_that_can_correct(entry: TimelineEntry) -> list[str]:
     """
-    Return the codes of the publisher and the authority, whose workspaces can correct or withdraw a log entry.
+    Return the codes of those who can correct or withdraw a log entry: its publisher and the authority.
 
-    The list is empty if the entry was refused or replaced, or if its type cannot be changed.
+    The list is empty if the entry was refused or replaced, or if entries of its type cannot be changed.
     """
     if entry.outcome != "recorded" or entry.replaced is not None:
         return []

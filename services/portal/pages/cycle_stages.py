@@ -45,9 +45,9 @@ def cycle_stages(
     board: Board, milestones: Iterable[Milestone], *, closed: bool = False
 ) -> list[Stage]:
     """
-    Return a cycle's stages in order; a step is done when no unit has it outstanding.
+    Return the stages of a cluster's year in order, each with its progress.
 
-    A *closed* cycle has no upcoming stages.
+    A step is done when every unit has completed it. A year that is closed has no upcoming stages.
     """
     passed = {milestone.milestone: milestone.last for milestone in milestones}
     days = [

@@ -13,7 +13,11 @@ if TYPE_CHECKING:
 
 
 def conclusion(ballot: Ballot, speech: Formatter, name_of: Callable[[str], str]) -> str:
-    """Describe who passed, how a tie was broken and what happens next; *name_of* returns a unit's name."""
+    """
+    Describe a ballot's outcome: who won, how any tie was broken and what happens next.
+
+    The callback *name_of* returns a unit's name.
+    """
 
     def join_unit_names(codes: list[str]) -> str:
         return ", ".join(name_of(code) for code in codes)

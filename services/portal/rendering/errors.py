@@ -54,7 +54,11 @@ class LogLoadingError(RetryError):
 
 
 def require_found(value: Any, given: object) -> Any:
-    """Return *value*, or raise :class:`NotFoundError` if it is ``None``; *given* is the name that was looked up."""
+    """
+    Return *value*, or raise :class:`NotFoundError` if it is ``None``.
+
+    The argument *given* is the name that was looked up.
+    """
     if value is None:
         raise NotFoundError(str(given))
     return value

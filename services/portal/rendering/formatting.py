@@ -48,7 +48,7 @@ class Formatter:
         cycle: str | None = None,
         cluster: str | None = None,
     ) -> None:
-        """Use the terminology of *cluster*, which defaults to the cluster of *cycle*."""
+        """Create a formatter that uses the terminology of the given cluster, or else that of the given cycle's cluster."""
         self.language = language
         self.english = language == "en"
         self.root = "/en" if self.english else ""
@@ -79,7 +79,11 @@ class Formatter:
         return self._by_subject[subject]
 
     def year(self, year: int) -> str:
-        """Format a cycle's year to follow the word *năm*, such as ``2020`` or ``học 2024–2025``."""
+        """
+        Format a year as it is written after the Vietnamese word *năm* (year).
+
+        A calendar year gives ``2020``, and a school year gives ``học 2024–2025``.
+        """
         return self.terms.span(year) if self.english else self.terms.year(year)
 
     def span(self, cycle: str) -> str:
@@ -95,7 +99,7 @@ class Formatter:
         return self.t(known.vi, known.en) if known else code
 
     def inside(self, kind: str, code: str) -> str:
-        """Return a code's label for use within a sentence, without its leading status symbol."""
+        """Return the display label of a status or other stored value, without its leading symbol, for use in a sentence."""
         word = WORDS[kind][code]
         return self.t(word.inside("vi"), word.inside("en")).lstrip("✓✗⚠○– ")
 
@@ -119,7 +123,7 @@ class Formatter:
         return self._titles.get(code) or self.word("office", code)
 
     def called(self, code: str) -> str | None:
-        """Return the name of a ballot, title, office or unit, or ``None`` for any other code."""
+        """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
         office = WORDS["office"].get(code)
         known = self._ballots.get(code) or self._titles.get(code)
         return (
@@ -183,7 +187,7 @@ class Formatter:
         return Markup('<span lang="vi">{}</span>').format(raw) if self.english else raw
 
     def reason(self, problem: Mapping[str, Any], subject: str | None = None) -> dict[str, str]:
-        """Return the localised title, detail and suggested fix of a refusal about *subject*."""
+        """Return the translated title, explanation and suggested fix for the reason that an event was refused."""
         titles, ballots = self._cycle_names(subject) if subject else (self._titles, self._ballots)
         terms = self.terms
         if self._read is not None and subject is not None and "/" in subject:
@@ -197,9 +201,10 @@ class Formatter:
 
     def fact(self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})) -> str:
         """
-        Format a value that a refusal quotes: dates and timestamps are localised, and codes become display names.
+        Format a value for display in the message that explains why an event was refused.
 
-        Other values are returned unchanged.
+        Dates and timestamps are localised, and identifiers become display names. Other values are returned
+        unchanged.
         """
         # A submitted value may look like a date without being a valid one.
         with suppress(ValueError, OverflowError):
@@ -261,7 +266,11 @@ class Formatter:
         return f"{comparison} {self.number(str(abs(number)))}{gap}{measure}"
 
     def conclusion(self, ballot: Ballot, called: Mapping[str, str] | None = None) -> str:
-        """Describe a ballot's outcome, using the unit names in *called* or else the current names."""
+        """
+        Describe a ballot's outcome in words.
+
+        Unit names come from the argument *called* if it is given. Otherwise the current names are used.
+        """
         return conclusion(ballot, self, self.name if called is None else lambda code: called[code])
 
     def threshold(self, ballot: Ballot) -> str:

@@ -31,10 +31,11 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Kind:
     """
-    A kind of official document; *subjects* lists the subjects for which *write* can build it.
+    A kind of official document, such as an invitation or minutes.
 
-    A subject is a unit, inspection, conference, ballot, title, office or :data:`subjects.YEAR`. *is_list*
-    marks documents that are also offered as workbooks.
+    The function ``write`` builds a document, and the function ``subjects`` lists what it can be about: units,
+    inspections, conferences, ballots, titles, offices or the whole year (:data:`subjects.YEAR`). If
+    ``is_list`` is true, the document is also offered as an Excel workbook.
     """
 
     code: str

@@ -27,7 +27,7 @@ _ACTIVE_STATES: Final = ("proposed", "decided")
 
 
 def proposing_units(facts: DocumentData) -> list[str]:
-    """Return the units with a commendation proposal that has been neither refused nor revoked."""
+    """Return the units that have proposed a commendation, ignoring proposals that were refused or revoked."""
     proposals = commendations_of(facts.read, facts.cycle)
     return sorted({proposal.unit for proposal in proposals if proposal.state in _ACTIVE_STATES})
 
@@ -40,7 +40,7 @@ def commendation_submission(facts: DocumentData) -> Paper | None:
     authority, unit, asked = (
         facts.formatter.full(facts.authority),
         facts.unit(facts.about),
-        _type_name(proposed),
+        _commendation_type_name(proposed),
     )
     rows = tuple(
         (
@@ -77,7 +77,7 @@ def commendation_decision(facts: DocumentData) -> Paper | None:
         f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else SHORT_BLANK} đồng"
         for proposal in proposed
     )
-    unit, decided = facts.unit(facts.about), _type_name(proposed)
+    unit, decided = facts.unit(facts.about), _commendation_type_name(proposed)
     return facts.paper(
         f"Quyết định {decided} theo đề nghị của {facts.about}",
         *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc {decided}"),
@@ -94,8 +94,8 @@ def commendation_decision(facts: DocumentData) -> Paper | None:
     )
 
 
-def _type_name(proposed: list[Commendation]) -> str:
-    """Return the Vietnamese name of the commendation type, or of both types if both are proposed."""
+def _commendation_type_name(proposed: list[Commendation]) -> str:
+    """Return the Vietnamese name of the type of commendation proposed: ad hoc, thematic or both."""
     kinds = {proposal.kind for proposal in proposed}
     return f"khen thưởng {', '.join(word for kind, word in _KINDS.items() if kind in kinds)}"
 

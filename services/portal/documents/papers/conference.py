@@ -112,7 +112,9 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
         *list_with_lead(
             Line("Các nội dung đã đính chính, rút lại trong năm:"), _list_corrections(facts)
         ),
-        *list_with_lead(Line("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _list_outdated(facts)),
+        *list_with_lead(
+            Line("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _list_outdated_results(facts)
+        ),
         Line(f"Ý kiến thảo luận: {DOTS}"),
         Heading("III. Kết luận"),
         Line(DOTS),
@@ -156,7 +158,7 @@ def _list_corrections(facts: DocumentData) -> tuple[str, ...]:
     )
 
 
-def _list_outdated(facts: DocumentData) -> tuple[str, ...]:
+def _list_outdated_results(facts: DocumentData) -> tuple[str, ...]:
     speech, lines = facts.formatter, []
     for result in outdated_results(facts.read, facts.cycle):
         what = speech.word("outdated result", result.kind)

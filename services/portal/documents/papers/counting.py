@@ -63,13 +63,13 @@ def counting_minutes_paper(facts: DocumentData) -> Paper | None:
 
 def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
     ballot = minutes.ballot
-    about = f"{_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
+    about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
     if ballot.round and ballot.round > 1:
         about += f", vòng {ballot.round}"
     return facts.by_cluster("BB", "BIÊN BẢN", about)
 
 
-def _procedure_name(minutes: CountingMinutes) -> str:
+def _voting_procedure_name(minutes: CountingMinutes) -> str:
     return "Biểu quyết" if minutes.ballot.mode == "roll-call" else "Kiểm phiếu"
 
 
@@ -201,7 +201,7 @@ class _MinutesBody:
 
     def _add_results(self) -> None:
         ballot = self.ballot
-        self._add_blocks(Heading(f"III. Kết quả {_procedure_name(self.minutes).lower()}"))
+        self._add_blocks(Heading(f"III. Kết quả {_voting_procedure_name(self.minutes).lower()}"))
         if ballot.valid is None:
             self._add_blocks(Line("Không có kết quả."))
         else:

@@ -64,10 +64,10 @@ _LEGAL_DOCUMENT_TYPES: Final = {
 @dataclass(frozen=True)
 class DocumentData:
     """
-    The data source for building one document of a cycle.
+    The data source for building one official document of a cycle (a cluster's year).
 
-    *about* is the document's subject: a unit, a ballot, a title or the whole year. *formatter* formats values
-    in Vietnamese for the same cycle.
+    The field ``about`` names the document's subject: a unit, a ballot, a title or the whole year. The field
+    ``formatter`` formats values in Vietnamese.
     """
 
     read: ReadSnapshot
@@ -116,7 +116,7 @@ class DocumentData:
 
     @cached_property
     def now(self) -> datetime:
-        """The receive time of the latest log entry."""
+        """The time at which the latest log entry was received."""
         return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
 
     @cached_property
@@ -178,7 +178,11 @@ class DocumentData:
         return self.read.one(steps, cycle=self.cycle, unit=unit, step=step)
 
     def paper(self, title: str, *blocks: Block, source: str = "") -> Paper:
-        """Assemble a document from *blocks*, using the time of the latest log entry as its creation time."""
+        """
+        Assemble a document from its parts, such as headings, paragraphs and tables.
+
+        The document's creation time is the time of the latest log entry.
+        """
         return Paper(f"{title}, {self.cycle}", self.now, blocks, source)
 
     def by_cluster(
@@ -193,7 +197,11 @@ class DocumentData:
     def by_unit(
         self, sign: str, kind: str, subject: str, *, to: str | None = None
     ) -> tuple[Block, ...]:
-        """Return the opening blocks of a document that a unit issues, with blanks if the unit has set no letterhead."""
+        """
+        Return the letterhead, title and legal bases that start a document issued by a unit.
+
+        If the unit has not set its letterhead details, they are left blank.
+        """
         details = letterhead(self.read, self.about)
         parent, number = (
             details.parent or SHORT_BLANK * 5,
@@ -207,7 +215,11 @@ class DocumentData:
     def by_authority(
         self, sign: str, kind: str, subject: str, *, issuer: str | None = None
     ) -> tuple[Block, ...]:
-        """Return the opening blocks of a document that the authority issues; *issuer* names a different issuing body."""
+        """
+        Return the letterhead, title and legal bases that start a document issued by the authority.
+
+        The argument *issuer* replaces the authority's name in the letterhead.
+        """
         head = Letterhead(
             "",
             issuer or self.formatter.full(self.authority),
@@ -217,7 +229,7 @@ class DocumentData:
         return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(bases)
 
     def letter(self, about: str, to: str) -> tuple[Block, ...]:
-        """Return the opening of a letter from the authority, which has no title or legal bases."""
+        """Return the letterhead and addressee that start a letter from the authority."""
         number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
         return (
             Letterhead("", self.formatter.full(self.authority), number, about),
@@ -242,7 +254,7 @@ class DocumentData:
         return tuple(expand_reference(each.basis) for each in sources if each)
 
     def signed_by_chair(self, *recipients: str) -> tuple[Block, ...]:
-        """Return the block in which the chair signs for the cluster."""
+        """Return the signature area of a document that the chair signs for the cluster."""
         chair = self.leading.chair
         ours = map(self.own, ("TM. Cụm thi đua", "Cụm trưởng"))
         roles = (*ours, *([self.unit(chair)] if chair else []))
@@ -250,19 +262,19 @@ class DocumentData:
 
 
 def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:
-    """Return a signature block with its distribution list."""
+    """Return the signature area at the end of a document, with the list of those who receive a copy."""
     lines = [f"- {name};" for name in recipients or (DOTS,)]
     return (Signatures(places, (*lines, f"- Lưu: VT, {SHORT_BLANK}.")),)
 
 
 def list_with_lead(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
-    """Return a list preceded by its lead-in, or nothing if the list is empty."""
+    """Return an introductory line and a list of items for a document, or nothing if there are no items."""
     items = tuple(texts)
     return (lead, Items(items)) if items else ()
 
 
 def paragraphs(written: str | None) -> tuple[Line, ...]:
-    """Split user-entered text into paragraphs, or return a blank if there is none."""
+    """Split user-entered text into paragraphs. If there is no text, return a blank to fill in by hand."""
     lines = (line.strip() for line in (written or "").splitlines())
     return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
 

@@ -1,4 +1,4 @@
-"""Sentences for yearly reports on a unit's good examples, inspection findings and commendations."""
+"""Sentences for yearly reports, describing a unit's good practices, inspection findings and commendations."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
-    """Describe the unit's own good examples and their adopters, then the examples that it adopted."""
+    """Describe the good practices that a unit reported and who adopted them, then those that it adopted from others."""
     every = examples_of(facts.read, facts.cycle)
     own = tuple(
         f"{example.name_vi} ({example.who}, {example.place}): {_as_sentence(example.result)}"
@@ -55,7 +55,7 @@ def describe_shortcomings(facts: DocumentData, unit: str) -> tuple[str, ...]:
 
 
 def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
-    """Describe the ad hoc and thematic commendations granted on the unit's proposal."""
+    """Describe the commendations outside the yearly awards that the authority granted at a unit's request."""
     return tuple(
         f"{commendation.name_vi}: {facts.formatter.title(commendation.award or commendation.proposed)}, "
         f"{facts.formatter.decided(commendation.decision, commendation.decided_on).striptags()}"

@@ -16,7 +16,11 @@ if TYPE_CHECKING:
 
 
 def year_if_officers(facts: DocumentData) -> list[str]:
-    """Return the whole year as the document's subject if there is a chair or deputy for the authority to recognise."""
+    """
+    List the subjects for which the decision that recognises a cluster's officers can be drafted.
+
+    The only possible subject is the whole year. It is listed if there is a chair or deputy to recognise.
+    """
     return [YEAR] if _officers_to_recognise(facts) else []
 
 

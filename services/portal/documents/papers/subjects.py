@@ -35,7 +35,11 @@ def _without_duplicates(codes: Iterable[str]) -> list[str]:
 
 
 def year_if_launched(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if its emulation movement is launched, or else no subjects."""
+    """
+    List the subjects of a document that needs the year's emulation campaign to have been launched.
+
+    The result is the whole year once the campaign is launched, and is empty before that.
+    """
     return _year_subject_if(facts.read.one(launches, cycle=facts.cycle))
 
 
@@ -45,7 +49,11 @@ def registered_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_pledged(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if its pledge is drafted, or else no subjects."""
+    """
+    List the subjects of a document that needs the cluster's pledge.
+
+    The result is the whole year once the pledge is drafted, and is empty before that.
+    """
     return _year_subject_if(facts.read.one(pledges, cycle=facts.cycle))
 
 
@@ -60,12 +68,20 @@ def scoring_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_scored(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if it has members and a scoring table, or else no subjects."""
+    """
+    List the subjects of a document that needs member units and a scoring table.
+
+    The result is the whole year if both exist, and is empty otherwise.
+    """
     return _year_subject_if(scoring_units(facts))
 
 
 def year_if_checks_planned(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if its cross-checks are planned, or else no subjects."""
+    """
+    List the subjects of a document that needs the plan for units to check each other's scores.
+
+    The result is the whole year once that plan exists, and is empty before that.
+    """
     return _year_subject_if(facts.read.rows(teams, cycle=facts.cycle))
 
 
@@ -77,7 +93,11 @@ def checked_units(facts: DocumentData) -> list[str]:
 
 
 def year_if_ranked(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if it has a ranking, or else no subjects."""
+    """
+    List the subjects of a document that needs the ranking of units.
+
+    The result is the whole year once there is a ranking, and is empty before that.
+    """
     return _year_subject_if(
         [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
     )
@@ -107,7 +127,11 @@ def finished_ballots(facts: DocumentData) -> list[str]:
 
 
 def year_if_proposed(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if the cluster has proposed an award, or else no subjects."""
+    """
+    List the subjects of a document that needs an award proposal.
+
+    The result is the whole year once the cluster has proposed an award, and is empty before that.
+    """
     return _year_subject_if(facts.proposed)
 
 
@@ -123,7 +147,11 @@ def units_with_returned_dossier(facts: DocumentData) -> list[str]:
 
 
 def year_if_decided(facts: DocumentData) -> list[str]:
-    """Return the whole year as the only document subject if the authority has decided on an award, or else no subjects."""
+    """
+    List the subjects of a document that needs an award decision.
+
+    The result is the whole year once the authority has decided on an award, and is empty before that.
+    """
     return _year_subject_if([award for award in facts.awards if award.state != "proposed"])
 
 
